@@ -60,8 +60,8 @@ import picocli.CommandLine.Parameters;
     })
 final class BatchCommand extends ClientSubcommand {
   /**
-   * The maximum number of input characters per batch request. The server accepts 16 MiB; the margin
-   * leaves room for encoding overhead.
+   * The maximum number of input characters per batch request. The server accepts requests of 16
+   * MiB, and the margin leaves room for encoding overhead.
    */
   private static final long MAX_REQUEST_CHARACTERS = 8 * 1024 * 1024;
 

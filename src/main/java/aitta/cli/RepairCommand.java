@@ -40,9 +40,10 @@ final class RepairCommand extends ClientSubcommand {
   @Option(
       names = "--accept-loss",
       description =
-          "Let a range resume service with the remaining data when too few of its owners"
-              + " have all acknowledged writes. Without --range, this applies to every range"
-              + " that has no such reachable owner. Writes that the remaining owners lack are lost.")
+          "Unblock key ranges that are unavailable because too many of their replicas have lost"
+              + " data. The ranges resume with the data on the reachable nodes; any other"
+              + " writes are lost permanently. Applies to all blocked ranges unless --range is"
+              + " given. Use --dry-run to list them first.")
   private boolean acceptLoss;
 
   @Option(
@@ -105,7 +106,8 @@ final class RepairCommand extends ClientSubcommand {
       printNotice(
           "no answer from "
               + silent
-              + ": their ranges may still be blocked; run this command again");
+              + ": the loss was not accepted on these nodes, so their ranges may still be"
+              + " unavailable; run this command again");
     }
   }
 

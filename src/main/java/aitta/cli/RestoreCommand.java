@@ -51,7 +51,7 @@ final class RestoreCommand extends ClientSubcommand {
   private static final int MAX_BUCKETS_SHOWN = 20;
 
   /**
-   * How far {@code --at} may lie after the end of the backup. Users may pass the time that {@code
+   * How far {@code --at} may be after the end of the backup. Users may pass the time that {@code
    * aitta backup} printed, which can be slightly later than the time in the backup's file name.
    */
   private static final Duration TIME_TOLERANCE = Duration.ofSeconds(1);

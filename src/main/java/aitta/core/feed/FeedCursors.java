@@ -134,7 +134,8 @@ public final class FeedCursors {
 
   private byte[] checksum(String bucket, byte[] content) {
     Mac mac = secret.begin();
-    // The leading zero keeps this checksum distinct from that of a context token.
+    // Causal context tokens are signed with the same secret. The leading zero ensures that the
+    // checksum of a cursor is never valid for a context token.
     mac.update((byte) 0);
     mac.update(bucket.getBytes(StandardCharsets.US_ASCII));
     mac.update((byte) 0);

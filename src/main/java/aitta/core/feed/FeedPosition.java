@@ -72,7 +72,10 @@ public record FeedPosition(long start, long number, long began, long provisional
     return Hashes.crc32c(node.value().getBytes(StandardCharsets.US_ASCII)) & 0xFFFFFFL;
   }
 
-  /** Returns the change number at which the client last reached the end of the feed. */
+  /**
+   * Returns the change number at which the client last reached the end of the feed. The client
+   * resumes from this number after a failover or a restart of the owner.
+   */
   public long complete() {
     return number - provisional;
   }

@@ -90,9 +90,13 @@ public record KnownFeedPositions(
   }
 
   /**
-   * Returns the index of the sync point to evict. Without a sync point, a client that fails over
-   * resumes from an earlier one and receives some changes twice. The evicted sync point is the one
-   * with the lowest ratio of such duplicates to its age, so older sync points end up further apart.
+   * Chooses the sync point to evict from a full list, and returns its index.
+   *
+   * <p>A sync point is a position from which a change feed client can resume after a failover. Once
+   * it is evicted, the client has to resume from the preceding sync point, and receives the changes
+   * between the two a second time. The cost of an eviction is that number of changes divided by the
+   * sync point's age, because few clients lag far enough to need an old sync point. The cheapest
+   * sync point is evicted, so recent sync points stay dense and old ones become sparse.
    */
   private static int indexToEvict(List<FeedSyncPoint> all) {
     long newest = all.get(all.size() - 1).own();
@@ -204,8 +208,8 @@ public record KnownFeedPositions(
 
   /**
    * Returns whether this replica issued the change feed position and still has every change before
-   * it. A position that it issued but no longer contains means that the replica was rolled back.
-   * The feed cannot report which changes the rollback has undone.
+   * that position. If the replica issued the position but lacks some of those changes, the replica
+   * was rolled back. The feed cannot report which changes the rollback has undone.
    *
    * @param next the number of this owner's next change
    */

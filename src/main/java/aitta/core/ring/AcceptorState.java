@@ -7,7 +7,8 @@ import java.util.stream.Stream;
  * What an owner has promised and accepted in the Paxos vote on the next replica set.
  *
  * <p>An owner that has lost this state rebuilds it by merging the states of all other owners. That
- * is safe because every majority includes at least one of the other owners.
+ * is safe because any majority in which the owner took part also included another owner, which
+ * still remembers the vote.
  *
  * @param promised the highest promised proposal, below which proposals are rejected, or null
  * @param accepted the most recently accepted next replica set, or null

@@ -3,9 +3,10 @@ package aitta.core.ring;
 import java.util.Arrays;
 
 /**
- * The candidate owners of each range, ordered by the distance from the range to the node's token.
+ * The candidate owners of each range, nearest first. The <em>distance</em> from a range to a node
+ * is a pseudo-random score, as in rendezvous hashing; see {@link NodeTokens#distance}.
  *
- * <p>Only tokens within a maximum distance (the horizon) are considered. The horizon is chosen so
+ * <p>Only nodes within a maximum distance (the horizon) are considered. The horizon is chosen so
  * that a range has several times as many candidates as it needs owners. The computation costs one
  * cheap hash per node and range.
  */

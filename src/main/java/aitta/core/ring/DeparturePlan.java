@@ -15,8 +15,9 @@ import java.util.stream.Collectors;
  */
 public final class DeparturePlan {
   /**
-   * The number of epochs that a forced reconfiguration skips, so that its epoch does not collide
-   * with one that the lost owners may have decided.
+   * The number of epochs that a range skips when an operator forces new owners on it. The lost
+   * owners may have decided later epochs that no surviving node knows. The gap keeps the forced
+   * epoch from colliding with those.
    */
   static final int FORCED_EPOCH_GAP = 16;
 
@@ -140,14 +141,14 @@ public final class DeparturePlan {
   }
 
   /**
-   * Returns the ring with {@code node} removed, and with a forced reconfiguration of each range
-   * that has lost a majority of its owners. Such a range keeps its surviving owners. If none
-   * survive, it gets the owners that {@link Ring#target} computes. Writes that only the lost owners
-   * had are abandoned once an operator accepts the loss.
+   * Returns the ring with {@code node} removed, and with new owners forced on each range that has
+   * lost a majority of its owners. Each of these ranges keeps its surviving owners. If none
+   * survive, the range gets the owners that {@link Ring#target} computes. Writes that only the lost
+   * owners had are abandoned once an operator accepts the loss.
    *
-   * <p>A forced reconfiguration skips {@value #FORCED_EPOCH_GAP} epochs. The lost owners may have
-   * decided further epochs without this node's knowledge, and may still do so if they are in fact
-   * alive.
+   * <p>The forced replica set skips {@value #FORCED_EPOCH_GAP} epochs, so that it outranks any
+   * epochs that the lost owners have decided without this node's knowledge, or will decide if they
+   * are in fact alive.
    */
   public static Ring removedByForce(Ring ring, NodeId node) {
     Ring next = ring.withoutMember(node);
@@ -180,8 +181,8 @@ public final class DeparturePlan {
   }
 
   /**
-   * Returns the unreachable nodes that are needed to remove {@code node}: without them, some of its
-   * ranges have no majority to decide on new owners.
+   * Returns the unreachable nodes that block the removal of {@code node}. Until these nodes return,
+   * some ranges of {@code node} lack the majority of owners that must agree on new owners.
    */
   private static Set<NodeId> unreachableCoOwners(
       Ring ring, NodeId node, Predicate<NodeId> reachable) {

@@ -50,9 +50,12 @@ public final class NextReplicaSet {
   }
 
   /**
-   * Returns a replica set with the next epoch and the same owners. Owners stop serving requests
-   * while a change of owners is unfinished. Deciding this replica set ends such a change, so that
-   * they serve requests again.
+   * Returns a no-op successor of a replica set: the same owners in the next epoch.
+   *
+   * <p>A change of owners is decided by Paxos. An owner that has accepted a proposal stops serving
+   * the range until it learns a decision, so an abandoned proposal would block that owner
+   * indefinitely. Proposing the no-op forces a decision, after which the owners serve requests
+   * again.
    */
   public static ReplicaSet unchanged(ReplicaSet replicaSet) {
     return successor(replicaSet, replicaSet.owners());

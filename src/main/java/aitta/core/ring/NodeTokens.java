@@ -6,12 +6,15 @@ import aitta.core.model.Token;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The tokens (virtual nodes) of one node. The node has one token on each range, and ranks its
- * tokens in a pseudo-random order derived from its id. It is most likely to own the ranges on which
- * its rank is low. Ranks do not change when other nodes join or leave.
+ * Gives one node a pseudo-random score for every range, as in rendezvous hashing. The score is
+ * called the <em>rank</em> of the node's token on that range. Each range prefers the nodes with the
+ * lowest ranks as its owners. For example, if nodes A and B have ranks 3 and 90 on a range, the
+ * range prefers A.
  *
- * <p>The ranks are a permutation, so every node has the same number of low-ranked tokens.
- * Independent random tokens would vary in density, and so would the load.
+ * <p>Ranks depend only on the node's id, so they do not change when other nodes join or leave. With
+ * Q ranges, a node's ranks are a permutation of 0 to Q − 1. Every node therefore has equally many
+ * low ranks, and gets about the same load. Independent random scores would give some nodes more low
+ * ranks than others.
  */
 final class NodeTokens {
   private static final int ROUNDS = 4;
@@ -64,10 +67,11 @@ final class NodeTokens {
   }
 
   /**
-   * Returns the distance from a range to a token. Distances are exponentially distributed, so each
-   * node is the nearest one with a probability proportional to its {@code rate}.
+   * Converts a node's rank on a range to a weighted score, called the distance. The nodes with the
+   * smallest distances become the range's owners. Distances are exponentially distributed, so each
+   * node is the nearest with a probability proportional to its {@code rate}.
    *
-   * @param normalizedRank the rank of the token between 0 and 1, from {@link #scaledRank}
+   * @param normalizedRank the rank between 0 and 1, from {@link #scaledRank}
    */
   static double distance(double normalizedRank, double rate) {
     return -StrictMath.log1p(-normalizedRank)

@@ -94,9 +94,9 @@ public final class Owners {
   }
 
   /**
-   * Returns whether a forced reconfiguration has left this node as the only owner of the range. Its
-   * replica may lack acknowledged writes, so it counts as up to date only after an operator has
-   * accepted that loss.
+   * Returns whether this node is the range's only owner because an operator has removed the other
+   * owners by force. This node's replica may lack acknowledged writes, so it counts as up to date
+   * only after an operator has accepted that loss.
    */
   public boolean isSoleSurvivingOwner(int range) {
     return othersOf(range).isEmpty() && isForced(replicaSet(range));

@@ -14,15 +14,16 @@ final class PlacementRates {
   private static final double CERTAIN = 1 - 0x1p-20;
 
   /**
-   * A zone that holds more than this fraction of all ranges is ignored when the rate corrections of
-   * the zones are averaged.
+   * The fraction of all ranges above which a zone counts as full. Full zones are left out of the
+   * average rate correction in {@link #raceByZone}.
    */
   private static final double FULL = 0.97;
 
   /**
-   * How far a zone's rate correction may deviate from the average, on a logarithmic scale, before
-   * the deviation is applied. Smaller imbalances are left to the load bounds. Exact corrections
-   * would change every node's rate whenever a node joins, and move about 50 % more replicas.
+   * The tolerance, on a logarithmic scale, within which differences between the zones' rate
+   * corrections are ignored. The per-node load limits even out these small imbalances instead.
+   * Exact corrections would change every node's rate whenever a node joins, and move about 50 %
+   * more replicas.
    */
   private static final double IGNORED = 0.1;
 

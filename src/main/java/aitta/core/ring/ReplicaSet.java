@@ -69,8 +69,9 @@ public record ReplicaSet(int range, int epoch, List<NodeId> owners, List<NodeId>
   }
 
   /**
-   * Returns whether a forced reconfiguration may have happened between {@code before} and this
-   * replica set. A forced reconfiguration skips epochs, so a large gap indicates one.
+   * Returns whether an operator may have forced new owners on the range between {@code before} and
+   * this replica set. A normal change of owners adds 1 to the epoch, but a forced change adds
+   * {@link DeparturePlan#FORCED_EPOCH_GAP}.
    */
   public boolean mayBeForcedAfter(ReplicaSet before) {
     return epoch - before.epoch >= DeparturePlan.FORCED_EPOCH_GAP;

@@ -172,9 +172,9 @@ public final class Ring {
   }
 
   /**
-   * Returns the ranges whose current replica set results from a forced reconfiguration. Such a
-   * range has permanently lost a majority of its previous owners, and its current owners continue
-   * with the data that they have.
+   * Returns the ranges whose current owners were forced by an operator instead of being decided by
+   * the previous owners. Each of these ranges has permanently lost a majority of its previous
+   * owners, and continues with the data that remains.
    */
   public Set<Integer> forced() {
     return replicaSets.forced();

@@ -43,7 +43,7 @@ final class RaftModel {
   private final Text[] contents; // content of each node's last proposal
   private final List<Text> unsent; // proposals that clients will retry
   // For each node, the log position at which it was last allowed to propose an entry.
-  final Position[] turns;
+  final Position[] proposalPositions;
   private final boolean[][] cut;
   private final RaftSafetyChecker promises;
   private final List<PendingRead> reads;
@@ -75,7 +75,7 @@ final class RaftModel {
     proposed = new Position[owners];
     contents = new Text[owners];
     unsent = new ArrayList<>();
-    turns = new Position[owners];
+    proposalPositions = new Position[owners];
     cut = new boolean[owners][owners];
     promises = new RaftSafetyChecker();
     reads = new ArrayList<>();
@@ -100,7 +100,7 @@ final class RaftModel {
     proposed = other.proposed.clone();
     contents = other.contents.clone();
     unsent = new ArrayList<>(other.unsent);
-    turns = other.turns.clone();
+    proposalPositions = other.proposalPositions.clone();
     cut = Arrays.stream(other.cut).map(boolean[]::clone).toArray(boolean[][]::new);
     promises = new RaftSafetyChecker(other.promises);
     reads = new ArrayList<>(other.reads);
@@ -141,7 +141,7 @@ final class RaftModel {
       case WRITE, CRASH_AFTER_WRITE -> writes[node] != null;
       case WAKE -> log != null && log.wakeAt != RaftProtocol.NEVER;
       case PROPOSE -> log != null && log.nextProposalPosition().isPresent();
-      case PROPOSE_LATE -> log != null && turns[node] != null;
+      case PROPOSE_LATE -> log != null && proposalPositions[node] != null;
       case READ -> log != null && log.role instanceof Leader;
       case COPY -> log != null && copying[node] >= 0 && isSound(copying[node]);
       case START -> log == null && known[node] != null;
@@ -184,7 +184,7 @@ final class RaftModel {
         input(node, Fact.Signal.TICK);
       }
       case PROPOSE -> propose(node, logs[node].nextProposalPosition().orElseThrow());
-      case PROPOSE_LATE -> propose(node, turns[node]);
+      case PROPOSE_LATE -> propose(node, proposalPositions[node]);
       case READ -> {
         reads.add(new PendingRead(node, ++readNumber, promises.seen));
         input(node, new Fact.Read(readNumber));
@@ -270,7 +270,7 @@ final class RaftModel {
     writes[node] = null;
     copying[node] = -1;
     proposed[node] = null;
-    turns[node] = null;
+    proposalPositions[node] = null;
     reads.removeIf(read -> read.node() == node);
   }
 
@@ -337,7 +337,7 @@ final class RaftModel {
       }
     }
     effects.notifications().forEach(notification -> answered(node, notification));
-    logs[node].nextProposalPosition().ifPresent(position -> turns[node] = position);
+    logs[node].nextProposalPosition().ifPresent(position -> proposalPositions[node] = position);
     promises.check(node, logs);
   }
 

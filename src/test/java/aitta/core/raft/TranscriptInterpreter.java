@@ -14,30 +14,33 @@ import java.util.TreeMap;
  * transcript:
  *
  * <pre>
- * owners A B C        starts the replicas with empty disks
- * A wakes             fires A's timer
- * A writes            completes A's pending disk write
- * A hears B           delivers the oldest message from B to A
- * A misses B          drops the oldest message from B to A
- * A proposes x        proposes an entry with the content x
- * A reads 1           starts linearizable read number 1
- * A stands still      pauses A, so that "all settle" skips it
- * A goes on           resumes A
- * A restarts          restarts A from its disk and drops the messages to it
- * A loses its disk    restarts A with an empty disk
- * A keeps a copy      backs up A's disk
- * A goes back         restarts A from that backup, without informing A
- * A accepts the loss  accepts data loss, as an operator would
- * A copies B          installs a current snapshot of B on A
- * A finds B gone      reports B as unreachable; also "back", or "silent" for a leader
- * D replaces C        starts a new epoch on all replicas, with D instead of C
- * A leaves            removes A permanently and starts a new epoch without it
- * A gives way         asks A to transfer its leadership
- * all settle          completes writes and delivers messages until none are left
+ * start A B C                starts the replicas with empty disks
+ * tick A                     fires A's timer
+ * complete-write A           completes A's pending disk write
+ * deliver B to A             delivers the oldest message from B to A
+ * drop B to A                drops the oldest message from B to A
+ * propose A x                proposes an entry with the content x
+ * read A 1                   starts linearizable read number 1
+ * pause A                    makes "stabilize" skip A
+ * resume A                   undoes "pause A"
+ * restart A                  restarts A from its disk and drops the messages to it
+ * wipe-disk A                restarts A with an empty disk
+ * back-up-disk A             saves a copy of A's disk
+ * restore-disk A             restarts A from that copy, without informing A
+ * accept-loss A              accepts data loss, as an operator would
+ * install-snapshot A from B  installs a current snapshot of B on A
+ * notify A unreachable B     reports B to A as "unreachable", "reachable" or a "silent" leader
+ * replace C with D           starts a new epoch on all replicas, with D instead of C
+ * remove A                   removes A permanently and starts a new epoch without it
+ * transfer-leadership A      asks A to transfer its leadership
+ * stabilize                  completes writes and delivers messages until none are left
  * </pre>
+ *
+ * <p>In the output, {@code 1.2=x} is the entry of term 1 at index 2 with the content x. A no-op
+ * entry has the content {@code -}.
  */
 final class TranscriptInterpreter {
-  private static final int MOST_BYTES = 8;
+  private static final int MAX_LOG_BYTES = 8;
 
   private final Map<NodeId, RaftProtocol> logs = new TreeMap<>();
   private final Map<NodeId, StoredLog> disks = new HashMap<>();
@@ -54,60 +57,64 @@ final class TranscriptInterpreter {
   /** Executes one transcript command and returns the replicas' reactions as lines of text. */
   List<String> play(String line) {
     String[] words = line.split(" ");
-    if (words[0].equals("owners")) {
+    if (words[0].equals("start")) {
       for (int i = 1; i < words.length; i++) {
         disks.put(new NodeId(words[i]), StoredLog.EMPTY);
       }
       members = new Members(1, disks.keySet().stream().sorted().toList(), List.of());
       disks.keySet().forEach(this::start);
-      settle();
+      stabilize();
       return List.of();
     }
-    if (line.equals("all settle")) {
-      return settle();
+    if (line.equals("stabilize")) {
+      return stabilize();
     }
-    NodeId node = new NodeId(words[0]);
+    NodeId node = new NodeId(words[1]);
     String last = words[words.length - 1];
-    return switch (words[1]) {
-      case "wakes" -> {
+    return switch (words[0]) {
+      case "tick" -> {
         now = Math.max(now, timers.getOrDefault(node, now));
         yield input(node, Fact.Signal.TICK);
       }
-      case "writes" -> write(node);
-      case "hears" -> input(node, new Fact.Received(new NodeId(last), next(last, words[0])));
-      case "misses" -> {
-        next(last, words[0]);
+      case "complete-write" -> write(node);
+      case "deliver" -> input(new NodeId(last), new Fact.Received(node, next(words[1], last)));
+      case "drop" -> {
+        next(words[1], last);
         yield List.of();
       }
-      case "proposes" -> {
+      case "propose" -> {
         Position at = logs.get(node).nextProposalPosition().orElse(Position.START);
         yield input(node, new Fact.Propose(at, new Text(last)));
       }
-      case "reads" -> input(node, new Fact.Read(Long.parseLong(last)));
-      case "stands" -> {
+      case "read" -> input(node, new Fact.Read(Long.parseLong(last)));
+      case "pause" -> {
         paused.add(node);
         yield List.of();
       }
-      case "goes" -> {
+      case "resume" -> {
         paused.remove(node);
-        yield last.equals("back") ? restart(node, copies.get(node)) : List.of();
+        yield List.of();
       }
-      case "keeps" -> {
+      case "restore-disk" -> {
+        paused.remove(node);
+        yield restart(node, copies.get(node));
+      }
+      case "back-up-disk" -> {
         copies.put(node, disks.get(node));
         yield List.of();
       }
-      case "accepts" -> input(node, Fact.Signal.LOSS_ACCEPTED);
-      case "restarts" -> {
+      case "accept-loss" -> input(node, Fact.Signal.LOSS_ACCEPTED);
+      case "restart" -> {
         paused.remove(node);
         yield restart(node, disks.get(node));
       }
-      case "loses" -> restart(node, StoredLog.LOST);
-      case "copies" ->
+      case "wipe-disk" -> restart(node, StoredLog.LOST);
+      case "install-snapshot" ->
           input(node, new Fact.SnapshotInstalled(logs.get(new NodeId(last)).applied()));
-      case "replaces" -> replace(node, new NodeId(last));
-      case "leaves" -> leave(node);
-      case "gives" -> input(node, Fact.Signal.HAND_OVER);
-      case "finds" -> input(node, found(new NodeId(words[2]), last));
+      case "replace" -> replace(new NodeId(last), node);
+      case "remove" -> leave(node);
+      case "transfer-leadership" -> input(node, Fact.Signal.HAND_OVER);
+      case "notify" -> input(node, peerStatus(new NodeId(last), words[2]));
       default -> throw new IllegalArgumentException(line);
     };
   }
@@ -133,10 +140,10 @@ final class TranscriptInterpreter {
     return lines;
   }
 
-  private static Fact found(NodeId peer, String how) {
-    return switch (how) {
-      case "gone" -> new Fact.PeerGone(peer);
-      case "back" -> new Fact.PeerBack(peer);
+  private static Fact peerStatus(NodeId peer, String status) {
+    return switch (status) {
+      case "unreachable" -> new Fact.PeerGone(peer);
+      case "reachable" -> new Fact.PeerBack(peer);
       default -> Fact.Signal.LEADER_SILENT;
     };
   }
@@ -150,7 +157,7 @@ final class TranscriptInterpreter {
 
   private List<String> start(NodeId node) {
     logs.put(node, new RaftProtocol(node, members, disks.get(node).saved(), () -> 1L << 33));
-    logs.get(node).keepAtMost(MOST_BYTES);
+    logs.get(node).keepAtMost(MAX_LOG_BYTES);
     return input(node, Fact.Signal.TICK);
   }
 
@@ -164,7 +171,7 @@ final class TranscriptInterpreter {
     return connections.get(from + " to " + to).remove(0);
   }
 
-  private List<String> settle() {
+  private List<String> stabilize() {
     List<String> all = new ArrayList<>();
     for (boolean isMoving = true; isMoving; ) {
       isMoving = false;
@@ -177,7 +184,7 @@ final class TranscriptInterpreter {
       for (String connection : List.copyOf(connections.keySet())) {
         String[] ends = connection.split(" to ");
         if (!connections.get(connection).isEmpty() && !paused.contains(new NodeId(ends[1]))) {
-          all.addAll(play(ends[1] + " hears " + ends[0]));
+          all.addAll(play("deliver " + connection));
           isMoving = true;
         }
       }
@@ -194,11 +201,11 @@ final class TranscriptInterpreter {
       HardState state = effects.write().state();
       lines.add(
           node
-              + " writes term "
+              + " starts write: term "
               + state.term()
               + (state.vote() == null ? "" : ", vote for " + state.vote())
-              + (state.table() == HardState.Table.WHOLE ? "" : ", table " + state.table())
-              + (state.isLost() ? ", may have forgotten" : "")
+              + (state.table() == HardState.Table.WHOLE ? "" : ", awaiting snapshot")
+              + (state.isLost() ? ", possible data loss" : "")
               + (effects.write().entries().isEmpty() ? "" : ", " + effects.write().entries()));
     }
     for (Effects.OutgoingMessage sending : effects.messages()) {
@@ -208,7 +215,7 @@ final class TranscriptInterpreter {
       lines.add(node + " to " + sending.to() + ": " + Text.of(sending.message().body()));
     }
     effects.committed().forEach(entry -> lines.add(node + " applies " + entry));
-    effects.notifications().forEach(notification -> lines.add(node + " says " + notification));
+    effects.notifications().forEach(notification -> lines.add(node + " emits " + notification));
     timers.put(node, effects.wakeAtMillis());
     return lines;
   }

@@ -29,13 +29,13 @@ class TranscriptTest {
   void raftReplicasProduceTheExpectedOutputForEachScriptedScenario(String name) throws IOException {
     Path file = FOLDER.resolve(name);
     String expected = Files.readString(file);
-    TranscriptInterpreter story = new TranscriptInterpreter();
+    TranscriptInterpreter interpreter = new TranscriptInterpreter();
     StringBuilder actual = new StringBuilder();
     for (String line : expected.lines().toList()) {
       if (!line.startsWith(" ")) {
         actual.append(line).append('\n');
         if (!line.isEmpty() && !line.startsWith("#")) {
-          story.play(line).forEach(done -> actual.append("  ").append(done).append('\n'));
+          interpreter.play(line).forEach(done -> actual.append("  ").append(done).append('\n'));
         }
       }
     }

@@ -1,9 +1,9 @@
 package aitta.core.strong.row;
 
 /**
- * Thrown when the changes exceed the capacity of one Raft log entry. The rolled-back request can be
- * retried in an entry of its own. If it already had the entry to itself, it is too large to ever
- * succeed.
+ * Thrown when a request's row changes exceed the capacity of the current Raft log entry. The
+ * request is rolled back and can be retried in an empty entry. If the entry was already empty, the
+ * request is too large to ever succeed.
  */
 public final class EntryFullException extends RuntimeException {
 

@@ -130,7 +130,10 @@ public final class Layout {
     return ByteBuffer.wrap(row).getLong(row.length - Long.BYTES);
   }
 
-  /** Returns whether a row is named by a change id. Such a row is created at most once. */
+  /**
+   * Returns whether the row's name contains a change id. Change ids are never reused, so a row of
+   * this kind is created at most once.
+   */
   static boolean isOfChange(byte[] row) {
     return row[PREFIX - 1] == CHANGES[PREFIX - 1] || row[PREFIX - 1] == DELETED_LAST[PREFIX - 1];
   }

@@ -17,23 +17,28 @@ public final class Transaction implements Rows {
   public static final int MAX_BYTES = 16 << 20;
 
   private static final int CHANGES_BITS = 20;
-  // A sentinel in savepoints that is compared by identity.
+  // Marks a row in a savepoint that the transaction had not changed before. It is compared by
+  // identity.
   private static final byte[] UNCHANGED = new byte[0];
 
   private final Overlay rows;
   private final long millis;
   private final long writer;
-  // The previous values of changed rows.
+  // One map per open savepoint, innermost first. Each map holds the values to restore on rollback.
   private final Deque<TreeMap<byte[], byte[]>> savepoints = new ArrayDeque<>();
-  private final long beforeFirst; // The id just below this entry's first change.
+  // Every change to an object gets a unique, increasing id: the number of the Raft entry in the
+  // high bits, and a counter from 1 in the low CHANGES_BITS bits. This field is the id with counter
+  // 0, so the transaction's first change gets beforeFirst + 1.
+  private final long beforeFirst;
   private long lastChange;
   private final long maxChange;
   private long bytes;
   private boolean isLimited = true;
 
   /**
-   * Creates a transaction with a reserved writer id. Use it only if clients never see the versions
-   * that the transaction creates.
+   * Creates a transaction whose new versions all carry the placeholder writer id {@link
+   * Dot#DECIDED}. Version ids are then not unique across leaders, so use this constructor only if
+   * clients never see those versions.
    */
   public Transaction(Rows committed, long entry, long millis) {
     this(committed, entry, millis, Dot.DECIDED);
@@ -107,12 +112,18 @@ public final class Transaction implements Rows {
     }
   }
 
-  /** Returns the id just below this log entry's first change id. */
+  /**
+   * Returns the change id that precedes all change ids of this transaction. Ids up to this value
+   * belong to earlier Raft entries.
+   */
   public long beforeFirst() {
     return beforeFirst;
   }
 
-  /** Makes a small change that must not fail, even if it takes the entry beyond its limit. */
+  /**
+   * Runs {@code change} without enforcing {@link #MAX_BYTES}. Use this method only for small
+   * changes that must not fail.
+   */
   public void beyondLimit(Runnable change) {
     isLimited = false;
     try {
@@ -184,8 +195,8 @@ public final class Transaction implements Rows {
   }
 
   /**
-   * Returns whether the log entry is half full. Resumable work should then stop, while there is
-   * still room for any single row.
+   * Returns whether the changes fill more than half of a Raft entry. Work that can continue in a
+   * later entry should then stop, because the remaining half still has room for a row of any size.
    */
   public boolean isHalfFull() {
     return bytes > MAX_BYTES / 2;
@@ -200,8 +211,9 @@ public final class Transaction implements Rows {
               if (value != Overlay.DELETED) {
                 all.add(new Row(row, value));
               } else if (!Layout.isOfChange(row) || Layout.changeOf(row) <= beforeFirst) {
-                // An index row that this entry both created and deleted was never stored, so only
-                // other deletes are replicated.
+                // A change index row whose id belongs to this transaction was created and deleted
+                // here. No replica has stored that row, so its delete is omitted. All other deletes
+                // are replicated.
                 all.add(new Row(row, null));
               }
             });

@@ -21,7 +21,7 @@ final class HandoffReadiness {
   private final ReplicaSet replicaSet;
   private final Optional<ReplicaSet> wanted;
   private final Set<NodeId> gone;
-  private final Map<NodeId, OwnerState> stands = new HashMap<>();
+  private final Map<NodeId, OwnerState> ownerStates = new HashMap<>();
   private boolean filled;
   private boolean taking = true; // whether the new owner is accepting data
 
@@ -75,13 +75,13 @@ final class HandoffReadiness {
     return Stream.concat(owners().stream(), newOwner().stream()).toList();
   }
 
-  void stands(NodeId owner, OwnerState answer) {
-    stands.put(owner, answer);
+  void recordState(NodeId owner, OwnerState answer) {
+    ownerStates.put(owner, answer);
   }
 
   /** Records that an owner did not respond. */
   void silent(NodeId owner) {
-    stands.remove(owner);
+    ownerStates.remove(owner);
   }
 
   void filled(boolean isFilled) {
@@ -97,7 +97,7 @@ final class HandoffReadiness {
 
   /** Returns the largest size of the range that any owner has reported. */
   long bytes() {
-    return stands.values().stream().mapToLong(OwnerState::bytes).max().orElse(0);
+    return ownerStates.values().stream().mapToLong(OwnerState::bytes).max().orElse(0);
   }
 
   /**
@@ -105,7 +105,7 @@ final class HandoffReadiness {
    * is in progress or was abandoned.
    */
   boolean isSealed() {
-    return stands.values().stream()
+    return ownerStates.values().stream()
         .anyMatch(one -> one.sealed() && one.replicaSet().epoch() == replicaSet.epoch());
   }
 
@@ -132,7 +132,7 @@ final class HandoffReadiness {
   }
 
   private boolean knows(NodeId one, NodeId other) {
-    OwnerState answer = stands.get(one);
+    OwnerState answer = ownerStates.get(one);
     return answer != null && isCurrent(answer) && answer.comparedWith().contains(other);
   }
 
@@ -143,7 +143,7 @@ final class HandoffReadiness {
   /** Returns what prevents the next replica set from being proposed, or empty if nothing does. */
   Optional<String> missing() {
     Set<NodeId> silent = new TreeSet<>(owners());
-    silent.removeAll(stands.keySet());
+    silent.removeAll(ownerStates.keySet());
     Set<NodeId> unaware = nodes(one -> !isCurrent(one));
     Set<NodeId> catchingUp = nodes(one -> !one.caughtUp());
     Set<NodeId> split = toCompare();
@@ -166,7 +166,7 @@ final class HandoffReadiness {
 
   /** Returns whether all required owners have responded. */
   boolean haveAllOwnersResponded() {
-    return stands.keySet().containsAll(owners());
+    return ownerStates.keySet().containsAll(owners());
   }
 
   /**
@@ -184,14 +184,14 @@ final class HandoffReadiness {
   boolean isOnlyBeingFilled() {
     boolean owners =
         haveAllOwnersResponded()
-            && stands.values().stream().allMatch(one -> isCurrent(one) && one.caughtUp())
+            && ownerStates.values().stream().allMatch(one -> isCurrent(one) && one.caughtUp())
             && toCompare().isEmpty();
     return newOwner().isPresent() && !filled && owners && !isSealed();
   }
 
   private Set<NodeId> nodes(java.util.function.Predicate<OwnerState> is) {
     Set<NodeId> nodes = new HashSet<>();
-    stands.forEach(
+    ownerStates.forEach(
         (node, answer) -> {
           if (is.test(answer)) {
             nodes.add(node);

@@ -318,7 +318,7 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
     }
     if (message.reply() instanceof OwnerMessage.OwnerState ownerState) {
       owners.learn(ownerState.replicaSet());
-      change.readiness.stands(from, ownerState);
+      change.readiness.recordState(from, ownerState);
     } else if (message.reply() instanceof OwnerMessage.FillStatus fill) {
       change.readiness.filled(fill.filled());
     } else {

@@ -99,9 +99,9 @@ final class ContextReader {
   }
 
   /**
-   * Handles an owner that refused because a change of owners is pending. If that owner has a
-   * replica, the request is repeated with {@code ANY_EPOCH}. A replica serves such reads even while
-   * it is sealed (blocked until the change is decided).
+   * Handles an owner that refused the request because the range is changing owners. If that owner
+   * still has a replica, the request is repeated with {@code ANY_EPOCH}. This flag makes the
+   * replica serve the read without waiting for the change to be decided.
    */
   void sealed(NodeId from, PeerMessage.PeerResponse refusal) {
     if (Retry.hasReplica(refusal)) {

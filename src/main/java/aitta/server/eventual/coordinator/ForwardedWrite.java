@@ -28,8 +28,8 @@ final class ForwardedWrite extends WriteCoordinator {
   private final long assignUntil;
 
   /**
-   * The id of the latest approval request. Each request gets a new id, so that a duplicated
-   * approval cannot apply to a later version.
+   * The id of the latest request that asks the forwarding node to approve a version. Each request
+   * gets a new id, so that a duplicated approval message cannot approve a later version.
    */
   private long id;
 
@@ -67,9 +67,12 @@ final class ForwardedWrite extends WriteCoordinator {
   }
 
   /**
-   * Refuses the forwarded write, so that the forwarding node tries another owner. The forwarding
-   * node knows which versions this node has created for the write, and has the next owner supersede
-   * them.
+   * Sends a refusal to the node that forwarded this write, which then forwards the write to another
+   * owner.
+   *
+   * <p>This node may already have stored a version for the write, but that version does not become
+   * a duplicate. The forwarding node had to approve the version first, so it knows the version's id
+   * and instructs the next owner to overwrite it.
    */
   private static Coordinator handBack(
       CoordinatorActor.Accept origin, VersionRequester.Refused refused) {
@@ -97,7 +100,10 @@ final class ForwardedWrite extends WriteCoordinator {
     assignAsOwner(replaced, RangeReplica.Mode.Prepare.INSTANCE);
   }
 
-  /** Asks the forwarding node to approve each new version. */
+  /**
+   * Asks the forwarding node to approve a newly assigned version, which confirms that the client is
+   * still waiting. A version that is already approved is replicated instead.
+   */
   @Override
   Coordinator assigned(AssignedVersion version) {
     if (approved != null && approved.dot().equals(version.dot())) {

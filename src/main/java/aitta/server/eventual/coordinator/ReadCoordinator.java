@@ -46,9 +46,11 @@ final class ReadCoordinator implements Coordinator {
       // Requests that have not been sent because no memory was available for their responses.
       new ArrayList<>();
 
-  // Owners that are sealed for a pending change of owners. They are read without an epoch check.
+  // Owners that refused the read because the range is changing owners. They are asked again with
+  // ANY_EPOCH, which skips that check.
   private final Set<NodeId> sealed = new HashSet<>();
-  // The id of the requests for the hints of sealed owners. It is 0 until the first such request.
+  // The id of the requests that fetch hints from the owners in the set above. It is 0 until the
+  // first of these requests is sent.
   private long hintsId;
 
   private ReadCoordinator(CoordinatorContext shared, Request.Read request, RunningRequest running) {
@@ -223,10 +225,10 @@ final class ReadCoordinator implements Coordinator {
       running.answer(
           new Outcome.ReadDone(answer.merged(), answer.answered(), route.owners().size(), false));
       if (sealed.isEmpty() && shared.clock().nanos() - running.deadlineNanos() < 0) {
-        // Read repair is skipped if a replica is sealed for a change of owners, because such a
-        // replica accepts no writes. Read repair is also skipped after the deadline: this process
-        // may have been paused, and a repair could resurrect values whose tombstones were
-        // garbage-collected meanwhile.
+        // Skip read repair if an owner is blocked by a pending change of owners, because its
+        // replica accepts no writes. Also skip it after the deadline. This process may have been
+        // paused for a long time, and the values that it read may have been deleted and their
+        // tombstones garbage-collected. A repair would then resurrect the values.
         answer.repairs().forEach(stale -> repair(stale, answer.merged()));
       }
     } else {

@@ -34,7 +34,7 @@ public final class ReadMemory {
 
   /**
    * The size limit, in bytes, for the response to an initial request when the memory budget is
-   * exhausted. Such a small response needs no reservation.
+   * exhausted. Responses up to this size need no memory reservation.
    */
   static final int SMALL = 64 << 10;
 

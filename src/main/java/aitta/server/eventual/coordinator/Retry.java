@@ -76,9 +76,10 @@ final class Retry implements Coordinator {
   }
 
   /**
-   * Returns whether a sloppy request must stop waiting for a change of owners. The change usually
-   * takes milliseconds, but a partition can delay it indefinitely. A sloppy request therefore waits
-   * for the change only as long as it would wait for an unresponsive owner.
+   * Returns whether a request with a sloppy quorum has waited long enough for a pending change of
+   * owners, and should proceed without the result. The change usually takes milliseconds, but a
+   * partition can delay it indefinitely. The request therefore waits only as long as it would wait
+   * for an unresponsive owner. Always returns false for a strict request.
    */
   static boolean hasWaitedEnough(
       CoordinatorContext shared, Request request, RunningRequest running) {
@@ -98,7 +99,7 @@ final class Retry implements Coordinator {
 
   /**
    * Returns whether an owner that refused because of a change of owners still has a replica of the
-   * range. Such a replica serves reads that are sent with {@code ANY_EPOCH}.
+   * range. If so, the replica can be read by repeating the request with {@code ANY_EPOCH}.
    */
   static boolean hasReplica(PeerMessage.PeerResponse refusal) {
     return ((PeerMessage.Refused) refusal).reason() != PeerMessage.Reason.NOT_OWNER;

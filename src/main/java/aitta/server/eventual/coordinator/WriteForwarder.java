@@ -27,10 +27,10 @@ import java.util.concurrent.TimeUnit;
  */
 final class WriteForwarder implements Coordinator {
   /**
-   * Once an owner has reported progress on a forwarded write, this node waits up to this many times
-   * longer for it. The longer wait avoids switching to another owner, which would create a second
-   * version of the write. The wait is capped at three quarters of the remaining time, so that a
-   * stalled owner cannot use up the whole timeout.
+   * The factor by which this node extends its timeout for an owner that has reported progress on a
+   * forwarded write. Waiting longer is better than switching to another owner, which would create a
+   * second version of the write. The wait is capped at three quarters of the remaining time, so
+   * that a stalled owner cannot use up the whole timeout.
    */
   private static final int WORK_TIMEOUT_FACTOR = 6;
 
@@ -246,14 +246,14 @@ final class WriteForwarder implements Coordinator {
   }
 
   /**
-   * Handles the outcome that an owner reports. If a second owner has been tried in the meantime,
-   * the client gets its response only when that second owner has responded or timed out. Otherwise,
-   * the second owner could still assign a version that becomes a sibling of the client's next
-   * write.
+   * Handles the outcome that an owner reports for the forwarded write.
    *
-   * <p>A reported success is final, but a reported refusal is not. Suppose that A is slow, so this
-   * node approves B's version, and B stores it. If A then reports too many siblings, the client
-   * must not get that refusal.
+   * <p>Suppose that owner A was slow, so this node has also forwarded the write to owner B, and now
+   * A reports. The client gets its response only after B has responded or timed out. Otherwise B
+   * could still store a version after the client's next write, and the two would become siblings.
+   *
+   * <p>A success from A is final, but a refusal is not. If this node has approved B's version, B
+   * may have stored it, so the client must not be informed that the write was refused.
    */
   private Coordinator settle(NodeId by, Outcome outcome) {
     boolean isDone = settled instanceof Outcome.WriteDone;
@@ -281,9 +281,11 @@ final class WriteForwarder implements Coordinator {
 
   /**
    * Handles an owner's progress report by extending the timeout for that owner. If the owner asks
-   * for approval of a version, this method approves it unless the client has disconnected. The
-   * owner has already determined which versions the write supersedes, so an approved write cannot
-   * overwrite later writes.
+   * for permission to store a version, this method grants it unless the client has disconnected.
+   *
+   * <p>The owner chooses the versions to overwrite before it asks. Those versions therefore existed
+   * while the client was still waiting, and a delayed write cannot overwrite the client's later
+   * writes.
    */
   private Coordinator onProgress(PeerMessage.InProgress progress) {
     asked = asked.working(shared.clock().nanos());

@@ -98,8 +98,9 @@ public final class AdmissionQueue {
   static final int USUAL = 64;
 
   /**
-   * The maximum number of requests that are being refused without queueing at the same time. A
-   * quarter of the concurrency limit applies instead if that is lower.
+   * The maximum number of overload refusals that may be in progress at once. Further requests are
+   * queued instead of being refused immediately. A quarter of the concurrency limit applies if that
+   * is lower.
    */
   static final int REFUSED = 16;
 
@@ -209,8 +210,11 @@ public final class AdmissionQueue {
     late.forEach(permit -> permit.complete(false));
   }
 
-  /** Returns whether more than {@link #USUAL} requests are queued. */
-  synchronized boolean isCrowded() {
+  /**
+   * Returns whether the queue is long, which means that more than {@link #USUAL} requests are
+   * waiting.
+   */
+  synchronized boolean hasLongBacklog() {
     return waiting.size() > USUAL;
   }
 
@@ -266,7 +270,8 @@ public final class AdmissionQueue {
     if (running >= limit || firstWaiting() == null) {
       return null;
     }
-    Permit next = isCrowded() && waiting.peek().hasLittleTime() ? takeNewest() : waiting.poll();
+    Permit next =
+        hasLongBacklog() && waiting.peek().hasLittleTime() ? takeNewest() : waiting.poll();
     next.counted = Counted.RUNNING;
     running++;
     return next;

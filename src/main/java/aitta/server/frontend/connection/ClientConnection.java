@@ -24,9 +24,9 @@ public final class ClientConnection {
   private static final IntConsumer NO_WATCHER = bytes -> {};
 
   /**
-   * If a client closes the connection within this time after sending its last bytes, it has not
-   * timed out, because client timeouts are longer. The client has either half-closed the connection
-   * or wants no response, so its request is still executed.
+   * Distinguishes a client that has timed out from one that closes its side right after sending a
+   * request. A close within this time after the client's last bytes cannot be a timeout, because
+   * client timeouts are longer, so the request is still executed.
    */
   static final Duration AT_ONCE = Duration.ofMillis(100);
 
@@ -82,8 +82,8 @@ public final class ClientConnection {
 
   /**
    * Reads the socket and returns whether the client is still connected. A client that has closed
-   * only its sending side counts as disconnected, because the two cases look the same. A close that
-   * follows more than 64 KiB of unread input is not detected.
+   * only its sending side counts as disconnected, because TCP reports a half-close and a full close
+   * in the same way. A close that follows more than 64 KiB of unread input is not detected.
    */
   public synchronized boolean isWaiting() {
     while (!ended && unread.size() < MAX_UNREAD && read() > 0) {
@@ -93,10 +93,13 @@ public final class ClientConnection {
   }
 
   /**
-   * Returns whether the client's request should still be executed. Unlike {@link #isWaiting}, this
-   * method also returns true if the client closed the connection right after sending its last
-   * bytes. Such a client has not given up, because a client that times out waits for some time
-   * first.
+   * Returns whether the client's request should still be executed. That is the case if the client
+   * is still connected, or if it closed the connection within {@link #AT_ONCE} of sending the
+   * request.
+   *
+   * <p>Some clients send a request and immediately close their sending side, but still want the
+   * request executed. A later close most likely means that the client has timed out and abandoned
+   * the request.
    */
   public synchronized boolean hasNotGivenUp() {
     return isWaiting() || endedAtOnce;
@@ -298,7 +301,8 @@ public final class ClientConnection {
     boolean isIdle = nowNanos - usedNanos >= idleTimeout.toNanos();
     boolean isLate =
         awaitsHead
-            // If the protocol layer is not waiting for input, the delay is not the client's fault.
+            // Blame the client only if the protocol layer has consumed all input and is waiting for
+            // more.
             && starved
             && nowNanos - headNanos >= headTimeout.toNanos();
     if (isAnswering

@@ -27,7 +27,8 @@ public final class ConnectionAdmission {
   private AdmissionQueue queue; // null if requests bypass admission control
   private Heads heads;
   private AdmissionQueue.Permit permit; // the next request's permit, or null
-  private AdmissionQueue.Permit unclaimed; // the permit that was already granted at the last sweep
+  // The granted permit that the previous call of sweep() saw, or null.
+  private AdmissionQueue.Permit unclaimed;
 
   ConnectionAdmission(ClientConnection connection) {
     this.connection = connection;
@@ -59,7 +60,8 @@ public final class ConnectionAdmission {
     // Under overload, the first request of a connection may wait only half as long, because it has
     // already spent an unknown time in the operating system's accept queue.
     Duration whole = heads.maxWait(head);
-    Duration maxWait = isFirst && queue.isCrowded() ? Duration.ofNanos(whole.toNanos() / 2) : whole;
+    Duration maxWait =
+        isFirst && queue.hasLongBacklog() ? Duration.ofNanos(whole.toNanos() / 2) : whole;
     current.refuseAfter(maxWait);
     current.thenRun(() -> onCompleted(current, isFirst ? head : null, maxWait));
   }
@@ -105,9 +107,10 @@ public final class ConnectionAdmission {
   }
 
   /**
-   * Releases a granted permit if no request has claimed it since the previous call of this method.
-   * A permit stays unclaimed when the input contains no valid request and the HTTP layer cannot
-   * report the error, because it is still streaming an earlier response.
+   * Releases an admission permit that was already granted at the previous call of this method, and
+   * that no parsed request has taken over since. Without this periodic check, the permit would leak
+   * if the input is not a valid request and the HTTP layer cannot report the error yet, because it
+   * is still streaming an earlier response.
    */
   void sweep() {
     if (permit == unclaimed) {

@@ -19,15 +19,16 @@ final class BufferedRows {
   static final BufferedRows NONE = new BufferedRows(List.of(), null, 0);
 
   /**
-   * The number of bytes that each row counts towards the buffer limits ("weight"), in addition to
-   * its actual size. The value is far above the heap overhead of a row, to limit the number of
-   * rows: every read searches all of them.
+   * The fixed overhead, in bytes, that is added to each row's size when the buffer's size
+   * ("weight") is computed. The value is far above the real heap overhead. It keeps the number of
+   * buffered rows low, because every read searches all of them.
    */
   private static final int ROW_WEIGHT = 256;
 
   /**
-   * The size limit of one table's buffer, including {@link #ROW_WEIGHT}. It fits 128 small rows, or
-   * the rows of 15 writes of 1 KiB.
+   * The maximum size of one table's write buffer, in bytes. Each row counts with its key, its value
+   * and a fixed overhead of {@link #ROW_WEIGHT} bytes. The buffer therefore holds at most 128 rows,
+   * or about 15 client writes of 1 KiB, each of which changes several rows.
    */
   private static final int MAX_WEIGHT = 32 << 10;
 
@@ -81,9 +82,10 @@ final class BufferedRows {
 
   /**
    * Returns whether a table that stores a Raft log may keep this buffer even though it exceeds the
-   * normal limit. A busy Raft log deletes an entry a few events after writing it, so a buffered
-   * entry never has to reach RocksDB. The exception does not apply to small rows, because they are
-   * cheap to write and every scan has to search the whole buffer.
+   * normal limit. A busy Raft log deletes each entry soon after writing it. With a larger buffer,
+   * the entry is deleted while it is still in memory, and never has to be written to RocksDB.
+   * Buffers of small rows get no exception, because small rows are cheap to write, and many rows
+   * would slow down every scan.
    *
    * @param others the total size of the buffers of all other tables
    */

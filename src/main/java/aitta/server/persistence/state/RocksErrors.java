@@ -23,7 +23,7 @@ final class RocksErrors {
       Pattern.compile("[0-9]{6,}\\.(?:sst|blob): No such file or directory");
   private static final String REMEDY =
       ". Restore the file if you can; otherwise move the directory away and"
-          + " restart. The node then starts empty and is refilled from the other replicas";
+          + " restart. The node then starts empty and copies its data from the other replicas";
 
   /**
    * Status codes that RocksDB returns when a corrupt file looks like an incompatible version or

@@ -10,8 +10,9 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteOptions;
 
 /**
- * Copies a store row by row, to get rid of corrupt files that belong to dropped tables. Compaction
- * would fail on such files, whereas this copy reads very little of them.
+ * Copies a store row by row, to get rid of corrupt files that belong to dropped tables. RocksDB's
+ * compaction would read those files completely and fail. This copy reads only live rows, and so
+ * skips almost all of their contents.
  */
 final class StateCopy {
   private StateCopy() {}

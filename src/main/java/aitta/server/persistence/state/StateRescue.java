@@ -89,7 +89,9 @@ public final class StateRescue {
     if (!isMissing(directory)) {
       Folders.delete(copy);
       if (!ManifestCheck.isComplete(directory)) {
-        return false; // A copy would hide the fact that the manifest is incomplete.
+        // A copy would get a new, complete manifest, and the next start could no longer detect that
+        // data may be missing.
+        return false;
       }
       try {
         try (StateStore store = StateStore.open(directory, settings, Set.of(), false)) {
@@ -101,9 +103,11 @@ public final class StateRescue {
         LOG.error(
             "Cannot rewrite the store to remove its corrupt files: {}. No data was dropped, but"
                 + " compaction is disabled, so the store will grow and slow down. If the disk is"
-                + " full, free some space. If data is corrupt, restore an earlier backup, or read"
-                + " all data, accept the loss and restart. If this error recurs, export the data"
-                + " and import it into an empty node.",
+                + " full, free some space. If data is corrupt, either restore an earlier backup or"
+                + " salvage the readable data: run 'aitta export' so that the node finds all"
+                + " damage, run 'aitta repair --accept-loss' to discard the damaged objects, and"
+                + " restart the node. If this error recurs, export the data and import it into an"
+                + " empty node.",
             e.getMessage());
         return false;
       }

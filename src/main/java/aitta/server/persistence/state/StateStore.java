@@ -366,8 +366,8 @@ public final class StateStore implements RowStore, AutoCloseable {
   }
 
   /**
-   * Drops the tables that still have an SST file but no {@link TableMark}. These tables were
-   * already dropped once, but corruption prevented their files from being deleted.
+   * Drops again the tables that were dropped earlier but still have an SST file, because corruption
+   * prevented its deletion. These tables are recognized by their missing {@link TableMark}.
    */
   void dropLeftovers() {
     for (TableId table : LiveFiles.firstTables(rocks)) {

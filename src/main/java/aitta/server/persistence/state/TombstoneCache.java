@@ -19,8 +19,8 @@ import java.util.List;
  */
 final class TombstoneCache {
   /**
-   * A scan stops updating the shared cache once this many rows have been written since its
-   * snapshot.
+   * The maximum number of writes that are tracked for one open scan. Beyond it, the scan cannot
+   * know which key ranges are still empty, so it stops adding them to the shared cache.
    */
   private static final int MAX_TRACKED_PUTS = 16_384;
 

@@ -59,7 +59,8 @@ final class Reimport {
   private final RateLimiter limiter;
   private final CheckpointReader state;
   private final Map<Integer, TableId> replicas = new HashMap<>(); // by range
-  // by range, the last round of tombstone garbage collection that the orphaned replica applied
+  // For each range, the number of the last round of tombstone garbage collection that the orphaned
+  // replica applied.
   private final Map<Integer, Long> collections = new HashMap<>();
   private final UnclaimedData unclaimed;
   private final int ranges;
@@ -92,8 +93,8 @@ final class Reimport {
   }
 
   /**
-   * Offers all orphaned hints and replicas to the owners, and returns once every key has been
-   * handled.
+   * Compares all orphaned hints and replicas with the current owners, and re-imports what the
+   * owners lack. Returns once every key has been handled.
    */
   void run() throws InterruptedException {
     for (Map.Entry<TableId, TableMark> replica : state.newest(TableId.RANGE).entrySet()) {

@@ -23,6 +23,11 @@ enum ReimportDecision {
   /**
    * Decides whether re-importing the siblings of a key is necessary and safe.
    *
+   * <p>A version that the owner lacks has either never reached the owner, or was deleted by a
+   * tombstone that has since been garbage-collected. The second case is ruled out if the version is
+   * newer than {@code keptSinceMillis}, or if the owner has collected no tombstones since the
+   * node's removal.
+   *
    * @param held the siblings in the removed node's old data directory
    * @param known the siblings that a current owner has
    * @param oldCollections the number of the last round of tombstone garbage collection that the old

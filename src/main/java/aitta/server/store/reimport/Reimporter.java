@@ -98,12 +98,13 @@ public final class Reimporter {
 
   private void offer(Path folder) throws InterruptedException {
     try {
-      // Read the ring first. This rejects a folder in an unknown format before its state store is
-      // opened.
+      // Read the folder's ring file first, so that a folder in an unknown format is rejected before
+      // its state store is opened.
       Optional<Ring> old = OrphanedFolders.ring(folder);
       if (old.isEmpty() || !old.get().isSameRing(shared.owners().ring())) {
         LOG.warn(
-            "Orphaned data in {} is from another ring, and is not re-imported. Move the folder out of the data directory once you no longer need it",
+            "Orphaned data in {} is not re-imported, because it does not belong to this cluster's"
+                + " ring. Move the folder out of the data directory once you no longer need it",
             folder);
         return;
       }
@@ -122,7 +123,9 @@ public final class Reimporter {
         throw new InterruptedException();
       }
       LOG.error(
-          "Orphaned data in {} cannot be re-imported. Keep the folder: it has the only copy of any writes that only this node accepted",
+          "Orphaned data in {}, which this node stored before it was removed from the cluster,"
+              + " cannot be re-imported. Keep the folder, because it may hold writes that no other"
+              + " node has. The node tries again when it next starts",
           folder,
           e);
     }
@@ -154,13 +157,22 @@ public final class Reimporter {
     OrphanedFolders.close(folder, text);
     if (unclaimed.count() > 0) {
       LOG.error(
-          "Orphaned data in {}: {}. The keys that are left, such as {}, were not re-imported because they may have been deleted since; only that folder has them. To restore them, run 'aitta import' on the per-bucket files in {}",
+          "Orphaned data in {}, which this node stored before it was removed from the cluster, was"
+              + " only partly re-imported: {}. The keys that are left, such as {}, have values"
+              + " that the cluster lacks. Clients may have deleted those values after the"
+              + " node's removal, and re-importing them would undo the deletes. The values are"
+              + " saved in {}, one file per bucket. To review them, load each file into a new"
+              + " bucket with 'aitta import'; importing into the original bucket would overwrite"
+              + " its current values",
           folder,
           text,
           unclaimed.examples(),
           OrphanedFolders.list(folder));
     } else {
-      LOG.warn("Orphaned data in {} is re-imported, and can be deleted: {}", folder, text);
+      LOG.warn(
+          "Orphaned data in {} has been re-imported into the cluster ({}). You can delete the folder",
+          folder,
+          text);
     }
   }
 }

@@ -77,8 +77,8 @@ record AtMostOnce(RequestExecutor executor, IntSupplier n, AllOrNothing allOrNot
         replies.writeBytes(runNext(commands.get(i), objects, maxBytes - replies.size()));
       }
     } catch (EntryFullException | SlowRequestException | DoesNotFitException e) {
-      // The failed command was rolled back. The sender resubmits it as the first command of its
-      // next request.
+      // The command that threw was rolled back. The sender sees that its reply is missing, and
+      // resubmits it as the first command of a new request.
     }
     Outcome all = new Outcome.CommandsDone(replies.toByteArray());
     objects.rows().beyondLimit(() -> keepIfNeeded(request, all, objects, before));

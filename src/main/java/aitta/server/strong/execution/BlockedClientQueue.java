@@ -22,13 +22,15 @@ import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
 
 /**
- * The clients that are blocked at the leader of a range in commands such as {@code BLPOP}. An entry
- * that changes an object also serves the clients that are blocked on it, in arrival order.
+ * The clients that are blocked at the leader of a range in commands such as {@code BLPOP}. When a
+ * request changes an object, the commands of the clients that are blocked on that object are
+ * re-executed in arrival order, within the same Raft entry.
  *
- * <p>An element that is popped for a client on a dead node is lost. A client is therefore served
- * only if its node has sent a message very recently. Otherwise the leader first checks that the
- * node is alive, and later clients wait for that check. Clients on unreachable nodes are skipped.
- * Confined to the replica's actor.
+ * <p>Each client is connected to some node, which relays its command. An element that is popped for
+ * a client on a dead node is lost. The leader therefore serves a client only if the client's node
+ * has sent a message very recently. Otherwise the leader first performs a <em>liveness check</em>:
+ * it asks the node to resend the command, and later clients wait for the result. Clients on
+ * unreachable nodes are skipped. Only the replica's actor may use this class.
  */
 final class BlockedClientQueue {
   /** Maximum number of blocked clients per range. */
@@ -68,9 +70,10 @@ final class BlockedClientQueue {
   private final Map<Long, BlockedClient> byClient = new HashMap<>();
   private final Map<Key, TreeSet<BlockedClient>> byKey = new HashMap<>();
   private final Map<NodeId, Long> heardNanos = new HashMap<>();
-  private final Set<NodeId> probed = new HashSet<>(); // nodes with a pending liveness check
-  private final Set<NodeId> unreachable = new HashSet<>(); // nodes that have become unreachable
-  // the keys that have changed since the leader last tried to serve the clients blocked on them
+  // The nodes that have been asked to confirm that they are alive, and have not responded yet.
+  private final Set<NodeId> probed = new HashSet<>();
+  private final Set<NodeId> unreachable = new HashSet<>();
+  // The keys that have changed since the leader last tried to serve the clients blocked on them.
   private final Set<Key> changed = new LinkedHashSet<>();
   private long bytes;
 
@@ -112,7 +115,8 @@ final class BlockedClientQueue {
   }
 
   /**
-   * Returns whether a liveness check of {@code node} is pending. Null stands for the local node.
+   * Returns whether the leader is waiting for {@code node} to confirm that it is alive. Null stands
+   * for the local node.
    */
   boolean isBeingProbed(NodeId node) {
     return probed.contains(node);
@@ -136,8 +140,8 @@ final class BlockedClientQueue {
   }
 
   /**
-   * Drops the blocked clients of the nodes that did not respond to the liveness check. If such a
-   * node is alive after all, it resends their commands.
+   * Drops the blocked clients of every node that was asked to confirm that it is alive and did not
+   * respond in time. A node that was only slow resends its clients' commands later.
    */
   void onLivenessTimeout() {
     for (BlockedClient blocked : List.copyOf(byClient.values())) {
@@ -214,8 +218,9 @@ final class BlockedClientQueue {
         () -> {
           long before = objects.changes();
           Outcome outcome = executor.apply(run, objects);
-          // Store empty replies and errors too. Otherwise an earlier attempt that is still in
-          // flight could pop an element that no client receives.
+          // Store the reply for retries even if it is empty or an error. Otherwise a delayed
+          // duplicate of this command could run after the client has its reply, and pop an element
+          // that no client receives.
           boolean isKept = objects.changes() != before || !run.isRead();
           if (isKept && outcome instanceof Outcome.CommandsDone done) {
             objects.blockingReplies().keep(client.id(), client.number(), done.reply());
@@ -271,8 +276,15 @@ final class BlockedClientQueue {
   }
 
   /**
-   * Serves the clients that are blocked on one key. Returns false if a liveness check has to
-   * complete first.
+   * Re-executes the commands, such as {@code BLPOP}, of the clients that are blocked on one key, in
+   * arrival order.
+   *
+   * <p>An element that is popped for a client on a dead node would be lost. If the next client's
+   * node has not sent a message recently, this method therefore asks that node to confirm that it
+   * is alive, and stops.
+   *
+   * @return false if the method stopped to wait for that confirmation, and must be called again for
+   *     this key
    */
   private boolean serve(Key key, ObjectStore objects, BiConsumer<LeaderRequest, Outcome> answer) {
     TreeSet<BlockedClient> queue = byKey.get(key);
@@ -304,8 +316,9 @@ final class BlockedClientQueue {
   }
 
   /**
-   * Returns whether the client's blocking timeout has expired. Such a client has made its final
-   * attempt, possibly at another leader, so the request queued here is stale.
+   * Returns whether the timeout of the client's blocking command has expired. The client's node has
+   * then already made a final attempt, possibly at another leader, so the request in this queue
+   * must not be executed.
    */
   private boolean hasTimedOut(BlockedClient blocked) {
     long waited = TimeUnit.NANOSECONDS.toMillis(clock.nanos() - blocked.sinceNanos());

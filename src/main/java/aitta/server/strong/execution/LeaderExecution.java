@@ -182,10 +182,11 @@ public final class LeaderExecution {
   }
 
   /**
-   * Delays a blocking request until the leader knows whether an earlier blocked client's node is
-   * alive. If the request comes from that very node, the node is asked to resend it instead. The
-   * resend proves that the node is alive; a delayed request would leave the node silent, and it
-   * would be considered dead.
+   * Delays a blocking request while the leader checks whether the node of an earlier blocked client
+   * is alive, so that the request does not overtake that client.
+   *
+   * <p>A request from the node that is being checked is not delayed. Instead, the node is asked to
+   * resend the request, because the resent message proves that the node is alive.
    */
   private void hold(LeaderRequest request) {
     // A request with id 0 is never resent, so it must be held.
@@ -261,17 +262,17 @@ public final class LeaderExecution {
   }
 
   /**
-   * Cancels and redirects the long-running request if this node has lost the leadership, or if the
-   * Raft log position reserved for the request has been taken. Other entries may then have changed
-   * the data that the request has read.
+   * Cancels and redirects the long-running request if this node has lost the leadership, or if
+   * another entry now occupies the Raft log position that was reserved for the request. In both
+   * cases, other entries may have changed the data that the request has read.
    *
    * @param position the Raft log position of the next proposal, or null if no proposal can be made
    *     now
    */
   public void cancelIfPositionLost(boolean leads, Position position) {
     if (!leads) {
-      // The request must be checked for duplicates again, because another leader may execute it
-      // meanwhile.
+      // Forget that the next request is slow, so that it passes the duplicate check again. Another
+      // leader may execute the request before this node leads again.
       slow = null;
     }
     if (longRunning != null
@@ -290,8 +291,8 @@ public final class LeaderExecution {
 
   /**
    * Redirects the requests whose deadlines have passed. Usually their senders have already given
-   * up. After a clock stall, however, a new request can wrongly appear expired, and the redirect
-   * makes its sender retry.
+   * up. After this node's clock has stalled, however, a new request can wrongly appear expired. A
+   * redirect makes the sender retry, whereas dropping the request would make it time out.
    */
   public void redirectExpired(long nowNanos) {
     sweptAtNanos = nowNanos;
@@ -398,9 +399,9 @@ public final class LeaderExecution {
 
   private void runAll(ObjectStore objects, List<PendingResponse> answers) {
     long begunNanos = clock.nanos();
-    // As in Redis, blocked clients are served after each command of a pipeline. Their responses
-    // carry no Pub/Sub notifications. Those belong to the pipeline's own response, which must wait
-    // until its published messages are delivered.
+    // As in Redis, blocked clients are served after each command of a pipeline. Any pending Pub/Sub
+    // notifications stay with the pipeline's own response, because that response must not be sent
+    // until the pipeline's published messages have been delivered.
     BooleanSupplier betweenCommands =
         () -> {
           blockedClients.serve(

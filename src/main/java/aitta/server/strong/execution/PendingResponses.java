@@ -113,8 +113,9 @@ public final class PendingResponses {
   }
 
   /**
-   * Fails the requests of a proposal that was rejected or whose fate is unknown. Requests that are
-   * safe to retry are redirected; the others get an error that reports an unknown outcome.
+   * Fails the requests of a proposed Raft entry that was rejected, or that may or may not be
+   * committed later. Requests that are safe to retry are redirected. The other requests get an
+   * error which says that the write may have taken effect.
    */
   public void lost(Position at, boolean mayBeDecided, NodeId leader) {
     if (at != null && at.equals(proposedAt)) {

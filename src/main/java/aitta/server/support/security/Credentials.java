@@ -234,9 +234,9 @@ public final class Credentials implements AutoCloseable {
 
   /**
    * Warns about secrets and keys that are world-readable, and about a tokens file that is
-   * world-writable. Such files are still accepted, because containers mount root-owned files with
-   * mode 0644 and have no other users. Group permissions are not checked, because a group is the
-   * usual way to share these files with a node.
+   * world-writable. The node still uses the files, because containers usually mount them with mode
+   * 0644 and have no other users. Group permissions are not checked, because a group is the usual
+   * way to share these files with a node.
    */
   private static final class FileAccess {
     private FileAccess() {}

@@ -57,8 +57,10 @@ final class PeerConnections {
   private final Deque<Connection> pending = new ArrayDeque<>();
 
   /**
-   * Maps each authenticated connection to the local TLS identity whose trusted CAs last accepted
-   * the peer's certificate. The value is null until the first check.
+   * The connections that have completed their TLS handshake. Each maps to the credentials
+   * (certificate and trusted CAs) against which {@link #closeUntrusted} last verified the peer, or
+   * to null before the first verification. A peer is verified again only after this node has
+   * reloaded its credentials.
    */
   private final Map<Connection, TlsIdentity> authenticated = new LinkedHashMap<>();
 

@@ -27,9 +27,9 @@ class HandoffReadinessTest {
   }
 
   private void allAreCompared() {
-    readiness.stands(A, ownerState(CURRENT, false, true, B, C));
-    readiness.stands(B, ownerState(CURRENT, false, true, C));
-    readiness.stands(C, ownerState(CURRENT, false, true));
+    readiness.recordState(A, ownerState(CURRENT, false, true, B, C));
+    readiness.recordState(B, ownerState(CURRENT, false, true, C));
+    readiness.recordState(C, ownerState(CURRENT, false, true));
   }
 
   @Test
@@ -50,11 +50,11 @@ class HandoffReadinessTest {
   void replicaSetChangeWaitsUntilEveryPairOfReplicasHasSynchronized() {
     readiness.filled(true);
     allAreCompared();
-    readiness.stands(B, ownerState(CURRENT, false, true));
+    readiness.recordState(B, ownerState(CURRENT, false, true));
     assertThat(readiness.toCompare()).containsExactly(B);
     assertThat(readiness.proposal()).isEmpty();
     // It is enough that one of the two owners reports the synchronization.
-    readiness.stands(C, ownerState(CURRENT, false, true, B));
+    readiness.recordState(C, ownerState(CURRENT, false, true, B));
     assertThat(readiness.proposal()).contains(NEXT);
   }
 
@@ -65,10 +65,10 @@ class HandoffReadinessTest {
     readiness.silent(C);
     assertThat(readiness.missing())
         .hasValueSatisfying(why -> assertThat(why).contains("no answer"));
-    readiness.stands(C, ownerState(CURRENT, false, false));
+    readiness.recordState(C, ownerState(CURRENT, false, false));
     assertThat(readiness.missing())
         .hasValueSatisfying(why -> assertThat(why).contains("caught up"));
-    readiness.stands(C, ownerState(new ReplicaSet(7, 2, List.of(A, B, C)), false, true));
+    readiness.recordState(C, ownerState(new ReplicaSet(7, 2, List.of(A, B, C)), false, true));
     assertThat(readiness.missing())
         .hasValueSatisfying(why -> assertThat(why).contains("another epoch"));
     assertThat(readiness.proposal()).isEmpty();
@@ -78,22 +78,22 @@ class HandoffReadinessTest {
   void replicaSetChangeDoesNotWaitForNodesThatHaveLeftTheRing() {
     readiness = new HandoffReadiness(CURRENT, Optional.of(NEXT), Set.of(C));
     readiness.filled(true);
-    readiness.stands(A, ownerState(CURRENT, false, true, B));
-    readiness.stands(B, ownerState(CURRENT, false, true));
+    readiness.recordState(A, ownerState(CURRENT, false, true, B));
+    readiness.recordState(B, ownerState(CURRENT, false, true));
     assertThat(readiness.owners()).containsExactly(A, B);
     assertThat(readiness.proposal()).contains(NEXT);
   }
 
   @Test
   void currentReplicaSetIsProposedAgainToFinishAnAbandonedPaxosRound() {
-    readiness.stands(A, ownerState(CURRENT, true, true));
+    readiness.recordState(A, ownerState(CURRENT, true, true));
     assertThat(readiness.proposal()).contains(NextReplicaSet.unchanged(CURRENT));
     readiness = new HandoffReadiness(CURRENT, Optional.empty(), Set.of());
     allAreCompared();
     assertThat(readiness.proposal())
         .as("proposal for a range that already has its target owners")
         .isEmpty();
-    readiness.stands(C, ownerState(CURRENT, true, true));
+    readiness.recordState(C, ownerState(CURRENT, true, true));
     assertThat(readiness.proposal()).contains(NextReplicaSet.unchanged(CURRENT));
   }
 
@@ -107,21 +107,21 @@ class HandoffReadinessTest {
     assertThat(readiness.newOwner()).contains(D);
     assertThat(readiness.formerOwner()).isEmpty();
     readiness.filled(true);
-    readiness.stands(A, ownerState(new ReplicaSet(7, 1, List.of(A)), false, true));
+    readiness.recordState(A, ownerState(new ReplicaSet(7, 1, List.of(A)), false, true));
     assertThat(readiness.proposal()).isPresent();
   }
 
   @Test
   void reportsWhenHandoffIsWaitingOnlyForDataTransferToTheNewReplica() {
     assertThat(readiness.isOnlyBeingFilled()).isFalse(); // no owner has responded yet
-    readiness.stands(A, ownerState(CURRENT, false, true, B, C));
-    readiness.stands(B, ownerState(CURRENT, false, true, C));
+    readiness.recordState(A, ownerState(CURRENT, false, true, B, C));
+    readiness.recordState(B, ownerState(CURRENT, false, true, C));
     assertThat(readiness.isOnlyBeingFilled()).isFalse();
-    readiness.stands(C, ownerState(CURRENT, false, true));
+    readiness.recordState(C, ownerState(CURRENT, false, true));
     assertThat(readiness.isOnlyBeingFilled()).isTrue();
-    readiness.stands(C, ownerState(CURRENT, false, false));
+    readiness.recordState(C, ownerState(CURRENT, false, false));
     assertThat(readiness.isOnlyBeingFilled()).isFalse();
-    readiness.stands(C, ownerState(CURRENT, true, true));
+    readiness.recordState(C, ownerState(CURRENT, true, true));
     assertThat(readiness.isOnlyBeingFilled()).isFalse();
     allAreCompared();
     readiness.filled(true);

@@ -50,7 +50,7 @@ public final class CommandStore {
   private record PendingRequest(Request.RunCommands request, CompletableFuture<Outcome> outcome) {}
 
   /** Receives the Pub/Sub messages and key changes of each committed request. */
-  volatile Consumer<List<Notice>> told = notices -> {};
+  volatile Consumer<List<Notice>> noticeListener = notices -> {};
 
   synchronized void clear() {
     ranges.clear();
@@ -140,7 +140,7 @@ public final class CommandStore {
               notices.addAll(objects.takeNotices());
               return done;
             });
-    told.accept(notices);
+    noticeListener.accept(notices);
     return result;
   }
 

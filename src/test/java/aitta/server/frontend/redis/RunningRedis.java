@@ -72,7 +72,7 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
   public void beforeEach(ExtensionContext context) {
     backend.reset();
     store.clear();
-    store.told = notices -> channels.of(0).tell(notices, () -> {});
+    store.noticeListener = notices -> channels.of(0).tell(notices, () -> {});
     backend.listScript = request -> CompletableFuture.completedFuture(store.list(request));
     backend.script = store::submit;
     backend.releases = store::release;
