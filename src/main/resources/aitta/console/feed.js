@@ -48,13 +48,13 @@ export function watch(bucket, prefix, refresh, isShown = () => true) {
   }
 
   function take(line) {
-    const told = line ? JSON.parse(line) : {};
-    if (told.cursor) {
+    const feedLine = line ? JSON.parse(line) : {};
+    if (feedLine.cursor) {
       if (since === 'now') {
         keepUp(); // Pick up changes made between loading the page and opening the feed.
       }
-      since = told.cursor;
-    } else if (told.key !== undefined && isShown(told)) {
+      since = feedLine.cursor;
+    } else if (feedLine.key !== undefined && isShown(feedLine)) {
       keepUp();
     }
   }

@@ -110,13 +110,13 @@ function condition(cell, node, differing, seen) {
   if (differing > 0) {
     marks.push(['warn', `${many(differing, 'range')} out of sync`]);
   }
-  const told = node.status === 'unreachable'
+  const statusMarks = node.status === 'unreachable'
     ? [['plain', seen ? `last seen ${ago(seen)}` : 'not seen since this page was opened']]
     : marks.length === 0 ? [['plain', 'caught up']] : marks;
-  const text = told.map(([level, mark]) => level + mark).join('|');
-  if (cell.told !== text) {
-    cell.told = text;
-    put(cell, told.map(([level, mark]) => h('span', { class: `mark ${level}` }, mark)));
+  const text = statusMarks.map(([level, mark]) => level + mark).join('|');
+  if (cell.renderedText !== text) {
+    cell.renderedText = text;
+    put(cell, statusMarks.map(([level, mark]) => h('span', { class: `mark ${level}` }, mark)));
   }
 }
 

@@ -25,7 +25,7 @@ export class Pages {
   #place = h('div', { class: 'page-place', 'aria-busy': 'false' });
   #back = button('Previous', () => this.#go(-1));
   #on = button('Next', () => this.#go(1));
-  #told = h('span', { class: 'hint' });
+  #statusText = h('span', { class: 'hint' });
   #settle = rove(this.#place, '[data-item]');
 
   constructor(load, list, nothing, noun) {
@@ -35,7 +35,7 @@ export class Pages {
     this.#noun = noun;
     this.#back.disabled = true;
     this.#on.disabled = true;
-    this.element = h('div', { class: 'pages' }, this.#place, h('div', { class: 'buttons' }, this.#back, this.#on, this.#told));
+    this.element = h('div', { class: 'pages' }, this.#place, h('div', { class: 'buttons' }, this.#back, this.#on, this.#statusText));
   }
 
   /** Shows the first page of the items with a prefix. */
@@ -75,7 +75,7 @@ export class Pages {
       return;
     }
     this.#render(page);
-    announce(page.items.length === 0 ? this.#nothing(this.#prefix) : this.#told.textContent);
+    announce(page.items.length === 0 ? this.#nothing(this.#prefix) : this.#statusText.textContent);
   }
 
   /** Reloads the current page and redraws it if it has changed. Ignores errors, and does not notify screen readers. */
@@ -98,7 +98,7 @@ export class Pages {
     this.#on.disabled = page.next === undefined;
     this.#back.hidden = this.#back.disabled && this.#on.disabled;
     this.#on.hidden = this.#back.hidden;
-    this.#told.textContent = page.items.length === 0 ? ''
+    this.#statusText.textContent = page.items.length === 0 ? ''
       : `${many(page.items.length, this.#noun)}${this.#back.hidden ? '' : `, page ${this.#cursors.length}`}`;
     put(this.#place, page.items.length === 0 ? empty(this.#nothing(this.#prefix)) : this.#list(page.items));
     this.#place.setAttribute('aria-busy', 'false');

@@ -109,8 +109,8 @@ export class Plot {
     }
     event.preventDefault();
     this.#move(next === null ? null : Math.min(last, Math.max(0, next)));
-    const told = this.#lines.map((line, index) => `${line} ${this.values[index].textContent}`);
-    set(this.svg, 'aria-label', `${this.time.textContent}: ${told.join(', ')}`);
+    const readings = this.#lines.map((line, index) => `${line} ${this.values[index].textContent}`);
+    set(this.svg, 'aria-label', `${this.time.textContent}: ${readings.join(', ')}`);
   }
 
   #move(cursor) {

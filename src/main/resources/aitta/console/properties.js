@@ -28,14 +28,14 @@ export function properties(bucket, changed) {
     const conflicts = choice(['siblings', 'latest'], now.conflicts);
     const ttl = h('input', { type: 'text', value: now.ttl ?? '', placeholder: 'no expiry', spellcheck: 'false', autocomplete: 'off' });
     const problem = h('p', { class: 'problem', role: 'alert' });
-    const change = (method, body, told) => async () => {
+    const change = (method, body, doneMessage) => async () => {
       put(problem);
       try {
         await ask(path, { method, ...(body && { body: JSON.stringify(body()), headers: { 'Content-Type': 'application/json' } }) });
         changed();
         await load();
         place.querySelector('[type=submit]')?.focus(); // Reloading the form has replaced the focused button.
-        announce(told);
+        announce(doneMessage);
       } catch (error) {
         put(problem, explain(error));
       }

@@ -10,7 +10,7 @@ const PAGE = 64;
 
 /** Shows the details of the range that the user selected by number or on the ring. */
 export class RangeCard {
-  #told = h('dl', { class: 'facts' });
+  #infoBox = h('dl', { class: 'facts' });
   #failed = h('p', { class: 'problem', role: 'alert', hidden: true });
   #number;
   #compare = button('Compare replicas now', () => this.#repair(), 'small');
@@ -21,7 +21,7 @@ export class RangeCard {
       oninput: () => onPick(this.#number.value === '' ? null : Math.trunc(Number(this.#number.value))),
     });
     this.element = h('div', { class: 'range' },
-      field('Range', this.#number, 'Enter a range number, or click a range on the ring.'), this.#told, this.#failed, this.#compare);
+      field('Range', this.#number, 'Enter a range number, or click a range on the ring.'), this.#infoBox, this.#failed, this.#compare);
   }
 
   show({ cluster, ring, repair }, range) {
@@ -32,7 +32,7 @@ export class RangeCard {
     const one = range === null ? undefined : ring.ranges[range];
     this.#compare.hidden = one === undefined;
     if (one === undefined) {
-      put(this.#told);
+      put(this.#infoBox);
       return;
     }
     const zone = new Map(cluster.nodes.map((node) => [node.id, node.zone]));
@@ -47,9 +47,9 @@ export class RangeCard {
       ['Replicas', comparison(run)],
     ].filter(Boolean);
     const text = facts.flat().join('|');
-    if (this.#told.told !== text) {
-      this.#told.told = text;
-      put(this.#told, facts.map(([name, value]) =>
+    if (this.#infoBox.renderedText !== text) {
+      this.#infoBox.renderedText = text;
+      put(this.#infoBox, facts.map(([name, value]) =>
         h('div', {}, h('dt', {}, name), h('dd', { class: name === 'Hashes' ? 'mono' : null }, value))));
     }
   }
@@ -77,7 +77,7 @@ function comparison(run) {
 export class RangeTable {
   #page = 0;
   #body = h('tbody');
-  #told = h('span', { class: 'hint', role: 'status' });
+  #infoBox = h('span', { class: 'hint', role: 'status' });
   #back = button('Previous', () => this.#turn(-1), 'small');
   #on = button('Next', () => this.#turn(1), 'small');
   #state;
@@ -89,7 +89,7 @@ export class RangeTable {
         h('thead', {}, h('tr', {}, ['Range', 'From', 'Owners', 'New owners', 'Repair']
           .map((name) => h('th', { scope: 'col' }, name)))),
         this.#body)),
-      h('div', { class: 'buttons' }, this.#back, this.#on, this.#told));
+      h('div', { class: 'buttons' }, this.#back, this.#on, this.#infoBox));
   }
 
   show(state) {
@@ -111,7 +111,7 @@ export class RangeTable {
     this.#page = Math.min(Math.max(0, this.#page), pages - 1);
     this.#back.disabled = this.#page === 0;
     this.#on.disabled = this.#page === pages - 1;
-    say(this.#told, `Page ${this.#page + 1} of ${pages}`);
+    say(this.#infoBox, `Page ${this.#page + 1} of ${pages}`);
     const runs = new Map((repair?.ranges ?? []).map((range) => [range.range, range]));
     const shown = ring.ranges.slice(this.#page * PAGE, (this.#page + 1) * PAGE);
     put(this.#body, shown.map((range) => {

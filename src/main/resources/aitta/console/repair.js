@@ -7,7 +7,7 @@ import { repairOf } from './health.js';
 import { refresh, state } from './store.js';
 
 export class RepairCard {
-  #told = h('p');
+  #summaryText = h('p');
   #detail = h('p', { class: 'hint' });
   #bar = h('progress', { hidden: true, 'aria-label': 'Progress of the comparison', max: 1, value: 0 });
   #failed = h('p', { class: 'problem', role: 'alert', hidden: true });
@@ -16,7 +16,7 @@ export class RepairCard {
 
   constructor() {
     this.element = h('section', { class: 'card', 'aria-labelledby': 'repair-title' },
-      h('h2', { id: 'repair-title' }, 'Repair'), this.#told, this.#detail, this.#bar, this.#failed,
+      h('h2', { id: 'repair-title' }, 'Repair'), this.#summaryText, this.#detail, this.#bar, this.#failed,
       h('div', { class: 'buttons' }, this.#button));
   }
 
@@ -39,14 +39,14 @@ export class RepairCard {
   show(now = Date.now()) {
     const ranges = state.repair?.ranges;
     if (!ranges) {
-      say(this.#told, state.error.repair ? explain(state.error.repair) : 'Loading …');
+      say(this.#summaryText, state.error.repair ? explain(state.error.repair) : 'Loading …');
       return;
     }
     const by = (condition) => ranges.filter((range) => repairOf(range) === condition);
     const waiting = by('waiting');
     const others = [[by('different').length, 'different'], [by('never').length, 'not compared yet'],
       [waiting.length, `waiting for ${list([...new Set(waiting.flatMap((range) => range.waitingFor))].sort())}`]];
-    say(this.#told, [`${count(by('in sync').length)} of ${many(ranges.length, 'range')} in sync`,
+    say(this.#summaryText, [`${count(by('in sync').length)} of ${many(ranges.length, 'range')} in sync`,
       ...others.filter(([amount]) => amount > 0).map(([amount, text]) => `${count(amount)} ${text}`)].join(', ') + '.');
     const oldest = ranges.map((range) => range.lastRun).filter(Boolean).sort()[0];
     const repaired = ranges.reduce((total, range) => total + range.keysRepaired, 0);

@@ -18,13 +18,13 @@ export function siblings(bucket, key, seen, done) {
   const merge = h('section', { class: 'card', hidden: true });
   const open = button('Write a merge', () => openMerge(), 'primary');
 
-  async function resolve(event, action, told) {
+  async function resolve(event, action, doneMessage) {
     event.currentTarget.disabled = true;
     const pressed = event.currentTarget;
     put(failed);
     try {
       await action();
-      done(told);
+      done(doneMessage);
     } catch (error) {
       pressed.disabled = false;
       put(failed, explain(error));

@@ -51,7 +51,7 @@ class ClusterPage {
     this.#made = true;
     this.title = h('h1', { tabindex: -1 }, 'Cluster');
     this.findings = h('ul', { class: 'findings', 'aria-label': 'Cluster health' });
-    this.svg = s('svg', { viewBox: VIEW_BOX, role: 'img', 'aria-label': 'Ring of key ranges by owner', 'aria-describedby': 'ring-told' });
+    this.svg = s('svg', { viewBox: VIEW_BOX, role: 'img', 'aria-label': 'Ring of key ranges by owner', 'aria-describedby': 'ring-summary-text' });
     this.svg.addEventListener('click', (event) => {
       const range = event.target.dataset?.range;
       if (range !== undefined) {
@@ -59,7 +59,7 @@ class ClusterPage {
       }
     });
     this.center = h('div', { class: 'center', 'aria-hidden': 'true' }, h('strong'), h('span'), h('span'));
-    this.told = h('p', { class: 'hint', id: 'ring-told' });
+    this.ringSummary = h('p', { class: 'hint', id: 'ring-summary-text' });
     this.zones = h('ul', { class: 'zones' });
     this.range = new RangeCard((range) => this.#pickRange(range));
     this.table = new RangeTable();
@@ -82,7 +82,7 @@ class ClusterPage {
           h('div', { class: 'head' }, h('h2', { id: 'ring-title' }, 'Ring'),
             h('label', { class: 'check' }, byZone, ' Colour by zone')),
           h('div', { class: 'ring-box' }, this.svg, this.center),
-          h('div', { class: 'ring-side' }, this.zones, this.told, this.range.element),
+          h('div', { class: 'ring-side' }, this.zones, this.ringSummary, this.range.element),
           this.table.element),
         h('div', { class: 'aside' },
           glance(),
@@ -109,8 +109,8 @@ class ClusterPage {
     this.nodes.show(state, this.#look.chosen);
     this.repair.show();
     const moving = JSON.stringify(cluster.transfers);
-    if (this.transfers.told !== moving) {
-      this.transfers.told = moving;
+    if (this.transfers.renderedText !== moving) {
+      this.transfers.renderedText = moving;
       put(this.transfers, transfers(cluster));
     }
   }
@@ -131,7 +131,7 @@ class ClusterPage {
     say(version, `ring version ${count(ring.version)}`);
     const alone = oneZone(cluster, ring);
     const pending = ring.ranges.filter((range) => range.pending.length > 0).length;
-    say(this.told, [
+    say(this.ringSummary, [
       `${many(ring.ranges.length, 'range')}, each with ${many(Math.min(ring.replicas, cluster.nodes.length), 'owner')}; the outer band shows the first owner.`,
       pending > 0 ? `${many(pending, 'range')} ${pending === 1 ? 'has' : 'have'} a new owner receiving its data, shown as an outer rim.` : null,
       alone > 0 ? `${many(alone, 'range')} ${alone === 1 ? 'has' : 'have'} all replicas in one zone.` : null,

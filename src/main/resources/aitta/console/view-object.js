@@ -21,7 +21,7 @@ export function view(root, bucket, key) {
   put(root, h('nav', { class: 'crumbs', 'aria-label': 'Path' }, h('a', { href: '#/data' }, 'Data'), h('a', { href: href(bucket) }, bucket),
     page.kind ? h('a', { href: href(bucket, object) }, h('bdi', {}, showKey(object))) : null),
     h('h1', { tabindex: -1, class: 'key-title' }, h('bdi', {}, page.title)),
-    page.told, page.next, page.place, page.held);
+    page.noticeLine, page.next, page.place, page.held);
   page.load();
   const unwatch = watch(bucket, object, () => page.refresh(), (change) => change.key === object);
   return () => {
@@ -38,7 +38,7 @@ class ObjectPage {
   #shown = '';
   #pages = null; // the paginated list of fields, if the object has any
   place = h('div', { class: 'object' });
-  told = h('p', { class: 'done', role: 'status' });
+  noticeLine = h('p', { class: 'done', role: 'status' });
   next = h('p', { class: 'next' });
 
   /** @param key the percent-encoded key, or key/kind/name for a field */
@@ -56,10 +56,10 @@ class ObjectPage {
     this.#gone = true;
   }
 
-  /** @param told a message about the last action, which is shown above the value until the next action */
-  async load(told = '', whole = false) {
-    const pressed = told || this.place.contains(document.activeElement);
-    put(this.told, told);
+  /** @param noticeText a message about the last action, which is shown above the value until the next action */
+  async load(noticeText = '', whole = false) {
+    const pressed = noticeText || this.place.contains(document.activeElement);
+    put(this.noticeLine, noticeText);
     put(this.next);
     if (!this.place.firstChild) {
       put(this.place, loading('the value'));
@@ -77,8 +77,8 @@ class ObjectPage {
       return;
     }
     this.#render(seen);
-    if (!this.told.textContent) {
-      put(this.told, told); // A concurrent refresh has cleared the message, so show it again.
+    if (!this.noticeLine.textContent) {
+      put(this.noticeLine, noticeText); // A concurrent refresh has cleared the message, so show it again.
     }
     if (pressed) {
       // Rendering has removed the focused button, so move the focus to the new content.
@@ -99,7 +99,7 @@ class ObjectPage {
       return;
     }
     const label = this.place.contains(document.activeElement) ? document.activeElement.textContent : null;
-    put(this.told);
+    put(this.noticeLine);
     put(this.next);
     this.#render(seen);
     if (label) {
@@ -151,8 +151,8 @@ class ObjectPage {
   }
 
   #several(seen) {
-    return siblings(this.#bucket, this.#key, seen, async (told) => {
-      await this.load(told);
+    return siblings(this.#bucket, this.#key, seen, async (noticeText) => {
+      await this.load(noticeText);
       put(this.next, await nextConflict(this.#bucket, this.#key).catch(() => null));
     });
   }
@@ -174,9 +174,9 @@ class ObjectPage {
     this.#number('Increment by', 'Add', '1', (number) => add(this.#bucket, this.#key, number), 'Added.');
   }
 
-  #number(title, label, value, action, told) {
+  #number(title, label, value, action, noticeText) {
     const number = h('input', { type: 'text', inputmode: 'decimal', value, spellcheck: 'false', autocomplete: 'off', autofocus: true });
-    this.#ask(title, [field('Number', number, 'For example 12, -3 or 0.25.')], label, 'primary', () => action(number.value.trim()), told);
+    this.#ask(title, [field('Number', number, 'For example 12, -3 or 0.25.')], label, 'primary', () => action(number.value.trim()), noticeText);
   }
 
   async #edit(seen) {
@@ -200,17 +200,17 @@ class ObjectPage {
       }
       await this.load('Another client has changed the key. Its current state is shown below.');
     } catch (error) {
-      put(this.told, explain(error));
+      put(this.noticeLine, explain(error));
     }
     return null;
   }
 
-  #editIn(given, label, save, told) {
+  #editIn(given, label, save, noticeText) {
     const form = editor(this.kind ? { ...given, ttl: null } : given, label, async (version) => {
       await save(version);
-      await this.load(told);
+      await this.load(noticeText);
     }, () => this.load());
-    put(this.told);
+    put(this.noticeLine);
     put(this.place, h('section', { class: 'card', 'aria-labelledby': 'edit-title' },
       h('h2', { id: 'edit-title' }, label === 'Create' ? 'New value' : 'Edit'),
       given.decodedFrom ? h('p', { class: 'hint' }, `The value was stored with Content-Encoding ${given.decodedFrom}. It will be saved without that encoding.`) : null,
@@ -231,10 +231,10 @@ class ObjectPage {
   }
 
   #delete(seen) {
-    const told = seen.of ? 'The whole object will be deleted, including anything that was added since this page loaded it.'
+    const noticeText = seen.of ? 'The whole object will be deleted, including anything that was added since this page loaded it.'
       : this.#strong ? 'The value will be deleted only if it has not changed since this page loaded it.'
         : 'Only the version shown here will be deleted. If another client has written a newer version, that version is kept.';
-    this.#ask(`Delete ${this.title}?`, [h('p', {}, told)], 'Delete', 'danger',
+    this.#ask(`Delete ${this.title}?`, [h('p', {}, noticeText)], 'Delete', 'danger',
       () => remove(this.#bucket, this.#key, seen.context), 'Deleted.');
   }
 
@@ -248,7 +248,7 @@ class ObjectPage {
     }, 'The time to live is set.');
   }
 
-  #ask(title, content, label, kind, action, told) {
+  #ask(title, content, label, kind, action, noticeText) {
     const problem = h('p', { class: 'problem', role: 'alert' });
     dialog(title, (close) => {
       const go = h('button', { type: 'submit', class: kind }, label);
@@ -259,7 +259,7 @@ class ObjectPage {
         try {
           await action();
           close();
-          await this.load(told);
+          await this.load(noticeText);
         } catch (error) {
           go.disabled = false;
           put(problem, error.status === undefined ? error.message : explain(error));

@@ -39,7 +39,7 @@ const ALL = [
   },
   {
     title: 'Fallbacks and repair', lines: ['requests to fallback nodes', 'hedged reads', 'read repairs', 'keys repaired by anti-entropy'], format: perSecond,
-    series: (history) => ['standIns', 'hedges', 'readRepairs', 'keysRepaired'].map((name) => history.rate(name)),
+    series: (history) => ['fallbacks', 'hedges', 'readRepairs', 'keysRepaired'].map((name) => history.rate(name)),
   },
   {
     title: 'Hints held', lines: ['hints'], format: figure,
@@ -73,13 +73,13 @@ function plots(specs, level) {
 
 export function view(root) {
   const all = plots(ALL, 'h2');
-  const told = h('p', { class: 'lead' });
+  const summaryText = h('p', { class: 'lead' });
   const choice = h('select', { onchange: () => plot(choice.value || null) });
-  put(root, h('h1', { tabindex: -1 }, 'Traffic'), told, field('Plots of', choice), h('div', { class: 'plots' }, all.elements));
+  put(root, h('h1', { tabindex: -1 }, 'Traffic'), summaryText, field('Plots of', choice), h('div', { class: 'plots' }, all.elements));
   let seen = -1;
   const show = () => {
     const error = state.error.metrics;
-    say(told, error
+    say(summaryText, error
       ? `The metrics could not be updated: ${explain(error)}`
       : "Client requests and load in the last 15 minutes. The console's own requests about the cluster are not counted.");
     offer(choice);
