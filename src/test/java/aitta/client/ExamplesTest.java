@@ -26,7 +26,7 @@ class ExamplesTest {
       String text = shown.group(1).replaceAll("(?m)^ \\* ?", "");
       if (text.contains("try (")) {
         continue; // The introductory example is covered by
-                  // introductoryExampleCanPutGetAndDeleteAKey.
+        // introductoryExampleCanPutGetAndDeleteAKey.
       }
       assertThat(code).contains(squeezed(text));
       found++;
