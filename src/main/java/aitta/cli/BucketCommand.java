@@ -51,8 +51,9 @@ final class BucketCommand implements Runnable {
       name = "create",
       description = {
         "Create a strong bucket, and show its properties. All nodes must be reachable.",
-        "Fields, add, touch and conditional writes need a strong bucket. An eventual bucket does not have to be created: it exists as soon as it is used.",
-        "The command succeeds if the bucket is already strong, and fails if an eventual bucket of this name has keys. Other properties keep their values; 'aitta bucket set' changes them."
+        "A strong bucket is linearizable. You need one for conditional writes, for the fields of maps and sets, for counters ('aitta add'), and to change a key's time to live ('aitta touch').",
+        "All other buckets are eventually consistent. They do not have to be created: they exist as soon as they are used.",
+        "The command succeeds if the bucket is already strong, and fails if an eventually consistent bucket of this name has keys. The bucket's other properties stay unchanged; use 'aitta bucket set' to change them."
       })
   static final class BucketCreateCommand extends ClientSubcommand {
     @Parameters(paramLabel = "BUCKET", description = "The bucket.")

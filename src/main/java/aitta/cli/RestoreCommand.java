@@ -67,8 +67,10 @@ final class RestoreCommand extends ClientSubcommand {
   @Option(
       names = "--merge",
       description =
-          "Restore although the target has keys. In eventual buckets, newer versions and deletes"
-              + " win and are counted as covered. In strong buckets, the backup's values win.")
+          "Restore even if the target cluster or bucket already has keys. In eventual buckets, a"
+              + " key that was overwritten or deleted after the backup keeps its newer state; the"
+              + " output counts such keys in the column COVERED. In strong buckets, the backup's"
+              + " values replace the current ones.")
   private boolean merge;
 
   @Option(
@@ -186,8 +188,9 @@ final class RestoreCommand extends ClientSubcommand {
   }
 
   /**
-   * Searches the backup for a wanted key, and counts the live keys of each bucket along the way.
-   * The backup is reopened, because an open continuous backup can be iterated only once.
+   * Searches the backup for a key that is selected for the restore, and counts the live keys of
+   * each bucket along the way. The backup is reopened, because an open continuous backup can be
+   * iterated only once.
    *
    * @param wanted the keys to search for, or null to only count
    * @return null if a wanted live key was found; otherwise the number of live keys by bucket

@@ -38,7 +38,8 @@ record RealRecord(String bucket, String key, String contentType, byte[] value) {
   }
 
   /**
-   * Generates records with similar characters, for tests that must run without Debian's data files.
+   * Generates synthetic records for tests that must run without Debian's word list and ISO code
+   * files. Like the real data, the keys and values contain apostrophes, accents and flag emoji.
    */
   static List<RealRecord> generated(int count) {
     List<String> words = List.of("rye", "miller's", "Ångström", "Côte d'Ivoire", "🇫🇮");

@@ -10,7 +10,7 @@ class RegisterLedgerTest {
   private final RegisterLedger sloppy = new RegisterLedger("k", false);
 
   @Test
-  void acknowledgedWriteMustBeSeen() {
+  void reportsAViolationIfAReadMissesTheLastAcknowledgedWrite() {
     strict.acknowledge(strict.write("a"));
     strict.acknowledge(strict.write("b"));
     assertThat(strict.violations(1, List.of("b"))).isEmpty();
@@ -57,7 +57,7 @@ class RegisterLedgerTest {
   }
 
   @Test
-  void deletedKeyMustBeAbsentAndRecreatedKeyPresent() {
+  void readMustFindNothingAfterADeleteAndTheNewValueAfterALaterWrite() {
     strict.acknowledge(strict.write("a"));
     strict.acknowledge(strict.delete());
     assertThat(strict.violations(1, List.of())).isEmpty();
@@ -71,7 +71,7 @@ class RegisterLedgerTest {
   }
 
   @Test
-  void unacknowledgedDeleteAllowsAnEmptyRead() {
+  void readMayFindNothingAfterADeleteWhoseOutcomeIsUnknown() {
     strict.acknowledge(strict.write("a"));
     int number = strict.delete();
     assertThat(strict.violations(0, List.of())).isEmpty();
@@ -81,7 +81,7 @@ class RegisterLedgerTest {
   }
 
   @Test
-  void neverWrittenAndRejectedValuesAreViolations() {
+  void reportsAViolationIfAReadReturnsAValueThatWasNeverWrittenOrWhoseWriteWasRejected() {
     strict.acknowledge(strict.write("a"));
     strict.refuse(strict.write("refused"));
     assertThat(strict.violations(0, List.of("a", "x")))

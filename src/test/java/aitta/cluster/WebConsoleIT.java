@@ -121,7 +121,7 @@ class WebConsoleIT {
       names = {"DESKTOP_LIGHT", "PHONE_DARK"},
       mode = EnumSource.Mode.EXCLUDE)
   @Tag("endurance")
-  void everyPageRendersCorrectlyOnTheOtherScreensAndThemes(Viewport look) {
+  void everyPageRendersOnDesktopInDarkThemeAndOnPhoneInLightTheme(Viewport look) {
     expectFit(look);
   }
 

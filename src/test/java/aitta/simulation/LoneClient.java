@@ -32,14 +32,15 @@ final class LoneClient {
   private static final long SKEW = 101 * MILLI;
 
   /**
-   * The client sends no request within this time before the value may expire, unless the run has
-   * {@link Option#WRITE_AT_EXPIRY}.
+   * A safety margin, in ns. When the stored value is this close to expiring, the client pauses
+   * until it has expired, because the result of a request would be unpredictable. {@link
+   * Option#WRITE_AT_EXPIRY} makes the client overwrite the value at about its expiry time instead.
    */
   private static final long MARGIN = 400 * MILLI;
 
   /**
-   * Time before and after an expiry in which the nodes often disagree on whether the value has
-   * expired.
+   * Within this many ns of a value's expiry time, clock skew often makes the nodes disagree on
+   * whether the value has expired.
    */
   private static final long CLOSE = 40 * MILLI;
 

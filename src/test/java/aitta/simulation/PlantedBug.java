@@ -13,7 +13,10 @@ enum PlantedBug implements Supplier<BugHooks> {
   /** A write continues after its client has disconnected. */
   WRITE_OUTLIVES_CLIENT(
       AcknowledgementBugs::writeOutlivesClient, Check.NO_LATE_WRITE, "suspended-writer:17073"),
-  /** An owner does not ask whether a forwarded write is still wanted. */
+  /**
+   * A replica executes a forwarded write without first checking with the forwarding node that the
+   * write is still wanted.
+   */
   FORWARD_WITHOUT_APPROVAL(
       AcknowledgementBugs::forwardWithoutApproval,
       Check.NO_LATE_WRITE,
@@ -34,10 +37,16 @@ enum PlantedBug implements Supplier<BugHooks> {
       AcknowledgementBugs::joinRefusedAtClientLimit,
       Check.COMES_TO_REST,
       "delayed-to-owner:1000000011"),
-  /** A strict write counts fallback nodes towards its quorum. */
+  /**
+   * A write that requires a strict quorum counts acknowledgements from fallback nodes, which do not
+   * own the key, towards that quorum.
+   */
   STRICT_WRITE_COUNTS_HINTS(
       AcknowledgementBugs::strictWriteCountsHints, Check.COPIES_ON_DISK, "fallbacks:3574"),
-  /** A strict read counts fallback nodes towards its quorum. */
+  /**
+   * A read that requires a strict quorum counts responses from fallback nodes, which do not own the
+   * key, towards that quorum.
+   */
   STRICT_READ_COUNTS_HINTS(
       AcknowledgementBugs::strictReadCountsHints,
       Check.STRICT_READ,
@@ -93,23 +102,27 @@ enum PlantedBug implements Supplier<BugHooks> {
   /** A node that cannot reach the leader does not relay its messages through a node that can. */
   NO_RELAY(AvailabilityBugs::noRelay, Check.SERVES_DESPITE_FAILED_LINKS, "failed-links:1"),
   /**
-   * An owner that is sealed for an ownership change refuses a sloppy write instead of storing it as
-   * a hint for itself.
+   * While the owners of a range are changing, a replica that is sealed (closed to writes) refuses a
+   * sloppy-quorum write. It should store the write as a hint for itself.
    */
   SEALED_OWNER_REFUSES_HINT(
       AvailabilityBugs::sealedOwnerRefusesHint, Check.SLOPPY_DESPITE_SEAL, "lasting-seal:1"),
   /**
-   * An owner that is sealed for an ownership change refuses sloppy reads as well as strict ones.
+   * While the owners of a range are changing, a replica that is sealed (closed to writes) refuses
+   * sloppy-quorum reads. It should refuse only strict-quorum reads.
    */
   SEALED_OWNER_REFUSES_SLOPPY_READ(
       AvailabilityBugs::sealedOwnerRefusesSloppyRead,
       Check.SLOPPY_DESPITE_SEAL,
       "lasting-seal:795"),
-  /** An owner treats the position in another owner's feed cursor as a position in its own feed. */
+  /**
+   * A client resumes a change feed at a different replica. That replica treats the client's cursor
+   * as a position in its own feed, although positions differ between replicas.
+   */
   CURSOR_OF_ANOTHER_OWNER(FeedBugs::cursorOfAnotherOwner, Check.FEED_COMPLETE, "stale-replica:1"),
   /**
-   * Two owners swap their change feed positions when they record which position of one owner
-   * corresponds to which position of the other.
+   * Two replicas record which position in one replica's change feed corresponds to which position
+   * in the other's, but they swap the two positions.
    */
   SWAPPED_FEED_POSITIONS(FeedBugs::swappedFeedPositions, Check.FEED_COMPLETE, "stale-replica:1"),
   /** An owner that is still catching up tells clients that its change feed has no more changes. */
@@ -152,7 +165,10 @@ enum PlantedBug implements Supplier<BugHooks> {
   /** The owners of a range change twice without a Raft leader being elected in between. */
   EPOCH_WITHOUT_LEADER(
       LostEntryBugs::epochWithoutLeader, Check.ONE_WRITE_ORDER, "raft-two-owners-leave:5500000007"),
-  /** A new owner counts as caught up immediately. */
+  /**
+   * A node that has just become an owner of a range counts as up to date before it has received the
+   * range's data.
+   */
   NEW_OWNER_TRUSTED(
       OwnerBugs::newOwnerTrusted,
       Check.QUORUM_OVERLAP,
@@ -171,8 +187,8 @@ enum PlantedBug implements Supplier<BugHooks> {
       Check.COMES_TO_REST,
       "membership:22149,-held-messages,-stopped-clocks,-impatient-clients"),
   /**
-   * The owner that remains after a forced removal counts as caught up before an operator accepts
-   * the data loss.
+   * After the other owners of a range were removed by force, the remaining owner counts as up to
+   * date before an operator has accepted the possible data loss.
    */
   FORCED_OWNER_TRUSTED(
       OwnerBugs::forcedOwnerTrusted,
@@ -183,7 +199,10 @@ enum PlantedBug implements Supplier<BugHooks> {
    * data.
    */
   REPLICA_DROPPED_EARLY(OwnerBugs::replicaDroppedEarly, Check.COMES_TO_REST, "owner-change:2383"),
-  /** A former owner denies that it has a replica. */
+  /**
+   * A node that no longer owns a range reports that it has no replica of the range, although it
+   * still has one.
+   */
   FORMER_OWNER_HIDES_REPLICA(
       OwnerBugs::formerOwnerHidesReplica,
       Check.COMES_TO_REST,
@@ -225,7 +244,10 @@ enum PlantedBug implements Supplier<BugHooks> {
       ReplicaBugs::quorumListingOfOne, Check.LISTING, "quorum-listing:1000000034"),
   /** A deletion of all keys skips the last key of each page. */
   DELETE_ALL_SKIPS_KEY(ReplicaBugs::deleteAllSkipsKey, Check.DELETE_ALL, "delete-all:1000000328"),
-  /** An empty replica on a replaced disk counts as caught up, as it would in a new cluster. */
+  /**
+   * After a disk is replaced, the node's empty replica counts as up to date. That is correct only
+   * in a new cluster.
+   */
   LOST_REPLICA_TRUSTED(ReplicaBugs::lostReplicaTrusted, Check.QUORUM_OVERLAP, "amnesia:3971"),
   /** Peers confirm every replica as intact, even one that was rolled back. */
   ROLLBACK_UNNOTICED(
@@ -240,20 +262,23 @@ enum PlantedBug implements Supplier<BugHooks> {
       ReplicaBugs::unverifiedEventsClaimed,
       Check.QUORUM_OVERLAP,
       "amnesia:70088,-held-messages,-stopped-clocks,-abbreviated-contexts"),
-  /** Strict reads count replicas that are catching up. */
+  /**
+   * A strict-quorum read counts responses from replicas that are still recovering missed writes.
+   */
   CATCHING_UP_READ(
       ReplicaBugs::catchingUpRead,
       Check.STRICT_READ,
       "amnesia:26,-stopped-clocks,-impatient-clients,-narrow-limits,-abbreviated-contexts"),
   /**
-   * When an overwrite reads the key's causal context, it counts replicas that are still catching up
-   * towards its quorum.
+   * An overwrite first reads the key's causal context from a quorum of replicas. With this bug, the
+   * quorum may include replicas that are still recovering missed writes.
    */
   CATCHING_UP_CONTEXT(
       ReplicaBugs::catchingUpContext, Check.OVERWRITE, "fault-at-decision:80362861/8"),
   /**
-   * When a last-write-wins write looks for newer timestamps, it counts replicas that are still
-   * catching up towards its quorum.
+   * In last-write-wins mode, a write must learn from a quorum of replicas whether the key already
+   * has a newer timestamp. With this bug, the quorum may include replicas that are still recovering
+   * missed writes and may therefore not know that timestamp.
    */
   CATCHING_UP_TIMESTAMP(
       ReplicaBugs::catchingUpTimestamp,
@@ -264,11 +289,14 @@ enum PlantedBug implements Supplier<BugHooks> {
   /** Anti-entropy acknowledges versions and drops them. */
   EXCHANGE_STORES_NOTHING(
       ReplicaBugs::exchangeStoresNothing, Check.COMES_TO_REST, "random-faults:1589"),
-  /** A replica chooses the same writer id again after a crash. */
+  /**
+   * After a crash, a replica reuses its writer id (its identity in version vectors), so two
+   * versions can get the same identifier.
+   */
   REUSED_DOT(SiblingsBugs::reusedDot, Check.DOT_USED_ONCE, "lost-dots:9529"),
   /**
-   * When the coordinator expands a client's abbreviated causal context, it includes a version that
-   * the client has not seen.
+   * The coordinator adds older, superseded versions to the causal context that a client sent. With
+   * this bug, it also adds a version that the client has not seen.
    */
   HISTORY_OF_UNSEEN_VERSION(
       SiblingsBugs::historyOfUnseenVersion, Check.NO_LOST_WRITE, "no-faults:1192"),
@@ -281,7 +309,10 @@ enum PlantedBug implements Supplier<BugHooks> {
       SiblingsBugs::truncatedContext,
       Check.REPLACED_STAYS_GONE,
       "stale-replica:54,-impatient-clients,-narrow-limits,-abbreviated-contexts"),
-  /** A version is replicated without its siblings. */
+  /**
+   * A replica sends a new version to the other replicas without the concurrent versions (siblings)
+   * of the same key.
+   */
   SIBLING_SENT_ALONE(SiblingsBugs::siblingSentAlone, Check.NO_LOST_WRITE, "random-faults:3971"),
   /**
    * An owner that stores a last-write-wins write does not report that it already has a version with
@@ -328,8 +359,8 @@ enum PlantedBug implements Supplier<BugHooks> {
   /** A leader does not recognize a write that arrives again. */
   DUPLICATE_NOT_DETECTED(StrongBugs::duplicateNotDetected, Check.EXECUTED_ONCE, "strong:7147"),
   /**
-   * A leader refuses a request because of earlier writes, and sends the refusal before those writes
-   * are committed.
+   * A leader refuses a request because of the effect of earlier writes, and sends the refusal
+   * before those writes are committed.
    */
   REFUSAL_BEFORE_COMMIT(
       StrongBugs::refusalBeforeCommit, Check.ONE_WRITE_ORDER, "strong:5000003210"),

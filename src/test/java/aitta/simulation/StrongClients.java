@@ -31,12 +31,12 @@ final class StrongClients {
   private record Seen(int write, String etag) {}
 
   /**
-   * The expiry that a client requests for a write.
+   * Describes when a written value should expire. A client specifies either an absolute time or a
+   * time to live (TTL).
    *
-   * @param atMillis the expiry time by the clock of the node that receives the request, or 0 for
-   *     never
-   * @param ttlMillis the time to live, sent as over HTTP, or 0 if the client sends an absolute
-   *     expiry time
+   * @param atMillis the absolute expiry time, according to the clock of the node that receives the
+   *     write; 0 if the value never expires
+   * @param ttlMillis the TTL, or 0 if the client specifies only the absolute time
    */
   private record Expiry(long atMillis, long ttlMillis) {
     static final Expiry NEVER = new Expiry(0, 0);
@@ -216,8 +216,9 @@ final class StrongClients {
   }
 
   /**
-   * Describes outstanding requests or a difference between replicas, or returns null if there is
-   * none. Also sends one final write through each node.
+   * Checks whether the cluster has converged. Returns a description of a request that has no
+   * response or of a difference between replicas, or null if there is neither. As a side effect,
+   * sends one final write through each node.
    */
   String whatIsUnsettled() {
     if (executor.count() == 0) {

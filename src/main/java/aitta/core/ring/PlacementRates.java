@@ -1,29 +1,34 @@
 package aitta.core.ring;
 
 /**
- * Computes the placement rate of each node. The distance from a range to a node is an exponentially
- * distributed pseudo-random number with the node's rate as its parameter. The nearest nodes become
- * the owners, so a higher rate gives a node more ranges.
+ * Computes a weight for each node, called its <em>placement rate</em>, that determines how many key
+ * ranges the node gets. For each range, every node draws an exponentially distributed pseudo-random
+ * number with its rate as the parameter. The nodes with the smallest numbers become the range's
+ * owners, so a higher rate gives a node more ranges.
  *
- * <p>The rates are chosen so that each node gets about its fair share of the ranges even without
- * load bounds. The bounds then seldom apply. That matters because enforcing a bound moves ranges
- * between nodes that neither join nor leave.
+ * <p>The rates are chosen so that each node gets about its fair share of the ranges, and the
+ * per-node load limits seldom have to be enforced. That matters because enforcing a limit moves
+ * ranges between nodes that neither join nor leave.
  */
 final class PlacementRates {
-  /** The cap on probabilities. A probability of exactly 1 would need an infinite rate. */
+  /**
+   * The upper limit for the probability that a node owns a given range. {@link #toWin} converts a
+   * probability p to the weight -ln(1 - p), which would be infinite for p = 1.
+   */
   private static final double CERTAIN = 1 - 0x1p-20;
 
   /**
-   * The fraction of all ranges above which a zone counts as full. Full zones are left out of the
-   * average rate correction in {@link #raceByZone}.
+   * An availability zone counts as full if it should hold a replica of at least this fraction of
+   * all ranges. {@link #raceByZone} ignores full zones when it averages the corrections to the
+   * zones' rates.
    */
   private static final double FULL = 0.97;
 
   /**
-   * The tolerance, on a logarithmic scale, within which differences between the zones' rate
-   * corrections are ignored. The per-node load limits even out these small imbalances instead.
-   * Exact corrections would change every node's rate whenever a node joins, and move about 50 %
-   * more replicas.
+   * {@link #raceByZone} corrects the rates of each zone by a factor. Up to this much of the
+   * factor's deviation from the average, on a logarithmic scale, is ignored; the per-node load
+   * limits even out the small imbalance that remains. Exact corrections would change every node's
+   * rate whenever a node joins, and move about 50 % more replicas.
    */
   private static final double IGNORED = 0.1;
 

@@ -130,7 +130,8 @@ public final class SiblingsFormat {
       }
       if (version.latest() != newest.equals(Newest.of(version))) {
         throw new MalformedException(
-            "invalid siblings: the last-write-wins flag of a version contradicts the recorded newest version");
+            "invalid siblings: the encoded versions of a key are corrupt. A version must be flagged as"
+                + " the last-write-wins winner if and only if the header names it as the winner");
       }
       before = version.dot();
     }

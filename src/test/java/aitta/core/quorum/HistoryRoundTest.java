@@ -12,8 +12,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * In these tests, version b1 has replaced a1 in a key that a, b and c own, and the client has read
- * b1.
+ * Tests how a coordinator finds out which older versions were superseded by the version that a
+ * client has read (its causal history).
+ *
+ * <p>In these tests, nodes a, b and c hold replicas of a key. Version b1 has replaced version a1,
+ * and the client has read b1.
  */
 class HistoryRoundTest {
   private static final Siblings A1 = overwritten(Siblings.EMPTY, 101, 1);
@@ -28,7 +31,7 @@ class HistoryRoundTest {
   }
 
   @Test
-  void coordinatorLooksUpCausalHistoryLocallyIfItHasTheClientsVersion() {
+  void coordinatorAsksNoOtherReplicaIfItHasTheVersionThatTheClientRead() {
     HistoryRound round = at("b");
     assertThat(round.nextTargets()).containsExactly(node("b"));
     assertThat(round.nextTargets()).isEmpty();
@@ -40,7 +43,7 @@ class HistoryRoundTest {
   }
 
   @Test
-  void staleCoordinatorFetchesCausalHistoryFromAReplicaWithTheClientsVersion() {
+  void coordinatorThatLacksTheVersionAClientReadAsksOtherReplicasWhatItSuperseded() {
     HistoryRound round = at("a");
     round.nextTargets();
     round.replied(node("a"), A1.digest());
@@ -86,7 +89,7 @@ class HistoryRoundTest {
   }
 
   @Test
-  void causalHistoryLookupFinishesEmptyWhenAllReplicasFail() {
+  void clientsCausalContextStaysUnchangedWhenAllReplicasFail() {
     HistoryRound round = at("a");
     round.nextTargets().forEach(round::failed);
     assertThat(round.isDone()).isFalse();

@@ -55,8 +55,12 @@ final class KeyspaceRequests {
   }
 
   /**
-   * Returns one routing key for each key range that this node processes in commands on a whole
-   * database, such as {@code DBSIZE}.
+   * Returns the keys by which a database-wide command, such as {@code DBSIZE}, is routed. The
+   * command is sent once per returned key, to the key range (partition) that contains that key.
+   *
+   * <p>On the Redis Cluster port, the result has one key for each range that this node is
+   * responsible for. On the non-cluster port it has a single key, because the whole database is in
+   * one range.
    */
   static List<byte[]> routingKeys(Session session) {
     return session.isClusterPort()
@@ -95,7 +99,10 @@ final class KeyspaceRequests {
     return pattern;
   }
 
-  /** Counts the keys of a database in the key ranges that {@link #routingKeys} selects. */
+  /**
+   * Counts the keys of a database by sending {@code DBSIZE} to each key range that this node is
+   * responsible for, and adding up the replies.
+   */
   private static CompletionStage<Long> size(Invocation call, String bucket) {
     return InParallel.each(
             routingKeys(call.session()),

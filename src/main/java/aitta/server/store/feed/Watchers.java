@@ -15,17 +15,20 @@ import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Notifies watching nodes, including this one, of local changes. Each watcher keeps one long poll
- * open, which receives a response as soon as something changes. Changes that occur between two
- * polls are buffered for the next poll. This class is thread-safe.
+ * Notifies nodes, including this one, when a bucket that they watch changes on this node. Each
+ * watching node keeps one long poll open, which receives a response as soon as something changes.
+ * Changes that occur between two polls are buffered for the next poll. This class is thread-safe.
  */
 public final class Watchers implements ChangeSignals.Listener {
-  /** The number of slots to which bucket names are hashed. */
+  /**
+   * Bucket names are hashed to this many slots. A node watches a bucket by subscribing to the
+   * bucket's slot.
+   */
   static final int SLOTS = 1024;
 
   /**
-   * Maximum number of notifications buffered for one node. On overflow the buffer is dropped, and
-   * the node is notified of the loss.
+   * The maximum number of change notifications buffered for one watching node. On overflow, the
+   * buffer is dropped and the node is notified that it has missed changes.
    */
   static final int MAX_WAITING = 4096;
 
@@ -63,8 +66,8 @@ public final class Watchers implements ChangeSignals.Listener {
       id = watch.id();
       reply = to;
       if (lost || !changes.isEmpty() || !more.isEmpty()) {
-        // If the poll adds slots, respond even without changes, to confirm that those slots are now
-        // watched.
+        // Respond now if there is something to report. Also respond if the poll subscribes to more
+        // buckets (hash slots) than the previous poll did, to confirm the new subscription.
         answer();
       }
     }
@@ -96,8 +99,8 @@ public final class Watchers implements ChangeSignals.Listener {
     }
 
     /**
-     * Responds to a poll that has been open for too long. Returns whether the node is still
-     * polling.
+     * Sends an empty response if the open long poll has timed out. Returns false if the watching
+     * node has not polled for so long that its state should be dropped.
      */
     synchronized boolean expirePoll(long nowNanos) {
       if (reply != null && nowNanos - askedNanos >= QUIET_NANOS) {

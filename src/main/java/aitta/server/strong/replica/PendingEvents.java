@@ -30,15 +30,24 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects what a {@link RaftReplica} has to persist, and turns it into one batch of events at a
- * time. A batch holds the protocol's pending write and at most one change of the objects: applied
- * entries, a snapshot chunk, or discarded rows. Confined to the replica's actor.
+ * Collects the changes that a {@link RaftReplica} has to persist, and turns them into batches of
+ * journal events, one batch at a time.
+ *
+ * <p>A batch contains the pending update of the Raft log and hard state (term and vote). It also
+ * contains at most one kind of change to the stored objects: applying committed entries, installing
+ * a snapshot chunk, or deleting rows. Only the replica's actor may use this class.
  */
 final class PendingEvents {
-  /** The log is compacted in steps of this many entries, since each step has a fixed cost. */
+  /**
+   * The Raft log is compacted once at least this many entries can be removed, because each
+   * compaction has a fixed cost.
+   */
   private static final int COMPACTION_ENTRIES = 32;
 
-  /** The log is compacted earlier once this many bytes have been appended. */
+  /**
+   * The Raft log is also compacted once this many bytes have been appended since the last
+   * compaction.
+   */
   private static final int COMPACTION_BYTES = 64 << 10;
 
   /**
@@ -73,9 +82,11 @@ final class PendingEvents {
   }
 
   /**
-   * Records the sequence number of a data loss; see {@code LostRaftLogs}. The number is persisted
-   * atomically with the Raft protocol's next write, whose hard state marks the replica as having
-   * lost data.
+   * Notes that this replica's Raft log was lost or may be stale, for example after disk damage.
+   *
+   * <p>The node numbers such incidents (see {@code LostRaftLogs}). The replica persists the number
+   * so that it does not handle the same incident again after a restart. The number is written
+   * atomically with the next update of the Raft state, which marks the replica as having lost data.
    */
   void recordLoss(long number) {
     loss = new LossRecorded(number);
@@ -137,9 +148,9 @@ final class PendingEvents {
         events.add(new EntriesApplied(committed));
       }
       addWrite(state, committed, events);
-      // Under load, the peers' acknowledgements change with every entry. To save disk writes, they
-      // are recorded only when the term changes, or when the batch contains no write of the Raft
-      // protocol.
+      // The log positions that peers have acknowledged (promises) change with every entry under
+      // load. To save disk writes, persist them only when the term changes, or when the batch
+      // contains no update of the Raft log or hard state.
       if ((write == null || hasNewTerm(promises)) && !promises.equals(recordedPromises)) {
         recordedPromises = promises;
         events.add(new PromisesRecorded(promises));
@@ -160,7 +171,8 @@ final class PendingEvents {
   }
 
   /**
-   * Adds the events for the protocol's pending write, if there is one.
+   * Adds the events that persist the pending update of the Raft log and hard state, if there is
+   * such an update.
    *
    * @param applied index of the last applied entry after this batch
    */

@@ -16,7 +16,7 @@ public final class RaftStates {
   // For each range, the newest epoch (version of the replica set) from which the local Raft log has
   // an entry.
   private final Map<Integer, Integer> settled = new ConcurrentHashMap<>();
-  // By range, the newest epoch that another owner's replica has reported.
+  // For each range, the newest epoch that another node's replica of the range has reported.
   private final Map<Integer, Integer> decided = new ConcurrentHashMap<>();
   private final Set<Integer> behind = ConcurrentHashMap.newKeySet();
   private final Set<Integer> waiting = ConcurrentHashMap.newKeySet();
@@ -34,10 +34,11 @@ public final class RaftStates {
   }
 
   /**
-   * Publishes the status of a replica.
+   * Publishes the status of this node's replica of a range.
    *
-   * @param settledEpoch the newest epoch from which the replica's Raft log has an entry, which
-   *     allows the node to vote on the next replica set; 0 if there is none
+   * @param settledEpoch the newest epoch (version of the replica set) from which the replica's Raft
+   *     log has an entry, or 0 if there is none. The node needs an entry of the current epoch to
+   *     vote on the next replica set
    * @param isWaiting whether the replica is blocked by a possible data loss
    * @param isBehind whether the replica still needs a snapshot from the leader
    */
@@ -94,12 +95,18 @@ public final class RaftStates {
   }
 
   /**
-   * Records that another owner's Raft log has reached an epoch, which allows this node to vote on
-   * that epoch.
+   * Records that another replica of the range has already moved to {@code epoch}. An epoch is a
+   * version number of the range's replica set, and the replicas choose each new set by a Paxos
+   * vote.
    *
-   * <p>For example, A and B agree on epoch 2, A's log enters it, and A crashes before any ring
-   * records the change. B can no longer commit an entry of epoch 1 with A, but must still vote.
-   * That is safe, because the vote can only choose the same owners again.
+   * <p>Normally, a node may vote on the set for epoch 2 only after its own Raft log has an entry
+   * from epoch 1. This method waives that rule when the set for epoch 2 is already chosen, because
+   * the node could otherwise wait forever.
+   *
+   * <p>For example, nodes A and B choose the set for epoch 2. A moves to epoch 2 and crashes before
+   * the result is published, so the vote must be repeated. B can no longer commit an entry of epoch
+   * 1, because A has left that epoch. Letting B vote anyway is safe, because Paxos can only choose
+   * the same set again.
    */
   void noteDecided(int range, int epoch) {
     decided.merge(range, epoch, Math::max);
@@ -110,8 +117,8 @@ public final class RaftStates {
   }
 
   /**
-   * Returns the number of replicas that are still catching up, among the ranges that match {@code
-   * counts}.
+   * Returns the number of this node's replicas that still need a snapshot from their leader. Only
+   * ranges that match {@code counts} are included.
    */
   public int behind(IntPredicate counts) {
     return (int) behind.stream().filter(counts::test).count();

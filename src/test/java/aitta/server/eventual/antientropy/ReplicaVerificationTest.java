@@ -29,14 +29,14 @@ class ReplicaVerificationTest {
   }
 
   @Test
-  void checkForLostWritesStaysUndecidedWhileNoOtherOwnerIsReachable() {
+  void restartedReplicaStaysUnverifiedWhileNoPeerIsReachable() {
     verification.add(POSITION, List.of(N2, N3));
     assertThat(verification.verdict(7, node -> false)).isEqualTo(Verdict.OPEN);
     assertThat(verification.pendingRequests(node -> false)).isEmpty();
   }
 
   @Test
-  void checkForLostWritesIgnoresOwnersThatAbstain() {
+  void restartedReplicaNeedsOnePeerToConfirmItsDataWhenTheOtherPeersCannotTell() {
     verification.add(POSITION, List.of(N2, N3));
     abstain(N2);
     abstain(N3);
@@ -50,7 +50,7 @@ class ReplicaVerificationTest {
    * each acknowledged write.
    */
   @Test
-  void replicaSuspectedOfDataLossMustBeClearedByEnoughOwnersToIntersectEveryQuorum() {
+  void replicaThatMayHaveLostWritesNeedsConfirmationFromEnoughPeersToIntersectEveryQuorum() {
     ReplicaVerification suspect = new ReplicaVerification(() -> true);
     suspect.add(POSITION, List.of(N2, N3));
     suspect.onResponse(N2, List.of(POSITION), Set.of(7), Set.of());
@@ -64,7 +64,7 @@ class ReplicaVerificationTest {
   }
 
   @Test
-  void oneOwnerCanVouchForARestartedReplicaIfNoDataLossIsSuspected() {
+  void confirmationFromOnePeerVerifiesARestartedReplicaIfNoDataLossIsSuspected() {
     AtomicBoolean isSuspect = new AtomicBoolean(true);
     ReplicaVerification suspect = new ReplicaVerification(isSuspect::get);
     suspect.add(POSITION, List.of(N2, N3));

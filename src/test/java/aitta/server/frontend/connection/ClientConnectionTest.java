@@ -27,8 +27,8 @@ class ClientConnectionTest {
   private static final Echo NEVER_WAITS = new Echo(Duration.ZERO);
 
   /**
-   * A stub that gives every request the same maximum wait. Its rejection response is a copy of the
-   * request line and headers.
+   * A stub that lets every request wait in the admission queue for at most {@code maxWait}. To
+   * reject a request, it echoes the request line and headers.
    */
   private record Echo(Duration maxWait) implements ConnectionAdmission.Heads {
     @Override
@@ -234,7 +234,7 @@ class ClientConnectionTest {
   }
 
   @Test
-  void firstRequestOfAConnectionMayQueueOnlyHalfAsLongWhenTheServerIsOverloaded()
+  void requestOnANewConnectionIsRejectedAfterHalfItsQueueTimeoutIfTheBacklogIsLong()
       throws IOException {
     AdmissionQueue queue =
         new AdmissionQueue(task -> {}, sweeps::add, () -> nowNanos, Long.MAX_VALUE);
@@ -307,7 +307,10 @@ class ClientConnectionTest {
     assertThat(queue.enter().isDone()).isTrue();
   }
 
-  /** A clock that advances by a second on every read, so the CPU always appears saturated. */
+  /**
+   * A fake clock that advances by a second on every read. The admission queue therefore measures
+   * long delays and treats the server as overloaded.
+   */
   private long slowNanos() {
     nowNanos += SECOND.toNanos();
     return nowNanos;

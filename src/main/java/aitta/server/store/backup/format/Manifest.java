@@ -64,8 +64,8 @@ public record Manifest(
   }
 
   /**
-   * Returns a copy of this manifest for a compacted file, which has another name and an earlier
-   * start time.
+   * Returns a copy of this manifest for the file that results from compacting incremental backups.
+   * The copy lists only {@code file}, and has {@code since} as its start time.
    */
   public Manifest forCompactedFile(String file, String since) {
     return new Manifest(
@@ -103,7 +103,10 @@ public record Manifest(
     Path file = share.resolve(FILE);
     if (!Files.exists(file)) {
       throw new BackupDamagedException(
-          share + " is not a complete share of a backup: it has no " + FILE);
+          share
+              + " is not a complete backup of a node: it has no "
+              + FILE
+              + ". Use the directory of a backup that has finished");
     }
     return decode(Files.readAllBytes(file), file);
   }
