@@ -3,7 +3,6 @@ package aitta.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,10 +38,12 @@ class SimulationTest extends SimulationTestBase {
   @Test
   void sameSeedProducesTheSameTraceRegardlessOfEarlierRuns() {
     List<Plan> plans =
-        Stream.of(
-                Scenario.RANDOM_FAULTS, Scenario.MEMBERSHIP, Scenario.STALE_OWNER, Scenario.STRONG)
-            .map(scenario -> scenario.plan(1))
-            .toList();
+        List.of(
+            Scenario.RANDOM_FAULTS.plan(1),
+            Scenario.MEMBERSHIP.plan(1),
+            Scenario.STALE_OWNER.plan(1),
+            Scenario.STRONG.plan(1),
+            Scenario.PIPELINED_JOBS.plan(15_007_546));
     List<Simulation.Result> first =
         plans.stream().map(plan -> Simulation.run(world, plan, BugHooks.NONE)).toList();
     try (World other = new World()) {

@@ -11,11 +11,13 @@ import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.RequestActor;
 import aitta.server.cluster.request.RequestPool;
 import aitta.server.support.clock.NodeClock;
+import aitta.server.support.concurrent.Stages;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -23,6 +25,7 @@ import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.PreRestart;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
@@ -206,12 +209,16 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
             blocked.request.isRead(),
             timeout(blocked),
             state(blocked, blocked.isLast ? 0 : replyId));
-    getContext()
-        .ask(
-            Outcome.class,
+    CompletionStage<Outcome> response =
+        AskPattern.ask(
             routers.actorFor(asked.key()),
-            asked.timeout().plus(ROUTER_GRACE),
             replyTo -> new RequestActor.Submit(asked, caller, replyTo),
+            asked.timeout().plus(ROUTER_GRACE),
+            getContext().getSystem().scheduler());
+    // The context's own ask would deliver the response through a thread of the common pool.
+    getContext()
+        .pipeToSelf(
+            Stages.direct(response),
             (outcome, failure) ->
                 new Answered(
                     replyId, asked, failure == null ? outcome : RequestActor.aborted(self)));
