@@ -1,7 +1,7 @@
 package aitta.server.frontend.redis.datatype;
 
 import aitta.server.frontend.redis.command.CommandCall;
-import aitta.server.frontend.redis.command.CommandTable;
+import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.Arrays;
@@ -10,7 +10,7 @@ import java.util.Arrays;
 final class BitCommands {
   private BitCommands() {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(DataCommandTable table) {
     table.read("GETBIT", 3, BitCommands::get);
     table.write("SETBIT", 4, BitCommands::set);
     table.read("BITCOUNT", -2, BitCommands::count);

@@ -2,7 +2,7 @@ package aitta.server.frontend.redis.datatype;
 
 import aitta.core.model.Key;
 import aitta.server.frontend.redis.command.CommandCall;
-import aitta.server.frontend.redis.command.CommandTable;
+import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -109,7 +109,7 @@ final class BitFieldCommands {
 
   private BitFieldCommands() {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(DataCommandTable table) {
     table.write("BITFIELD", -2, call -> run(call, false));
     table.read("BITFIELD_RO", -2, call -> run(call, true));
     table.write("BITOP", -4, new KeySpec(2, -1, 1), BitFieldCommands::combine);

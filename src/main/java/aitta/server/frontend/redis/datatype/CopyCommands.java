@@ -4,7 +4,7 @@ import aitta.core.model.Key;
 import aitta.core.strong.ObjectStore;
 import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandOptions;
-import aitta.server.frontend.redis.command.CommandTable;
+import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -13,7 +13,7 @@ import aitta.server.frontend.redis.protocol.Reply;
 final class CopyCommands {
   private CopyCommands() {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(DataCommandTable table) {
     table.write("RENAME", 3, KeySpec.TWO, call -> rename(call, false));
     table.write("RENAMENX", 3, KeySpec.TWO, call -> rename(call, true));
     table.write("COPY", -3, KeySpec.TWO, CopyCommands::copy);

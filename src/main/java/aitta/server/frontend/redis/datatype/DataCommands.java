@@ -4,8 +4,8 @@ import aitta.core.strong.UnstorableKeyException;
 import aitta.core.strong.WrongTypeException;
 import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandFamily;
-import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.command.DataCommand;
+import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.command.RunningScripts;
 import aitta.server.frontend.redis.command.WouldBlockException;
 import aitta.server.frontend.redis.datatype.stream.GroupCommands;
@@ -31,7 +31,7 @@ public final class DataCommands {
   private DataCommands() {}
 
   private static Map<String, DataCommand> defineCommands() {
-    CommandTable table = new CommandTable();
+    DataCommandTable table = new DataCommandTable();
     table.beginFamily(CommandFamily.KEY);
     KeyCommands.addTo(table);
     KeyspaceCommands.addTo(table);

@@ -15,7 +15,7 @@ import aitta.core.strong.StreamHead;
 import aitta.core.strong.StreamId;
 import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandOptions;
-import aitta.server.frontend.redis.command.CommandTable;
+import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.command.Score;
 import aitta.server.frontend.redis.datatype.dump.Dump;
 import aitta.server.frontend.redis.datatype.dump.StreamDump;
@@ -35,7 +35,7 @@ import java.util.function.ToLongFunction;
 final class DumpCommands {
   private DumpCommands() {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(DataCommandTable table) {
     table.read("DUMP", 2, DumpCommands::dump);
     table.write("RESTORE", -4, DumpCommands::restore);
     table.write("RESTORE-ASKING", -4, DumpCommands::restore);

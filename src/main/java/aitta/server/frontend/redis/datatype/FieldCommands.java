@@ -7,7 +7,7 @@ import aitta.core.strong.ObjectType;
 import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandOptions;
-import aitta.server.frontend.redis.command.CommandTable;
+import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.command.ScanOptions;
 import aitta.server.frontend.redis.command.Score;
 import aitta.server.frontend.redis.protocol.RedisError;
@@ -37,7 +37,7 @@ final class FieldCommands {
 
   private FieldCommands() {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(DataCommandTable table) {
     Function<Field, Reply> value = field -> Reply.of(field.value().bytes());
     Function<Field, Reply> score = member -> Score.reply(Score.of(member));
     addRandomCommand(table, "SRANDMEMBER", ObjectType.SET, "", null);
@@ -51,7 +51,7 @@ final class FieldCommands {
   }
 
   private static void addRandomCommand(
-      CommandTable table,
+      DataCommandTable table,
       String name,
       ObjectType kind,
       String option,

@@ -4,7 +4,7 @@ import aitta.core.strong.Fields;
 import aitta.core.strong.Fields.Field;
 import aitta.core.strong.ObjectType;
 import aitta.server.frontend.redis.command.CommandCall;
-import aitta.server.frontend.redis.command.CommandTable;
+import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.List;
 
@@ -12,7 +12,7 @@ import java.util.List;
 final class HashCommands {
   private HashCommands() {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(DataCommandTable table) {
     table.write("HSET", -4, call -> Reply.of(set(call)));
     table.write(
         "HMSET",

@@ -2,7 +2,7 @@ package aitta.server.frontend.redis.datatype;
 
 import aitta.core.model.Key;
 import aitta.server.frontend.redis.command.CommandCall;
-import aitta.server.frontend.redis.command.CommandTable;
+import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.Reply;
 
@@ -10,7 +10,7 @@ import aitta.server.frontend.redis.protocol.Reply;
 final class HyperLogLogCommands {
   private HyperLogLogCommands() {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(DataCommandTable table) {
     table.write("PFADD", -2, HyperLogLogCommands::add);
     table.read("PFCOUNT", -2, KeySpec.ALL, call -> Reply.of(union(call).estimate()));
     table.write("PFMERGE", -2, KeySpec.ALL, HyperLogLogCommands::merge);

@@ -4,7 +4,7 @@ import aitta.core.strong.ObjectStore;
 import aitta.core.strong.StoredObject;
 import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandOptions;
-import aitta.server.frontend.redis.command.CommandTable;
+import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -28,7 +28,7 @@ final class KeyCommands {
 
   private KeyCommands() {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(DataCommandTable table) {
     for (String name : List.of("DEL", "UNLINK")) {
       table.write(
           name,

@@ -4,7 +4,7 @@ import aitta.core.strong.Bucket;
 import aitta.core.strong.BucketSize;
 import aitta.core.strong.StoredObject;
 import aitta.server.frontend.redis.command.CommandCall;
-import aitta.server.frontend.redis.command.CommandTable;
+import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.command.Glob;
 import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.command.ScanOptions;
@@ -25,7 +25,7 @@ final class KeyspaceCommands {
 
   private KeyspaceCommands() {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(DataCommandTable table) {
     table.read("DBSIZE", 1, KeySpec.NONE, KeyspaceCommands::size);
     table.read("KEYS", 2, KeySpec.NONE, KeyspaceCommands::keys);
     table.read("SCAN", -2, KeySpec.NONE, KeyspaceCommands::scan);

@@ -3,7 +3,7 @@ package aitta.server.frontend.redis.datatype;
 import aitta.core.strong.StoredList;
 import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandOptions;
-import aitta.server.frontend.redis.command.CommandTable;
+import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.ArrayList;
@@ -18,7 +18,7 @@ import java.util.TreeSet;
 final class ListCommands {
   private ListCommands() {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(DataCommandTable table) {
     table.read("LLEN", 2, call -> Reply.of(call.list().count()));
     table.read("LINDEX", 3, ListCommands::get);
     table.read("LRANGE", 4, ListCommands::range);

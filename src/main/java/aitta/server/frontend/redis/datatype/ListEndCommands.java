@@ -6,7 +6,7 @@ import aitta.core.strong.StoredList;
 import aitta.server.frontend.redis.command.BlockTimeout;
 import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandOptions;
-import aitta.server.frontend.redis.command.CommandTable;
+import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -17,7 +17,7 @@ import java.util.List;
 final class ListEndCommands {
   private ListEndCommands() {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(DataCommandTable table) {
     table.write("LPUSH", -3, call -> push(call, true));
     table.write("RPUSH", -3, call -> push(call, false));
     table.write("LPUSHX", -3, call -> pushToList(call, true));

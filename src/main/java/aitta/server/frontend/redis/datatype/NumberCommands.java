@@ -7,7 +7,7 @@ import aitta.core.strong.ObjectType;
 import aitta.core.strong.StoredObject;
 import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.CommandCall;
-import aitta.server.frontend.redis.command.CommandTable;
+import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.math.BigDecimal;
@@ -17,7 +17,7 @@ import java.nio.charset.StandardCharsets;
 final class NumberCommands {
   private NumberCommands() {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(DataCommandTable table) {
     table.write("INCR", 2, call -> add(call, 1));
     table.write("DECR", 2, call -> add(call, -1));
     table.write("INCRBY", 3, call -> add(call, call.integer(2)));

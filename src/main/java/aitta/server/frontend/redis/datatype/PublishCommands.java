@@ -3,7 +3,7 @@ package aitta.server.frontend.redis.datatype;
 import aitta.core.strong.row.Notice;
 import aitta.server.frontend.redis.channel.Topic;
 import aitta.server.frontend.redis.command.CommandCall;
-import aitta.server.frontend.redis.command.CommandTable;
+import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.Reply;
 
@@ -14,7 +14,7 @@ import aitta.server.frontend.redis.protocol.Reply;
 final class PublishCommands {
   private PublishCommands() {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(DataCommandTable table) {
     table.write("PUBLISH", 3, KeySpec.NONE, call -> publish(call, false));
     table.write("SPUBLISH", 3, call -> publish(call, true));
   }

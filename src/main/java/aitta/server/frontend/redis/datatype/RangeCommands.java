@@ -4,7 +4,7 @@ import aitta.core.strong.Fields.Field;
 import aitta.core.strong.StoredSortedSet;
 import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandOptions;
-import aitta.server.frontend.redis.command.CommandTable;
+import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.command.Score;
 import aitta.server.frontend.redis.protocol.RedisError;
@@ -15,7 +15,7 @@ import java.util.List;
 final class RangeCommands {
   private RangeCommands() {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(DataCommandTable table) {
     addRangeRead(table, "ZRANGE", "BYSCORE BYLEX REV LIMIT:2 WITHSCORES");
     addRangeRead(table, "ZREVRANGE", "WITHSCORES", "REV");
     addRangeRead(table, "ZRANGEBYSCORE", "LIMIT:2 WITHSCORES", "BYSCORE");
@@ -41,7 +41,7 @@ final class RangeCommands {
    * @param implied the options that its name implies, such as REV for ZREVRANGE
    */
   private static void addRangeRead(
-      CommandTable table, String name, String known, String... implied) {
+      DataCommandTable table, String name, String known, String... implied) {
     table.read(
         name,
         -4,

@@ -2,7 +2,7 @@ package aitta.server.frontend.redis.datatype;
 
 import aitta.core.strong.StoredSortedSet;
 import aitta.server.frontend.redis.command.CommandCall;
-import aitta.server.frontend.redis.command.CommandTable;
+import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.command.Score;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -14,7 +14,7 @@ import java.util.Set;
 final class ScoreCommands {
   private ScoreCommands() {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(DataCommandTable table) {
     table.write("ZADD", -4, ScoreCommands::add);
     table.write("ZINCRBY", 4, call -> increment(call, Set.of(), 2));
   }

@@ -3,8 +3,8 @@ package aitta.server.frontend.redis.datatype;
 import aitta.core.model.Spread;
 import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.CommandCall;
-import aitta.server.frontend.redis.command.CommandTable;
 import aitta.server.frontend.redis.command.DataCommand;
+import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -27,7 +27,7 @@ final class ScriptCommands {
 
   private ScriptCommands() {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(DataCommandTable table) {
     KeySpec keys = KeySpec.NONE.andCounted(2);
     table.write("EVAL", -3, keys, call -> run(call, false));
     table.read("EVAL_RO", -3, keys, call -> run(call, true));

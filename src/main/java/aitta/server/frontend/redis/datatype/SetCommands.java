@@ -4,7 +4,7 @@ import aitta.core.strong.Fields;
 import aitta.core.strong.Fields.Field;
 import aitta.core.strong.ObjectType;
 import aitta.server.frontend.redis.command.CommandCall;
-import aitta.server.frontend.redis.command.CommandTable;
+import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.Collection;
@@ -17,7 +17,7 @@ import java.util.List;
 final class SetCommands {
   private SetCommands() {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(DataCommandTable table) {
     table.write("SADD", -3, SetCommands::add);
     table.write("SREM", -3, call -> HashCommands.remove(call, ObjectType.SET));
     table.write("SMOVE", 4, KeySpec.TWO, SetCommands::move);

@@ -9,7 +9,7 @@ import aitta.core.strong.StoredSortedSet;
 import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandOptions;
-import aitta.server.frontend.redis.command.CommandTable;
+import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.command.Score;
 import aitta.server.frontend.redis.datatype.dump.Dump;
@@ -56,7 +56,7 @@ final class SetOperationCommands {
 
   private SetOperationCommands() {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(DataCommandTable table) {
     for (Operation operation : Operation.values()) {
       table.read(
           "S" + operation,

@@ -7,7 +7,7 @@ import aitta.core.strong.StoredObject;
 import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandOptions;
-import aitta.server.frontend.redis.command.CommandTable;
+import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.command.Score;
 import aitta.server.frontend.redis.protocol.RedisError;
@@ -35,7 +35,7 @@ final class SortCommands {
    */
   private record WeightedElement(byte[] element, byte[] weight) {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(DataCommandTable table) {
     table.write(
         "SORT", -2, KeySpec.ONE.andAfterOption("STORE"), call -> sort(call, KNOWN + " STORE:1"));
     table.read("SORT_RO", -2, call -> sort(call, KNOWN));

@@ -7,7 +7,7 @@ import aitta.core.strong.StoredSortedSet;
 import aitta.server.frontend.redis.command.BlockTimeout;
 import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandOptions;
-import aitta.server.frontend.redis.command.CommandTable;
+import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.command.Score;
 import aitta.server.frontend.redis.protocol.RedisError;
@@ -21,7 +21,7 @@ import java.util.List;
 final class SortedSetCommands {
   private SortedSetCommands() {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(DataCommandTable table) {
     table.read("ZSCORE", 3, call -> Score.reply(call.sortedSet().score(call.bytes(2))));
     table.read("ZMSCORE", -3, SortedSetCommands::scores);
     table.read("ZCARD", 2, call -> Reply.of(call.sortedSet().count()));

@@ -5,7 +5,7 @@ import aitta.core.strong.ObjectStore;
 import aitta.core.strong.ObjectType;
 import aitta.core.strong.StoredObject;
 import aitta.server.frontend.redis.command.CommandCall;
-import aitta.server.frontend.redis.command.CommandTable;
+import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 final class StringCommands {
   private StringCommands() {}
 
-  static void addTo(CommandTable table) {
+  static void addTo(DataCommandTable table) {
     table.read("GET", 2, call -> Reply.of(call.value(call.key())));
     table.read("STRLEN", 2, StringCommands::length);
     table.read("GETRANGE", 4, StringCommands::part);

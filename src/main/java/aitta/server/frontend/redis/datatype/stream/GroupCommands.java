@@ -8,7 +8,7 @@ import aitta.core.strong.GroupRecord.Group;
 import aitta.core.strong.StreamEntries;
 import aitta.core.strong.StreamId;
 import aitta.server.frontend.redis.command.CommandCall;
-import aitta.server.frontend.redis.command.CommandTable;
+import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -55,7 +55,7 @@ public final class GroupCommands {
 
   private GroupCommands() {}
 
-  public static void addTo(CommandTable table) {
+  public static void addTo(DataCommandTable table) {
     table.write("XGROUP", -2, KeySpec.NONE.andCounted(-2), GroupCommands::run);
   }
 

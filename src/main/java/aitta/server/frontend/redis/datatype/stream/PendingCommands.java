@@ -9,7 +9,7 @@ import aitta.core.strong.StreamEntries.Entry;
 import aitta.core.strong.StreamId;
 import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.CommandCall;
-import aitta.server.frontend.redis.command.CommandTable;
+import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ public final class PendingCommands {
 
   private PendingCommands() {}
 
-  public static void addTo(CommandTable table) {
+  public static void addTo(DataCommandTable table) {
     table.write("XACK", -4, PendingCommands::acknowledge);
     table.read("XPENDING", -3, call -> call.size() == 3 ? summary(call) : list(call));
     table.write("XCLAIM", -6, PendingCommands::claim);

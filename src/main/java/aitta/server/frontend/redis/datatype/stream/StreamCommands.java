@@ -5,7 +5,7 @@ import aitta.core.strong.StreamHead;
 import aitta.core.strong.StreamId;
 import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandOptions;
-import aitta.server.frontend.redis.command.CommandTable;
+import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +18,7 @@ import java.util.List;
 public final class StreamCommands {
   private StreamCommands() {}
 
-  public static void addTo(CommandTable table) {
+  public static void addTo(DataCommandTable table) {
     table.write("XADD", -5, StreamCommands::add);
     table.write("XTRIM", -4, call -> Reply.of(StreamTrim.of(call, false).run(call)));
     table.write("XDEL", -3, StreamCommands::delete);

@@ -9,7 +9,7 @@ import aitta.core.strong.StreamEntries.Entry;
 import aitta.core.strong.StreamHead;
 import aitta.core.strong.StreamId;
 import aitta.server.frontend.redis.command.CommandCall;
-import aitta.server.frontend.redis.command.CommandTable;
+import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -48,7 +48,7 @@ public final class StreamInfo {
 
   private StreamInfo() {}
 
-  public static void addTo(CommandTable table) {
+  public static void addTo(DataCommandTable table) {
     table.read("XINFO", -2, KeySpec.NONE.andCounted(-2), StreamInfo::run);
   }
 

@@ -14,7 +14,7 @@ import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.BlockTimeout;
 import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandOptions;
-import aitta.server.frontend.redis.command.CommandTable;
+import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -106,7 +106,7 @@ public final class StreamReads {
 
   private StreamReads() {}
 
-  public static void addTo(CommandTable table) {
+  public static void addTo(DataCommandTable table) {
     table.read("XLEN", 2, call -> Reply.of(call.stream().count()));
     table.read("XRANGE", -4, call -> range(call, 2, 3, false));
     table.read("XREVRANGE", -4, call -> range(call, 3, 2, true));

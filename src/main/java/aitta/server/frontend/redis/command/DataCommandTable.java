@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Collects the definitions of the data commands at startup. Not thread-safe. */
-public final class CommandTable {
+public final class DataCommandTable {
   private final Map<String, DataCommand> byName = new TreeMap<>();
   private CommandFamily family;
 
