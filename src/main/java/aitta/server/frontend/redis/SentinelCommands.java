@@ -7,12 +7,31 @@ import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.frontend.redis.sentinel.Sentinel;
 import aitta.server.frontend.redis.sentinel.Sentinel.Endpoint;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** The subcommands of {@code SENTINEL} that clients use to discover the master. */
 final class SentinelCommands {
   private static final String SUBCOMMANDS =
-      "GET-MASTER-ADDR-BY-NAME:3 MASTERS:2 MASTER:3 REPLICAS:3 SLAVES:3 SENTINELS:3 MYID:2";
+      "GET-MASTER-ADDR-BY-NAME:3 MASTERS:2 MASTER:3 REPLICAS:3 SLAVES:3 SENTINELS:3 MYID:2 HELP:2";
+
+  private static final List<String> HELP =
+      List.of(
+          "SENTINEL <subcommand> [<arg> ...]. Subcommands are:",
+          "GET-MASTER-ADDR-BY-NAME <master-name>",
+          "    Return the host and port of the node that clients should connect to.",
+          "MASTER <master-name>",
+          "    Describe that node.",
+          "MASTERS",
+          "    List that node, or nothing if this node does not reach a majority.",
+          "SENTINELS <master-name>",
+          "    List the other reachable nodes that have a Redis port.",
+          "REPLICAS <master-name>, SLAVES <master-name>",
+          "    Return an empty list, because every node serves reads and writes.",
+          "MYID",
+          "    Return the id of this node.",
+          "HELP",
+          "    Print this help.");
 
   private SentinelCommands() {}
 
@@ -26,6 +45,9 @@ final class SentinelCommands {
           "ERR this port is for cluster clients; send SENTINEL to the plain Redis port");
     }
     String subcommand = call.subcommand(SUBCOMMANDS);
+    if (subcommand.equals("HELP")) {
+      return Reply.all(HELP.stream().map(Reply::simple).toList());
+    }
     String notReady = call.store().notReadyBecause();
     if (notReady != null) {
       throw new RedisError("LOADING " + notReady);

@@ -39,6 +39,12 @@ class SentinelTest {
   }
 
   @Test
+  void errorForAnUnknownSubcommandPointsToAHelpThatExists() {
+    assertThat(ask("SENTINEL", "FAILOVER", "mymaster")).contains("Try SENTINEL HELP");
+    assertThat(ask("SENTINEL", "HELP")).contains("GET-MASTER-ADDR-BY-NAME");
+  }
+
+  @Test
   void reportsTheOldestReachableNodeAsTheMaster() {
     assertThat(ask("SENTINEL", "get-master-addr-by-name", "mymaster"))
         .isEqualTo("[\"10.0.0.1\", \"6379\"]");
