@@ -134,14 +134,18 @@ class SecureClusterIT {
         .doesNotContain("HTTP", "live");
   }
 
+  /**
+   * This test expects the list of buckets to stay the same. It must run before the Redis test,
+   * whose new buckets reach the other nodes' lists with a delay.
+   */
   @Test
-  @Order(2)
+  @Order(3)
   void everyEndpointRefusesUnauthorizedCallersDespiteSpoofedHeaders() throws Exception {
     new UnauthorizedAccessProbe(nodes, nodes.cluster.node(1), admin, SECRET).tryEverything(shop);
   }
 
   @Test
-  @Order(2)
+  @Order(4)
   void redisClientsUseTheSameTokensAndTlsAsHttpClients() throws Exception {
     TestNode node = nodes.cluster.node(2);
     for (int port : new int[] {node.redisPort(), node.redisClusterPort()}) {
@@ -168,7 +172,7 @@ class SecureClusterIT {
   }
 
   @Test
-  @Order(3)
+  @Order(5)
   void peerPortRequiresACertificateFromTheClusterCa() throws Exception {
     TestNode node = nodes.cluster.node(0);
     String hello = "AKKA\u0001" + "\0".repeat(100);
@@ -186,7 +190,7 @@ class SecureClusterIT {
   }
 
   @Test
-  @Order(4)
+  @Order(6)
   void certificatesAndTokensAreChangedUnderLoadWithoutAFailedRequest() throws Exception {
     AtomicBoolean closing = new AtomicBoolean();
     // Counts the completed requests of each worker.
@@ -264,7 +268,7 @@ class SecureClusterIT {
   }
 
   @Test
-  @Order(5)
+  @Order(7)
   void invalidTokenAndCertificateFilesAreIgnoredAndReportedInMetrics() throws Exception {
     TestNode node = nodes.cluster.node(0);
     String before = Files.readString(nodes.tokens);
@@ -287,7 +291,7 @@ class SecureClusterIT {
   }
 
   @Test
-  @Order(6)
+  @Order(8)
   void restartedNodeRejoinsWithTheNewCertificate() throws Exception {
     TestNode node = nodes.cluster.node(2);
     assertThat(node.term()).isZero();
@@ -303,7 +307,7 @@ class SecureClusterIT {
   }
 
   @Test
-  @Order(7)
+  @Order(9)
   void expiredCertificateIsReportedAndCanBeReplacedWithoutARestart() throws Exception {
     TestNode node = nodes.cluster.node(0);
     Duration soon = Duration.ofSeconds(12);
@@ -336,7 +340,7 @@ class SecureClusterIT {
   }
 
   @Test
-  @Order(8)
+  @Order(10)
   void auditLogRecordsAdminActionsAndRefusalsButNoSecrets() throws Exception {
     List<JsonNode> events = new ArrayList<>();
     for (TestNode node : nodes.cluster.nodes()) {
@@ -364,7 +368,7 @@ class SecureClusterIT {
   }
 
   @Test
-  @Order(9)
+  @Order(11)
   void clusterSubcommandStartsNodesWithTokensAndTls() throws Exception {
     int http = FreeTestPorts.free();
     int peers = FreeTestPorts.free();
@@ -401,7 +405,7 @@ class SecureClusterIT {
   }
 
   @Test
-  @Order(10)
+  @Order(12)
   void sighupReopensTheAuditLogWithoutStoppingTheNode() throws Exception {
     TestNode node = nodes.cluster.node(0);
     Path log = node.dataDir().resolve("audit.log");
