@@ -20,11 +20,11 @@
     <scala.binary>2.13</scala.binary>
     <!-- Every pekko-* core jar has this one version; Pekko refuses to start on a mixture. -->
     <pekko.version>1.7.0</pekko.version>
-    <pekko-http.version>1.3.0</pekko-http.version>
-    <jackson.version>2.21.6</jackson.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <pekko-http.version>1.4.2</pekko-http.version>
+    <jackson.version>2.23.1</jackson.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <!-- Compresses continuous backups. -->
-    <zstd.version>1.6.0-1</zstd.version>
+    <zstd.version>1.6.0-3</zstd.version>
     <picocli.version>4.7.7</picocli.version>
     <!-- Reads and writes tar archives for import and export. -->
     <commons-compress.version>1.28.0</commons-compress.version>
@@ -33,25 +33,25 @@
     <!-- Reads PEM files, and creates the certificates that nodes derive from the cluster secret. -->
     <bouncycastle.version>1.87</bouncycastle.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.38</logback.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <logback.version>1.6.10</logback.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <luaj.version>3.0.1</luaj.version>
     <caffeine.version>3.3.1</caffeine.version>
     <jspecify.version>1.0.1</jspecify.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
-    <archunit.version>1.5.0</archunit.version>
-    <playwright.version>1.62.0</playwright.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
+    <archunit.version>1.5.1</archunit.version>
+    <playwright.version>1.64.0</playwright.version>
     <jedis.version>8.0.2</jedis.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <redisson.version>4.8.0</redisson.version>
     <spring-session.version>4.2.0</spring-session.version>
-    <spring-integration.version>7.2.0</spring-integration.version>
+    <spring-integration.version>7.2.1</spring-integration.version>
     <jmh.version>1.37</jmh.version>
     <commonmark.version>0.33.0</commonmark.version>
-    <junit.version>5.14.4</junit.version>
+    <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <google-java-format.version>1.28.0</google-java-format.version>
     <!-- Pekko and RocksDB need access to these JDK packages. The jar's manifest opens the same ones. -->
     <jvm.opens>--add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.base/java.nio=ALL-UNNAMED</jvm.opens>
