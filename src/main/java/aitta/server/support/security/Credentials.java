@@ -70,10 +70,12 @@ public final class Credentials implements AutoCloseable {
    */
   public static Credentials open(SecuritySettings settings) {
     FileAccess.warnings(settings).forEach(LOG::warn);
+    TlsIdentity.Use use =
+        settings.secretFile().isPresent() ? TlsIdentity.Use.CLIENTS : TlsIdentity.Use.PEERS;
     Credentials opened =
         new Credentials(
             settings.tokensFile().map(Credentials::tokens).orElse(null),
-            settings.tls().map(Credentials::identity).orElse(null),
+            settings.tls().map(tls -> identity(tls, use)).orElse(null),
             settings.secretFile().map(Credentials::secrets).orElse(null),
             Executors.newSingleThreadScheduledExecutor(Daemons.named("aitta-credentials")));
     opened.poller.scheduleWithFixedDelay(
@@ -97,17 +99,18 @@ public final class Credentials implements AutoCloseable {
     }
   }
 
-  private static WatchedFiles<TlsIdentity> identity(SecuritySettings.Tls tls) {
+  private static WatchedFiles<TlsIdentity> identity(SecuritySettings.Tls tls, TlsIdentity.Use use) {
     List<Path> paths = List.of(tls.certificate(), tls.key(), tls.authorities());
     try {
-      return new WatchedFiles<>("Certificate and key", paths, files -> identity(tls, files));
+      return new WatchedFiles<>("Certificate and key", paths, files -> identity(tls, use, files));
     } catch (BadCredentialsException e) {
       throw new InvalidSettingException(
           "aitta.security.tls-cert", tls.certificate(), e.getMessage());
     }
   }
 
-  private static TlsIdentity identity(SecuritySettings.Tls tls, List<byte[]> files)
+  private static TlsIdentity identity(
+      SecuritySettings.Tls tls, TlsIdentity.Use use, List<byte[]> files)
       throws BadCredentialsException {
     Path at = tls.certificate();
     try {
@@ -117,7 +120,7 @@ public final class Credentials implements AutoCloseable {
       at = tls.authorities();
       var authorities = Pem.certificates(files.get(2));
       at = tls.certificate();
-      return TlsIdentity.of(chain, key, authorities, Instant.now());
+      return TlsIdentity.of(chain, key, authorities, use, Instant.now());
     } catch (BadCredentialsException e) {
       throw new BadCredentialsException(at + ": " + e.getMessage());
     }

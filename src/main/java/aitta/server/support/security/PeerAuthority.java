@@ -81,7 +81,8 @@ final class PeerAuthority {
       for (PeerAuthority authority : authorities) {
         trusted.add(authority.certificate());
       }
-      return TlsIdentity.of(List.of(certificate), own.getPrivate(), trusted, Instant.now());
+      return TlsIdentity.of(
+          List.of(certificate), own.getPrivate(), trusted, TlsIdentity.Use.PEERS, Instant.now());
     } catch (GeneralSecurityException | IOException | OperatorCreationException e) {
       throw new BadCredentialsException(
           "cannot derive a certificate from the secret: " + e.getMessage());

@@ -27,6 +27,14 @@ final class TlsIdentity {
   private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
   private static final char[] NO_PASSWORD = new char[0];
 
+  /** The connections for which a certificate is used, which determine the key usage it needs. */
+  enum Use {
+    /** The node presents the certificate only to clients, so it needs {@code serverAuth}. */
+    CLIENTS,
+    /** The node also presents it when it connects to a peer, so it needs {@code clientAuth} too. */
+    PEERS
+  }
+
   private final SSLContext context;
   private final List<X509Certificate> authorities;
   private final Instant expires;
@@ -46,7 +54,11 @@ final class TlsIdentity {
    * @param now the time at which the certificates must be valid
    */
   static TlsIdentity of(
-      List<X509Certificate> chain, PrivateKey key, List<X509Certificate> authorities, Instant now)
+      List<X509Certificate> chain,
+      PrivateKey key,
+      List<X509Certificate> authorities,
+      Use use,
+      Instant now)
       throws BadCredentialsException {
     for (X509Certificate certificate : chain) {
       checkTime(certificate, now);
@@ -54,7 +66,7 @@ final class TlsIdentity {
     checkPair(chain.get(0).getPublicKey(), key);
     try {
       TrustManager[] trust = trust(authorities);
-      checkTrusted(chain, trust);
+      checkTrusted(chain, trust, use);
       KeyStore own = KeyStore.getInstance("PKCS12");
       own.load(null, null);
       own.setKeyEntry("node", key, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
@@ -128,8 +140,8 @@ final class TlsIdentity {
     return factory.getTrustManagers();
   }
 
-  /** Checks that peers would accept the node's own certificate. */
-  private static void checkTrusted(List<X509Certificate> chain, TrustManager[] trust)
+  /** Checks that the other side of a connection would accept the node's own certificate. */
+  private static void checkTrusted(List<X509Certificate> chain, TrustManager[] trust, Use use)
       throws BadCredentialsException {
     X509Certificate[] array = chain.toArray(X509Certificate[]::new);
     String kind = chain.get(0).getPublicKey().getAlgorithm();
@@ -137,15 +149,25 @@ final class TlsIdentity {
       if (manager instanceof X509TrustManager x509) {
         try {
           x509.checkServerTrusted(array, "UNKNOWN");
-          x509.checkClientTrusted(array, kind);
+          if (use == Use.PEERS) {
+            x509.checkClientTrusted(array, kind);
+          }
         } catch (CertificateException e) {
-          throw new BadCredentialsException(
-              "peers would refuse the certificate; it must be signed by an authority of the CA"
-                  + " file, and be valid for servers and clients: "
-                  + e.getMessage());
+          throw new BadCredentialsException(refusal(use) + ": " + e.getMessage());
         }
       }
     }
+  }
+
+  private static String refusal(Use use) {
+    return switch (use) {
+      case CLIENTS ->
+          "clients would refuse the certificate; it must be signed by an authority of the CA file,"
+              + " and be valid for servers";
+      case PEERS ->
+          "peers would refuse the certificate; it must be signed by an authority of the CA file,"
+              + " and be valid for servers and clients unless the nodes use AITTA_SECRET_FILE";
+    };
   }
 
   /**

@@ -8,6 +8,7 @@ import aitta.server.support.config.SecuritySettings;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.security.interfaces.ECPrivateKey;
 import java.time.Duration;
 import java.time.Instant;
@@ -196,5 +197,28 @@ class TlsFilesTest {
     refused(
         () -> open(serverOnly.certificate(), serverOnly.key(), ca),
         "be valid for servers and clients");
+  }
+
+  @Test
+  void serverOnlyCertificateIsAcceptedIfPeersUseTheSecret() throws Exception {
+    TestAuthority.Issued issued = authority.issue("public", options("EC", -1, 90, true));
+    try (Credentials opened = openWithSecret(issued, authority)) {
+      assertThat(opened.https().get().getNeedClientAuth()).isFalse();
+    }
+    TestAuthority other = new TestAuthority(folder, "unrelated");
+    refused(() -> openWithSecret(issued, other), "clients would refuse", "CA file");
+  }
+
+  private static Credentials openWithSecret(TestAuthority.Issued issued, TestAuthority trusted)
+      throws Exception {
+    return Credentials.open(
+        new SecuritySettings(
+            false,
+            Optional.of(file("secret", PeerSecret.fresh(new SecureRandom()))),
+            Optional.empty(),
+            Optional.of(
+                new SecuritySettings.Tls(
+                    issued.certificate(), issued.key(), trusted.authorities())),
+            Optional.empty()));
   }
 }
