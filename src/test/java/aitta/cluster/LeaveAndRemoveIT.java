@@ -117,6 +117,10 @@ class LeaveAndRemoveIT {
     assertThat(run(aitta, "leave n3 --wait 2m --progress plain")).as(aitta.err()).isZero();
     assertThat(aitta.err()).contains("leave n3: ").contains("ranges").contains("done");
     expectGone("n3");
+    TestNode restarted = cluster.node(2);
+    restarted.start();
+    expectGone("n3");
+    assertThat(restarted.logSinceStart()).contains("does not rejoin by itself");
   }
 
   @Order(2)

@@ -131,6 +131,9 @@ public final class NodeLoop {
    */
   public ExitReason.Exit run() {
     try {
+      if (directory.hasLeft()) {
+        return alreadyLeft();
+      }
       requireReadableMetadata();
       requireMatchingRing();
       orphanIfRemoved(false);
@@ -154,12 +157,29 @@ public final class NodeLoop {
                       + reason.reason());
         }
       }
+      if (reason.equals(ExitReason.left())) {
+        directory.markLeft();
+      }
       return reason instanceof ExitReason.Exit exit ? exit : (ExitReason.Exit) stopRequested.join();
     } catch (IOException | UncheckedIOException | StorageException e) {
       return new ExitReason.Exit(1, "cannot use the data directory: " + e.getMessage());
     } finally {
       finished.complete(null);
     }
+  }
+
+  /**
+   * Returns the result of starting a node that has left its cluster. Kubernetes restarts every
+   * container that exits, and systemd starts an enabled unit at each boot. Neither must undo the
+   * operator's decision. The exit code is 0, so that other supervisors do not retry.
+   */
+  private ExitReason.Exit alreadyLeft() {
+    return new ExitReason.Exit(
+        0,
+        "it has left the cluster and does not rejoin by itself. To add it as a new node, delete the"
+            + " file "
+            + directory.path().resolve(DataDirectory.LEFT)
+            + " and start it again");
   }
 
   /**

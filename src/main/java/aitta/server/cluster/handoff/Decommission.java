@@ -34,9 +34,6 @@ public final class Decommission {
    */
   private static final Duration SPREAD_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final ExitReason LEFT =
-      new ExitReason.Exit(0, "left the ring after handing off all its data");
-
   /**
    * The delay before the process exits. It lets the other nodes store the ring, and lets late
    * requests complete.
@@ -83,7 +80,7 @@ public final class Decommission {
     boolean canNotify = canNotifyRemainingMember(ring, view.self(), view::isDirect);
     if (canNotify && ring.isRemoved(view.self())) {
       departing = true;
-      end(hasStartedDeparture ? LEFT : ExitReason.removed("this node itself"));
+      end(hasStartedDeparture ? ExitReason.left() : ExitReason.removed("this node itself"));
       return;
     }
     if (!canNotify || !DeparturePlan.canShutDown(ring, view.self())) {
@@ -175,7 +172,7 @@ public final class Decommission {
       departing = false;
       return;
     }
-    end(LEFT);
+    end(ExitReason.left());
   }
 
   private void end(ExitReason reason) {

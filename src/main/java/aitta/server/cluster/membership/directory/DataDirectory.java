@@ -7,6 +7,7 @@ import aitta.server.persistence.journal.segment.DirectoryLock;
 import aitta.server.support.io.Folders;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -36,6 +37,12 @@ public final class DataDirectory implements Closeable {
    * @param loss identifies the latest loss; each range's Raft state also stores this number
    */
   public record KeptLostLogs(String directory, Set<Integer> ranges, long loss) {}
+
+  /**
+   * The name of the empty file which records that the node has left its cluster. The node does not
+   * start while the file exists.
+   */
+  public static final String LEFT = "left";
 
   private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
   private static final String IDENTITY = "identity";
@@ -426,6 +433,16 @@ public final class DataDirectory implements Closeable {
 
   public void keepLevel(FeatureLevel level) throws IOException {
     levelFile.writeValue(level);
+  }
+
+  /** Returns whether the node has left its cluster at an operator's request. */
+  public boolean hasLeft() {
+    return Files.exists(path.resolve(LEFT));
+  }
+
+  public void markLeft() throws IOException {
+    Folders.force(Files.write(path.resolve(LEFT), new byte[0]));
+    Folders.force(path);
   }
 
   /** Releases the lock on the directory. */

@@ -56,6 +56,11 @@ public sealed interface ExitReason {
             + "; it rejoins as a new node");
   }
 
+  /** Returns the reason for exiting after {@code aitta leave} has completed. */
+  static ExitReason left() {
+    return new Exit(0, "left the ring after handing off all its data");
+  }
+
   static ExitReason idInUse(NodeId node, HostPort elsewhere) {
     return failure(
         String.format(
