@@ -12,13 +12,17 @@ RUN mvn -B -DskipTests package
 FROM eclipse-temurin:25-jre
 RUN apt-get update \
     && apt-get install -y --no-install-recommends curl \
-    && rm -rf /var/lib/apt/lists/* \
-    && useradd --system --uid 10001 --home-dir /var/lib/aitta --create-home aitta
+    && rm -rf /var/lib/apt/lists/*
+# A new Docker volume takes its owner from the directory on which it is mounted, so both mount points must exist here.
+RUN groupadd --gid 10001 aitta \
+    && useradd --uid 10001 --gid 10001 --home-dir /var/lib/aitta --no-create-home --no-log-init aitta \
+    && install -d -o aitta -g aitta /var/lib/aitta /backups
 COPY --from=build /build/target/aitta.jar /opt/aitta/aitta.jar
 COPY LICENSE /opt/aitta/LICENSE
 RUN ln -s /opt/aitta/aitta.jar /usr/local/bin/aitta && aitta class-archive
 
-USER aitta
+# Kubernetes can verify runAsNonRoot only for a numeric user.
+USER 10001:10001
 WORKDIR /var/lib/aitta
 ENV AITTA_DATA_DIR=/var/lib/aitta/data
 VOLUME /var/lib/aitta

@@ -1,13 +1,16 @@
 # Runs a five-node cluster on one machine: docker compose -f docker/compose.yaml up --build
-# The nodes serve HTTP at 127.0.0.1:8081 to 8085. Add --profile monitoring to also run Prometheus (port 9090) and
-# Grafana (port 3000).
+# The nodes serve HTTP at 127.0.0.1:8080 to 8084, and Redis clients at 127.0.0.1:6379 to 6383. Add --profile monitoring
+# to also run Prometheus (port 9090) and Grafana (port 3000). The page "Docker and Kubernetes" of the documentation has
+# the details.
 name: aitta
 
-x-node: &node
+# The service n1 builds the image, and all services use it. It is in no registry, so Compose must not try to pull it.
+x-image: &image
   image: aitta
-  build:
-    context: ..
-    dockerfile: docker/Dockerfile
+  pull_policy: never
+
+x-node: &node
+  <<: *image
   deploy: { resources: { limits: { memory: 1536m } } }
   # Restart a node that crashes. A node that has left the cluster exits with code 0 and is not restarted.
   restart: on-failure
@@ -16,49 +19,55 @@ x-node: &node
 
 x-environment: &environment
   AITTA_BIND: "0.0.0.0"
-  AITTA_SEEDS: "n1:7600,n2:7600,n3:7600"
+  AITTA_SEEDS: "n1:7600,n2:7600,n3:7600,n4:7600,n5:7600"
+  AITTA_REDIS_PORT: "6379"
+  AITTA_BACKUP_DIR: /backups
   # This demo needs no credentials, because the Compose network is private and ports are published only on loopback. On
   # any other network, set AITTA_SECRET_FILE and AITTA_TOKENS_FILE instead.
   AITTA_INSECURE: "true"
 
-# The three seed nodes form the cluster. The other two nodes join once the seeds are ready.
-x-joins-later: &joins-later
-  n1: { condition: service_healthy }
-  n2: { condition: service_healthy }
-  n3: { condition: service_healthy }
-
 services:
   n1:
     <<: *node
+    build: { context: .., dockerfile: docker/Dockerfile }
     environment: { <<: *environment, AITTA_NODE_ID: n1, AITTA_HOST: n1 }
-    ports: ["127.0.0.1:8081:8080"]
-    volumes: ["n1:/var/lib/aitta"]
+    ports: ["127.0.0.1:8080:8080", "127.0.0.1:6379:6379"]
+    volumes: ["n1:/var/lib/aitta", "backups:/backups"]
 
   n2:
     <<: *node
     environment: { <<: *environment, AITTA_NODE_ID: n2, AITTA_HOST: n2 }
-    ports: ["127.0.0.1:8082:8080"]
-    volumes: ["n2:/var/lib/aitta"]
+    ports: ["127.0.0.1:8081:8080", "127.0.0.1:6380:6379"]
+    volumes: ["n2:/var/lib/aitta", "backups:/backups"]
 
   n3:
     <<: *node
     environment: { <<: *environment, AITTA_NODE_ID: n3, AITTA_HOST: n3 }
-    ports: ["127.0.0.1:8083:8080"]
-    volumes: ["n3:/var/lib/aitta"]
+    ports: ["127.0.0.1:8082:8080", "127.0.0.1:6381:6379"]
+    volumes: ["n3:/var/lib/aitta", "backups:/backups"]
 
   n4:
     <<: *node
-    depends_on: *joins-later
     environment: { <<: *environment, AITTA_NODE_ID: n4, AITTA_HOST: n4 }
-    ports: ["127.0.0.1:8084:8080"]
-    volumes: ["n4:/var/lib/aitta"]
+    ports: ["127.0.0.1:8083:8080", "127.0.0.1:6382:6379"]
+    volumes: ["n4:/var/lib/aitta", "backups:/backups"]
 
   n5:
     <<: *node
-    depends_on: *joins-later
     environment: { <<: *environment, AITTA_NODE_ID: n5, AITTA_HOST: n5 }
-    ports: ["127.0.0.1:8085:8080"]
-    volumes: ["n5:/var/lib/aitta"]
+    ports: ["127.0.0.1:8084:8080", "127.0.0.1:6383:6379"]
+    volumes: ["n5:/var/lib/aitta", "backups:/backups"]
+
+  # Restores a backup into the running cluster. The arguments are those of `aitta restore`:
+  #
+  #   docker compose -f docker/compose.yaml run --rm restore /backups/monday --bucket carts
+  restore:
+    <<: *image
+    profiles: [restore]
+    entrypoint: [aitta, restore]
+    environment: { AITTA_URL: "http://n1:8080" }
+    healthcheck: { disable: true }
+    volumes: ["backups:/backups:ro"]
 
   prometheus:
     image: prom/prometheus:v3.5.0
@@ -89,3 +98,5 @@ volumes:
   n3:
   n4:
   n5:
+  # All nodes write their backups to this volume, because a restore needs the files of every node.
+  backups:

@@ -4,10 +4,14 @@ metadata:
   name: aitta
   labels: { app.kubernetes.io/name: aitta }
 spec:
+  # Before you decrease this number, run `aitta leave` for each node that Kubernetes would delete.
   replicas: 3
   serviceName: aitta-peers
   # Start all pods at once, because no node of a new cluster becomes ready until all seeds have joined.
   podManagementPolicy: Parallel
+  # A replaced pod has a new IP address, and CoreDNS and the JVM each cache the old one for up to 30 seconds. A rolling
+  # update waits this long before it stops the next pod, so that all peers can reach the replaced one by then.
+  minReadySeconds: 60
   selector:
     matchLabels: { app.kubernetes.io/name: aitta }
   template:
@@ -15,6 +19,8 @@ spec:
       labels: { app.kubernetes.io/name: aitta }
     spec:
       automountServiceAccountToken: false
+      # Kubernetes would otherwise set variables such as AITTA_PORT to describe the service `aitta`.
+      enableServiceLinks: false
       # This covers the preStop hook and the 10 seconds that a node may need to shut down gracefully.
       terminationGracePeriodSeconds: 30
       securityContext:
@@ -68,6 +74,8 @@ spec:
               valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } }
             - name: AITTA_DATA_DIR
               value: /var/lib/aitta/data
+            - name: AITTA_BACKUP_DIR
+              value: /backups
             - name: AITTA_SECRET_FILE
               value: /etc/aitta/secret/secret
             - name: AITTA_TOKENS_FILE
@@ -78,6 +86,12 @@ spec:
               value: /etc/aitta/tls/tls.key
             - name: AITTA_TLS_CA
               value: /etc/aitta/tls/ca.crt
+            # The node ignores the next two variables. They are for commands such as `kubectl exec aitta-0 -- aitta
+            # status`. The admin token grants nothing new, because a process in this pod can read the cluster secret.
+            - name: AITTA_URL
+              value: https://$(AITTA_HOST):$(AITTA_HTTP_PORT)
+            - name: AITTA_TOKEN
+              valueFrom: { secretKeyRef: { name: aitta-admin, key: token } }
           # The Java heap uses half of the memory, and RocksDB uses the rest.
           resources:
             requests: { cpu: "1", memory: 2Gi }
@@ -107,12 +121,15 @@ spec:
               exec: { command: [sleep, "5"] }
           volumeMounts:
             - { name: data, mountPath: /var/lib/aitta }
+            - { name: backups, mountPath: /backups }
             - { name: tmp, mountPath: /tmp }
             # Mount whole directories, because Kubernetes does not update a file that is mounted with subPath.
             - { name: secret, mountPath: /etc/aitta/secret, readOnly: true }
             - { name: tokens, mountPath: /etc/aitta/tokens, readOnly: true }
             - { name: tls, mountPath: /etc/aitta/tls, readOnly: true }
       volumes:
+        - name: backups
+          persistentVolumeClaim: { claimName: aitta-backups }
         # RocksDB unpacks its native library into this volume.
         - name: tmp
           emptyDir: { sizeLimit: 256Mi }

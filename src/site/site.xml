@@ -12,6 +12,7 @@
       <item name="Command line" href="command-line.html"/>
       <item name="Configuration" href="configuration.html"/>
       <item name="Operations" href="operations.html"/>
+      <item name="Docker and Kubernetes" href="containers.html"/>
       <item name="Security" href="security.html"/>
       <item name="Metrics" href="metrics.html"/>
       <item name="Troubleshooting" href="troubleshooting.html"/>

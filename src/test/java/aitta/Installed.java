@@ -16,10 +16,21 @@ public final class Installed {
 
   /** Fails unless {@code program} is on the {@code PATH}. */
   public static void requireProgram(String program, String debianPackage) {
-    if (Arrays.stream(System.getenv("PATH").split(File.pathSeparator))
-        .noneMatch(folder -> Files.isExecutable(Path.of(folder, program)))) {
+    if (!isOnPath(program)) {
       failWithout(program + " on the PATH", debianPackage);
     }
+  }
+
+  /** Fails unless {@code program}, whose Debian package is too old, is on the {@code PATH}. */
+  public static void requireRecentProgram(String program) {
+    if (!isOnPath(program)) {
+      fail("This test needs a recent %s on the PATH. Install it, or run .ci/run.", program);
+    }
+  }
+
+  private static boolean isOnPath(String program) {
+    return Arrays.stream(System.getenv("PATH").split(File.pathSeparator))
+        .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
   }
 
   /** Fails unless the file or folder exists. */

@@ -82,11 +82,11 @@ class KubernetesFilesTest {
   }
 
   @Test
-  void kustomizationListsAllManifestsWithConsistentLabels() throws IOException {
-    try (var files = Files.list(FOLDER)) {
-      assertThat(files.map(file -> file.getFileName().toString()).toList())
-          .hasSize(1 + documents("kustomization.yaml").get(0).path("resources").size());
-    }
+  void kustomizationListsAllManifestsOfTheClusterWithConsistentLabels() {
+    List<String> expected =
+        new ArrayList<>(List.of("kustomization.yaml", "backups.yaml", "image", "restore"));
+    documents("kustomization.yaml").get(0).path("resources").forEach(f -> expected.add(f.asText()));
+    assertThat(FOLDER.toFile().list()).containsExactlyInAnyOrderElementsOf(expected);
     for (JsonNode object : objects) {
       assertThat(object.path("apiVersion").asText()).isNotEmpty();
       assertThat(object.at("/metadata/labels")).isEqualTo(set.at("/metadata/labels"));
@@ -108,6 +108,14 @@ class KubernetesFilesTest {
     for (JsonNode spread : pod.path("topologySpreadConstraints")) {
       assertThat(spread.at("/labelSelector/matchLabels")).isEqualTo(labels);
     }
+  }
+
+  @Test
+  void restoreJobCanReachTheNodesButIsNotSelectedAsOne() {
+    assertThat(
+            documents("restore/job.yaml").get(0).at("/spec/template/metadata/labels").properties())
+        .doesNotContainAnyElementsOf(set.at("/spec/selector/matchLabels").properties());
+    assertThat(only("NetworkPolicy", "aitta").at("/spec/ingress/0").has("from")).isFalse();
   }
 
   @Test
@@ -208,7 +216,7 @@ class KubernetesFilesTest {
     SecuritySettings.Tls tls = settings.security().tls().get();
     for (Path file : List.of(tls.certificate(), tls.key(), tls.authorities())) {
       assertThat(file.getParent()).isEqualTo(Path.of(mounts.get("tls")));
-      assertThat(Files.readString(FOLDER.resolve("kustomization.yaml")))
+      assertThat(Files.readString(Path.of("src/site/markdown/containers.md")))
           .contains("--from-file=" + file.getFileName());
     }
     assertThat(container.at("/securityContext/readOnlyRootFilesystem").asBoolean()).isTrue();
