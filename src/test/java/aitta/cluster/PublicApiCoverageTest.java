@@ -52,10 +52,7 @@ class PublicApiCoverageTest {
           entry("/v1/buckets/{bucket}", "Paths\\.bucket\\(|bucket"),
           entry("/v1/buckets/{bucket}/deletions/{id}", "place"),
           entry("/v1/buckets", "/v1/buckets[\"?]|mine"),
-          entry("/v1/cluster", "/v1/cluster[\"?]"),
-          entry("/docs", "client\\.get\\(path\\)"),
-          entry("/docs/{file}", "client\\.get\\(path\\)"),
-          entry("/", "\"/\""));
+          entry("/v1/cluster", "/v1/cluster[\"?]"));
 
   /** Problem types that a test cannot provoke on a real node. Unit tests cover them instead. */
   private static final Set<ProblemType> UNPROVOKABLE_PROBLEMS =

@@ -99,7 +99,7 @@ final class UnauthorizedAccessProbe {
       document = Json.MAPPER.readTree(in);
     }
     for (Map.Entry<String, JsonNode> path : document.path("paths").properties()) {
-      if (path.getKey().matches("/|/health/.*|/console/.*|/docs.*")) {
+      if (path.getKey().startsWith("/health/")) {
         continue;
       }
       String concrete =

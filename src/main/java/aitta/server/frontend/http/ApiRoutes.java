@@ -48,7 +48,7 @@ import org.apache.pekko.http.javadsl.server.Route;
 /**
  * All endpoints of the HTTP API, written in Pekko HTTP's Routing DSL. Each endpoint states the
  * access that it requires, its label in the metrics, and its handler. The custom directives are in
- * {@link ApiDirectives}, and openapi.json describes the same endpoints.
+ * {@link ApiDirectives}, and openapi.json describes the same endpoints except those of the console.
  *
  * <p>Names extracted from the path are still percent-encoded. They are decoded after the access
  * check, so that a client without a token learns nothing from a 400. The Allow header lists methods

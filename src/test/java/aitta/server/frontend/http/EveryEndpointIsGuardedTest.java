@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Calls every endpoint in the OpenAPI document, both with insufficient and with sufficient
- * permissions.
+ * Calls every endpoint in the OpenAPI document and the routes of the console, both with
+ * insufficient and with sufficient permissions.
  */
 class EveryEndpointIsGuardedTest {
   private static final Random RANDOM = new Random(5);
@@ -57,7 +57,7 @@ class EveryEndpointIsGuardedTest {
 
   private static final List<Endpoint> endpoints = new ArrayList<>();
 
-  /** One combination of HTTP method and path template from the OpenAPI document. */
+  /** One combination of HTTP method and path template. */
   private record Endpoint(String method, String template) {
     String request() {
       return method
@@ -119,6 +119,9 @@ class EveryEndpointIsGuardedTest {
                   endpoints.add(new Endpoint(method.toUpperCase(Locale.ROOT), path.getKey())));
     }
     assertThat(endpoints).hasSizeGreaterThan(25);
+    for (String page : OpenApiTest.PAGES) {
+      endpoints.addAll(List.of(new Endpoint("GET", page), new Endpoint("HEAD", page)));
+    }
   }
 
   @BeforeEach

@@ -23,6 +23,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Checks that the OpenAPI document matches the implemented routes. */
 class OpenApiTest {
+  /** The routes of the console and the documentation, which are not part of the API. */
+  static final List<String> PAGES = List.of("/", "/console/{file}", "/docs", "/docs/{file}");
+
   private static final List<String> METHODS = List.of("get", "head", "put", "post", "delete");
 
   @RegisterExtension static final TestHttpServer http = TestHttpServer.start();
@@ -58,6 +61,8 @@ class OpenApiTest {
   @Test
   void documentedPathsAndMethodsMatchTheRoutes() throws Exception {
     Map<String, TreeSet<String>> documented = documented();
+    assertThat(documented.keySet()).doesNotContainAnyElementsOf(PAGES);
+    PAGES.forEach(page -> documented.put(page, new TreeSet<>(List.of("GET", "HEAD"))));
     Set<String> segments = literalSegmentsOfRoutes();
     assertThat(segments)
         .containsExactlyInAnyOrderElementsOf(
@@ -197,6 +202,67 @@ class OpenApiTest {
                             assertThat(path.getKey().contains(name)).isEqualTo(inPath);
                           }
                         }));
+  }
+
+  /** A generator creates one class per tag. */
+  @Test
+  void everyOperationHasOneDeclaredTag() {
+    List<String> declared = document.get("tags").findValuesAsText("name");
+    for (JsonNode operation : document.findParents("operationId")) {
+      assertThat(operation.path("tags"))
+          .as(operation.get("operationId").asText())
+          .singleElement()
+          .extracting(JsonNode::asText)
+          .isIn(declared);
+    }
+  }
+
+  /** A generated client omits or corrupts a body that has no schema. */
+  @Test
+  void everyBodyHasASchema() {
+    assertThat(document.findValues("content"))
+        .isNotEmpty()
+        .allSatisfy(content -> assertThat(content).allMatch(type -> type.has("schema")));
+  }
+
+  /** A generated client would fail when it parses the missing body. */
+  @Test
+  void responsesToHeadHaveNoBody() {
+    for (JsonNode head : document.get("paths").findValues("head")) {
+      assertThat(head.get("responses")).noneMatch(response -> resolve(response).has("content"));
+    }
+  }
+
+  @Test
+  void parametersThatTakeTrueOrFalseAreBooleans() {
+    assertThat(document.findParents("in"))
+        .filteredOn(parameter -> parameter.path("example").asText().equals("true"))
+        .isNotEmpty()
+        .allMatch(parameter -> parameter.at("/schema/type").asText().equals("boolean"));
+  }
+
+  @Test
+  void responsesOfAReadDeclareTheHeadersThatTheServerSends() throws Exception {
+    String key = "/v1/buckets/b/keys/k";
+    expectDeclaredHeaders(404, http.send("GET " + key));
+    http.sendWithBody("PUT " + key + "?ttl=1h", "rye");
+    expectDeclaredHeaders(200, http.send("GET " + key));
+    http.sendWithBody("PUT " + key, "oats", "Aitta-Context: none");
+    expectDeclaredHeaders(300, http.send("GET " + key));
+  }
+
+  private static void expectDeclaredHeaders(int status, RawConnection.Response response) {
+    assertThat(response.status()).isEqualTo(status);
+    JsonNode read = document.get("paths").get("/v1/buckets/{bucket}/keys/{key}").get("get");
+    JsonNode declared = resolve(read.at("/responses/" + status)).path("headers");
+    assertThat(response.headers())
+        .extracting(Map.Entry::getKey)
+        .filteredOn(name -> name.matches("aitta-.*|etag"))
+        .contains("aitta-context")
+        .isSubsetOf(
+            declared.properties().stream()
+                .map(header -> header.getKey().toLowerCase(Locale.ROOT))
+                .toList());
   }
 
   @Test
