@@ -2,241 +2,357 @@ import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
 import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
+import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
+import com.datastax.oss.driver.api.core.cql.Row;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
+import io.etcd.jetcd.KeyValue;
 import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
+import java.io.BufferedOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
-import java.net.HttpURLConnection;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.URL;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CountDownLatch;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.HdrHistogram.ConcurrentHistogram;
 
-/** Starts a cluster of each store, measures them alternately, and writes the results table. See run.sh. */
+/** Starts a cluster of each store, measures them alternately, and prints the results as a table. See run.sh. */
 class Benchmark {
   static final int NODES = 3;
-  static final int KEYS = 10_000;
-  static final int VALUE_BYTES = 1024;
-  static final int AT_ONCE = 64;
   static final Path WORK = Path.of("target", "benchmarks").toAbsolutePath();
 
-  enum Workload {
-    C("quorum reads", 100),
-    A("half reads, half writes", 50),
-    W("quorum writes", 0),
-    HALF("half and half, at half of what the slowest store did", 50);
-
-    final String title;
-    final int readPercent;
-
-    Workload(String title, int readPercent) {
-      this.title = title;
-      this.readPercent = readPercent;
+  public static void main(String[] arguments) {
+    try {
+      run(arguments);
+      System.exit(0); // The stores' client libraries leave threads running.
+    } catch (Exception e) {
+      e.printStackTrace();
+      System.exit(1);
     }
   }
 
-  /**
-   * The result of one measurement.
-   *
-   * @param cpuMicros CPU time per operation, summed over all servers
-   * @param p99Millis the 99th percentile latency of reads or of writes, whichever is higher
-   */
-  record Result(double cpuMicros, double perSecond, double p99Millis, long failed) {}
+  static void run(String[] arguments) throws Exception {
+    List<Workload> workloads = Stream.of(arguments[1].split(",")).map(Workload::named).toList();
+    int rounds = Integer.parseInt(arguments[2]);
+    int seconds = Integer.parseInt(arguments[3]);
+    int warmUp = Integer.parseInt(arguments[4]);
 
-  /** The request schedule. Latency counts from the scheduled time, which avoids coordinated omission. */
-  static final class Pace {
-    final long startNanos = System.nanoTime();
-    final double perSecond; // 0 means no rate limit.
-    final AtomicLong sent = new AtomicLong();
-
-    Pace(double perSecond) {
-      this.perSecond = perSecond;
-    }
-
-    /** Returns when the next request is due, which is in the past if the store has fallen behind. */
-    long nextNanos() {
-      return perSecond == 0
-          ? System.nanoTime()
-          : startNanos + (long) (sent.getAndIncrement() * 1e9 / perSecond);
-    }
-  }
-
-  public static void main(String[] arguments) throws Exception {
-    int rounds = Integer.parseInt(arguments[1]);
-    int seconds = Integer.parseInt(arguments[2]);
-    int warmUp = Integer.parseInt(arguments[3]);
-    List<Store> stores = new ArrayList<>();
+    List<Store> stores = new CopyOnWriteArrayList<>();
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stores.forEach(Store::stop)));
-    Map<String, Result> cold = new LinkedHashMap<>();
-    Map<String, Map<Workload, List<Result>>> warm = new LinkedHashMap<>();
     for (String name : arguments[0].split(",")) {
-      Store store =
-          switch (name) {
-            case "aitta" -> new Aitta(name, 18080, Path.of("target", "aitta"));
-            case "aitta-redis" -> new Aitta(name, 18090, Path.of("target", "aitta"));
-            case "aitta-strong" -> new Aitta(name, 18110, Path.of("target", "aitta"));
-            case "aitta-learned" -> new Aitta(name, 18100, Aitta.withArchive());
-            case "redis" -> new Redis();
-            case "etcd" -> new Etcd();
-            case "cassandra" -> new Cassandra();
-            default -> throw new IllegalArgumentException("no such store: " + name + "; see run.sh");
-          };
+      Store store = Store.named(name, stores.size());
       stores.add(store);
       store.start();
-      cold.put(store.name(), say(store, "first " + seconds + " s", store.measure(Workload.A, seconds, 0)));
-      warm.put(store.name(), new EnumMap<>(Workload.class));
     }
     for (Store store : stores) {
-      say(store, "warm-up", store.measure(Workload.A, warmUp, 0));
+      for (Workload workload : workloads) {
+        measure("warm-up", store, workload, workload.valueBytes > 1024 ? seconds : store.warmUpSeconds(warmUp));
+      }
     }
+    Map<Workload, Map<Store, List<Result>>> results = new LinkedHashMap<>();
     for (int round = 1; round <= rounds; round++) {
-      int last = round - 1;
-      for (Workload workload : Workload.values()) {
-        double perSecond =
-            workload == Workload.HALF
-                ? warm.values().stream().mapToDouble(all -> all.get(Workload.A).get(last).perSecond).min().orElseThrow() / 2
-                : 0;
+      for (Workload workload : workloads) {
         for (Store store : stores) {
-          Result result = say(store, workload.title, store.measure(workload, seconds, perSecond));
-          warm.get(store.name()).computeIfAbsent(workload, w -> new ArrayList<>()).add(result);
+          results
+              .computeIfAbsent(workload, absent -> new LinkedHashMap<>())
+              .computeIfAbsent(store, absent -> new ArrayList<>())
+              .add(measure("round " + round, store, workload, seconds));
         }
       }
     }
-    String table = table(cold, warm, rounds, seconds, warmUp);
-    System.out.println(table);
-    Path page = Path.of("src", "site", "benchmarks", "results.md");
-    String earlier = Files.exists(page) ? Files.readString(page) : "";
-    Files.writeString(page, table + (earlier.isEmpty() ? "" : "\n" + earlier));
-    System.exit(0);
+    System.out.printf(
+        "%s, %d cores, Java %s. Medians of %d alternating rounds of %d s, after %d s of warm-up per workload.%n%n",
+        LocalDate.now(), Runtime.getRuntime().availableProcessors(), System.getProperty("java.version"),
+        rounds, seconds, warmUp);
+    printTable(stores.get(0), results);
   }
 
-  static Result say(Store store, String what, Result result) {
-    System.out.printf(
-        "%-9s %-24s %6.0f us %7.0f/s p99 %6.1f ms %d failed%n",
-        store.name(), what, result.cpuMicros, result.perSecond, result.p99Millis, result.failed);
+  static Result measure(String phase, Store store, Workload workload, int seconds) throws Exception {
+    Result result = store.measure(workload, seconds);
+    System.err.printf(
+        "%-8s %-12s %-10s %6.0f us %7.0f/s  p99 %6.1f ms  p99.9 %6.1f ms  %d failed%n",
+        phase, workload.label(), store.name, result.cpuMicros(), result.perSecond(), result.p99Millis(),
+        result.p999Millis(), result.failed());
     return result;
   }
 
-  static String table(
-      Map<String, Result> cold, Map<String, Map<Workload, List<Result>>> warm, int rounds, int seconds, int warmUp) {
-    StringBuilder text = new StringBuilder();
-    text.append(
-        String.format(
-            "## %s%n%n%d cores, %s, Java %s. Medians of %d rounds of %d s in turns, after %d s under load.%n%n",
-            LocalDate.now(), Runtime.getRuntime().availableProcessors(), System.getProperty("os.name"),
-            System.getProperty("java.version"), rounds, seconds, warmUp));
-    text.append("| workload | store | µs of CPU an operation | Aitta to it | operations a second | p99, ms |\n");
-    text.append("|---|---|---|---|---|---|\n");
-    rows(text, "half and half, the first " + seconds + " s", cold, cold.get("aitta"));
-    for (Workload workload : Workload.values()) {
-      Map<String, Result> medians = new LinkedHashMap<>();
-      warm.forEach((store, results) -> medians.put(store, median(results.get(workload))));
-      rows(text, workload.title, medians, medians.get("aitta"));
+  /** Prints the medians, and for each round the ratio of the first store's CPU time to that of each other store. */
+  static void printTable(Store first, Map<Workload, Map<Store, List<Result>>> results) {
+    System.out.printf(
+        "| Workload | Store | CPU time per operation (µs) | Ratio of %s to it, by round | Operations per second "
+            + "| p99 (ms) | p99.9 (ms) | Failed |%n|---|---|---|---|---|---|---|---|%n",
+        first.name);
+    for (Workload workload : results.keySet()) {
+      List<Result> own = results.get(workload).get(first);
+      results.get(workload).forEach((store, all) -> {
+        String ratios =
+            IntStream.range(0, store == first ? 0 : all.size())
+                .mapToObj(i -> String.format(Locale.ROOT, "%.2f", own.get(i).cpuMicros() / all.get(i).cpuMicros()))
+                .collect(Collectors.joining(", "));
+        System.out.printf(
+            Locale.ROOT, "| `%s` | %s | %,.0f | %s | %,.0f | %.0f | %.0f | %d |%n",
+            workload.label(), store.name, median(all, Result::cpuMicros), ratios, median(all, Result::perSecond),
+            median(all, Result::p99Millis), median(all, Result::p999Millis), all.stream().mapToLong(Result::failed).sum());
+      });
     }
-    return text.toString();
   }
 
-  static void rows(StringBuilder text, String what, Map<String, Result> results, Result own) {
-    results.forEach(
-        (store, r) ->
-            text.append(
-                String.format(
-                    Locale.ROOT,
-                    "| %s | %s | %.0f | %s | %,.0f | %.0f |%n",
-                    what, store, r.cpuMicros, own == null ? "" : String.format(Locale.ROOT, "%.2f", own.cpuMicros / r.cpuMicros),
-                    r.perSecond, r.p99Millis)));
-  }
-
-  static Result median(List<Result> results) {
-    Function<Function<Result, Double>, Double> middle =
-        of -> results.stream().map(of).sorted(Comparator.naturalOrder()).toList().get(results.size() / 2);
-    return new Result(
-        middle.apply(Result::cpuMicros), middle.apply(Result::perSecond), middle.apply(Result::p99Millis),
-        results.stream().mapToLong(Result::failed).sum());
+  static double median(List<Result> results, ToDoubleFunction<Result> figure) {
+    double[] sorted = results.stream().mapToDouble(figure).sorted().toArray();
+    return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
   }
 }
 
-/** A local cluster of one of the stores being compared. */
+/** How a workload reaches Aitta. The other stores have only one interface, and ignore this. */
+enum Access {
+  EVENTUAL,
+  STRONG,
+  REDIS
+}
+
+/** A mix of requests to uniformly random keys. The values are random, so they cannot be compressed. */
+enum Workload {
+  READ(Access.EVENTUAL, 100, 1, 64, 0),
+  MIXED(Access.EVENTUAL, 50, 1, 64, 0),
+  WRITE(Access.EVENTUAL, 0, 1, 64, 0),
+  PACED(Access.EVENTUAL, 50, 1, 64, 1000),
+  STRONG_READ(Access.STRONG, 100, 1, 64, 0),
+  STRONG_WRITE(Access.STRONG, 0, 1, 64, 0),
+  REDIS_READ(Access.REDIS, 100, 1, 64, 0),
+  REDIS_WRITE(Access.REDIS, 0, 1, 64, 0),
+  READ_64K(Access.EVENTUAL, 100, 64, 16, 0),
+  WRITE_64K(Access.EVENTUAL, 0, 64, 16, 0),
+  READ_512K(Access.EVENTUAL, 100, 512, 8, 0),
+  WRITE_512K(Access.EVENTUAL, 0, 512, 8, 0);
+
+  final Access access;
+  final int readPercent;
+  final int valueBytes;
+  final int connections;
+  final int perSecond; // 0 means that each connection sends its next request as soon as it has a response.
+  final int keys;
+
+  Workload(Access access, int readPercent, int valueKib, int connections, int perSecond) {
+    this.access = access;
+    this.readPercent = readPercent;
+    this.valueBytes = valueKib << 10;
+    this.connections = connections;
+    this.perSecond = perSecond;
+    this.keys = Math.min(10_000, 128_000 / valueKib);
+  }
+
+  static Workload named(String label) {
+    List<String> labels = Stream.of(values()).map(Workload::label).toList();
+    if (!labels.contains(label)) {
+      throw new IllegalArgumentException("unknown workload " + label + "; use one of " + labels);
+    }
+    return values()[labels.indexOf(label)];
+  }
+
+  String label() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /** Returns a key. Workloads with the same access and value size share their keys. */
+  String key(int index) {
+    return access.name().charAt(0) + "" + (valueBytes >> 10) + "-" + (1_000_000_000 + index);
+  }
+}
+
+/**
+ * The result of one measurement.
+ *
+ * @param cpuMicros CPU time per successful operation, summed over all servers
+ */
+record Result(double cpuMicros, double perSecond, double p99Millis, double p999Millis, long failed) {}
+
+/** A blocking client that one thread uses. Both operations throw an exception unless they succeed. */
+interface Connection extends AutoCloseable {
+  /** Returns the size of the key's value, or 0 if the key is absent. */
+  int read(String key) throws Exception;
+
+  void write(String key, byte[] value) throws Exception;
+
+  @Override
+  default void close() throws IOException {}
+}
+
+/** A local cluster of one of the stores being compared, and the load generator that all stores share. */
 abstract class Store {
+  static final ExecutorService THREADS = Executors.newCachedThreadPool();
+
+  final String name;
   final List<Process> nodes = new ArrayList<>();
+  private final Set<String> filled = new HashSet<>();
+
+  Store(String name) {
+    this.name = name;
+  }
+
+  /** Creates the store that is at {@code position} in the list on the command line. */
+  static Store named(String name, int position) {
+    String[] nameAndProgram = name.split("=", 2);
+    return switch (name) {
+      case "aitta" -> new Aitta(name, "target/aitta", position);
+      case "etcd" -> new Etcd();
+      case "cassandra" -> new Cassandra();
+      case "redis" -> new Redis();
+      default -> {
+        if (nameAndProgram.length < 2) {
+          throw new IllegalArgumentException("unknown store " + name + "; use aitta, etcd, cassandra, redis or NAME=PROGRAM");
+        }
+        yield new Aitta(nameAndProgram[0], nameAndProgram[1], position);
+      }
+    };
+  }
 
   abstract void start() throws Exception;
 
-  /**
-   * Runs the workload for the given time.
-   *
-   * @param perSecond the request rate; 0 means no rate limit
-   */
-  abstract Benchmark.Result measure(Benchmark.Workload workload, int seconds, double perSecond) throws Exception;
+  /** Opens the connection with the given number. Connections are spread evenly over the nodes. */
+  abstract Connection connect(Access access, int number) throws Exception;
 
-  String name() {
-    return getClass().getSimpleName().toLowerCase(Locale.ROOT);
+  /** Returns how long to warm up a workload. Only stores that run on a JVM need the time that was requested. */
+  int warmUpSeconds(int requested) {
+    return requested;
   }
 
-  Path emptyFolder() throws IOException {
-    Path folder = Benchmark.WORK.resolve(name());
-    if (Files.exists(folder)) {
-      try (Stream<Path> files = Files.walk(folder)) {
-        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(file);
+  /** Runs the workload. The CPU time includes the flushes and compactions that continue after the last request. */
+  Result measure(Workload workload, int seconds) throws Exception {
+    if (filled.add(workload.key(0))) {
+      fill(workload);
+      awaitIdle();
+    }
+    ConcurrentHistogram latencies = new ConcurrentHistogram(3);
+    LongAdder failed = new LongAdder();
+    AtomicLong sent = new AtomicLong();
+    long ticks = cpuTicks();
+    long start = System.nanoTime();
+    long end = start + TimeUnit.SECONDS.toNanos(seconds);
+    onEachConnection(workload, (connection, number) -> {
+      byte[] value = new byte[workload.valueBytes];
+      while (System.nanoTime() - end < 0) {
+        // In a paced workload, latency counts from the scheduled time, which avoids coordinated omission.
+        long due = workload.perSecond == 0 ? System.nanoTime() : start + sent.getAndIncrement() * 1_000_000_000 / workload.perSecond;
+        LockSupport.parkNanos(due - System.nanoTime());
+        if (succeeds(connection, workload, value)) {
+          latencies.recordValue(Math.max(0, System.nanoTime() - due));
+        } else {
+          failed.increment();
+          Thread.sleep(10);
         }
       }
-    }
-    return Files.createDirectories(folder);
+    });
+    double elapsed = (System.nanoTime() - start) / 1e9;
+    long operations = latencies.getTotalCount();
+    return new Result(
+        (awaitIdle() - ticks) * 10_000.0 / operations, operations / elapsed,
+        latencies.getValueAtPercentile(99) / 1e6, latencies.getValueAtPercentile(99.9) / 1e6, failed.sum());
   }
 
-  void run(Path log, List<String> command, Map<String, String> environment) throws IOException {
-    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
-    builder.environment().putAll(environment);
-    nodes.add(builder.start());
-  }
-
-  void awaitPort(String host, int port) throws Exception {
-    for (int i = 0; i < 600; i++) {
-      try (Socket socket = new Socket()) {
-        socket.connect(new InetSocketAddress(host, port), 200);
-        return;
-      } catch (IOException notYet) {
-        if (nodes.stream().anyMatch(node -> !node.isAlive())) {
-          throw new IllegalStateException("a node of " + name() + " has ended; see " + Benchmark.WORK.resolve(name()));
-        }
-        Thread.sleep(200);
+  private static boolean succeeds(Connection connection, Workload workload, byte[] value) {
+    ThreadLocalRandom random = ThreadLocalRandom.current();
+    String key = workload.key(random.nextInt(workload.keys));
+    try {
+      if (random.nextInt(100) < workload.readPercent) {
+        return connection.read(key) == workload.valueBytes;
       }
+      connection.write(key, randomize(value));
+      return true;
+    } catch (Exception e) {
+      return false;
     }
-    throw new IllegalStateException(name() + " does not answer on port " + port);
+  }
+
+  /** Writes every key once. A store that has just started may refuse some writes, so each has 100 attempts. */
+  private void fill(Workload workload) throws Exception {
+    onEachConnection(workload, (connection, number) -> {
+      byte[] value = new byte[workload.valueBytes];
+      for (int key = number, attempt = 1; key < workload.keys; ) {
+        try {
+          connection.write(workload.key(key), randomize(value));
+          key += workload.connections;
+          attempt = 1;
+        } catch (Exception e) {
+          if (attempt++ == 100) {
+            throw new IllegalStateException(name + " does not accept writes; see " + Benchmark.WORK.resolve(name), e);
+          }
+          Thread.sleep(100);
+        }
+      }
+    });
+  }
+
+  private static byte[] randomize(byte[] value) {
+    ByteBuffer buffer = ByteBuffer.wrap(value);
+    while (buffer.hasRemaining()) {
+      buffer.putLong(ThreadLocalRandom.current().nextLong());
+    }
+    return value;
+  }
+
+  interface Task {
+    void run(Connection connection, int number) throws Exception;
+  }
+
+  private void onEachConnection(Workload workload, Task task) throws Exception {
+    List<Callable<Void>> calls = new ArrayList<>();
+    for (int i = 0; i < workload.connections; i++) {
+      int number = i;
+      calls.add(() -> {
+        try (Connection connection = connect(workload.access, number)) {
+          task.run(connection, number);
+          return null;
+        }
+      });
+    }
+    for (Future<Void> call : THREADS.invokeAll(calls)) {
+      call.get();
+    }
+  }
+
+  /** Waits for up to 10 s until the nodes use less than 40 % of a core, and returns {@link #cpuTicks} of that moment. */
+  private long awaitIdle() throws Exception {
+    long ticks = cpuTicks();
+    for (int i = 0; i < 100; i++) {
+      Thread.sleep(100);
+      long next = cpuTicks();
+      if (next - ticks < 4) {
+        break;
+      }
+      ticks = next;
+    }
+    return ticks;
   }
 
   /** Returns the user and system CPU time of all nodes, in ticks of 10 ms. */
@@ -262,228 +378,228 @@ abstract class Store {
       }
     }
   }
-}
 
-/** An Aitta cluster. It is measured with {@code aitta load}, which also reports the nodes' CPU time. */
-class Aitta extends Store {
-  final String name;
-  final int port; // The first node's HTTP port. All other ports are offsets from it.
-  final String program;
-  final boolean isRedis;
-  boolean filled;
-
-  Aitta(String name, int port, Path program) {
-    this.name = name;
-    this.port = port;
-    this.program = program.toString();
-    this.isRedis = name.endsWith("redis");
+  Path emptyFolder() throws IOException {
+    Path folder = Benchmark.WORK.resolve(name);
+    if (Files.exists(folder)) {
+      try (Stream<Path> files = Files.walk(folder)) {
+        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(file);
+        }
+      }
+    }
+    return Files.createDirectories(folder);
   }
 
-  /** Returns a copy of the program that runs on the newest Java with a pre-trained class archive. */
-  static Path withArchive() throws Exception {
-    Path copy = Files.createDirectories(Benchmark.WORK.resolve("learned")).resolve("aitta.jar");
-    Files.copy(Path.of("target", "aitta.jar"), copy, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.COPY_ATTRIBUTES);
-    int code = new ProcessBuilder(copy.toString(), "class-archive").inheritIO().start().waitFor();
-    if (code != 0) {
-      throw new IllegalStateException("aitta class-archive ended with code " + code);
+  void run(Path log, List<String> command, Map<String, String> environment) throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
+    builder.environment().putAll(environment);
+    nodes.add(builder.start());
+  }
+
+  void awaitPort(String host, int port) throws Exception {
+    for (int i = 0; i < 600; i++) {
+      try (Socket socket = new Socket()) {
+        socket.connect(new InetSocketAddress(host, port), 200);
+        return;
+      } catch (IOException notYet) {
+        if (nodes.stream().anyMatch(node -> !node.isAlive())) {
+          throw new IllegalStateException("a node of " + name + " has exited; see " + Benchmark.WORK.resolve(name));
+        }
+        Thread.sleep(200);
+      }
     }
-    return copy.resolveSibling("aitta"); // The class-archive command created this link.
+    throw new IllegalStateException(name + " does not listen on port " + port);
+  }
+}
+
+/** A socket for a protocol that consists of lines and of bodies with a known length. */
+class LineSocket {
+  private final Socket socket;
+  private final InputStream in;
+  private final OutputStream out;
+  private final byte[] discarded = new byte[64 << 10];
+
+  LineSocket(int port) throws IOException {
+    socket = new Socket("127.0.0.1", port);
+    socket.setTcpNoDelay(true);
+    socket.setSoTimeout(30_000);
+    in = new BufferedInputStream(socket.getInputStream());
+    out = new BufferedOutputStream(socket.getOutputStream());
+  }
+
+  void send(String head, byte[] body, String tail) throws IOException {
+    out.write(head.getBytes(StandardCharsets.US_ASCII));
+    out.write(body);
+    out.write(tail.getBytes(StandardCharsets.US_ASCII));
+    out.flush();
+  }
+
+  String readLine() throws IOException {
+    StringBuilder line = new StringBuilder();
+    for (int b = in.read(); b != '\n'; b = in.read()) {
+      if (b < 0) {
+        throw new EOFException();
+      }
+      line.append((char) b);
+    }
+    return line.toString().strip();
+  }
+
+  void discard(int bytes) throws IOException {
+    for (int left = bytes; left > 0; left -= discarded.length) {
+      int wanted = Math.min(left, discarded.length);
+      if (in.readNBytes(discarded, 0, wanted) < wanted) {
+        throw new EOFException();
+      }
+    }
+  }
+
+  public void close() throws IOException {
+    socket.close();
+  }
+}
+
+/** A minimal HTTP/1.1 client for one bucket. It leaves more of the shared CPU to the servers than the JDK's client. */
+class HttpConnection extends LineSocket implements Connection {
+  private final String path;
+
+  HttpConnection(int port, String bucket) throws IOException {
+    super(port);
+    this.path = "/v1/buckets/" + bucket;
   }
 
   @Override
-  String name() {
-    return name;
+  public int read(String key) throws IOException {
+    return exchange("GET " + path + "/keys/" + key, "", new byte[0]);
+  }
+
+  @Override
+  public void write(String key, byte[] value) throws IOException {
+    put("/keys/" + key, "application/octet-stream", value);
+  }
+
+  void put(String suffix, String type, byte[] body) throws IOException {
+    exchange("PUT " + path + suffix, "Content-Type: " + type + "\r\nContent-Length: " + body.length + "\r\n", body);
+  }
+
+  /** Returns the size of the response's body, and throws an exception unless the status is 2xx. */
+  int exchange(String request, String headers, byte[] body) throws IOException {
+    send(request + " HTTP/1.1\r\nHost: 127.0.0.1\r\n" + headers + "\r\n", body, "");
+    String status = readLine();
+    int length = 0;
+    for (String header = readLine(); !header.isEmpty(); header = readLine()) {
+      if (header.startsWith("Content-Length: ")) {
+        length = Integer.parseInt(header.substring("Content-Length: ".length()));
+      }
+    }
+    discard(length);
+    if (!status.startsWith("HTTP/1.1 2")) {
+      throw new IOException(request + " returned " + status);
+    }
+    return length;
+  }
+}
+
+/** A minimal client for the Redis protocol. */
+class RedisConnection extends LineSocket implements Connection {
+  private final boolean waitsForReplica;
+
+  RedisConnection(int port, boolean waitsForReplica) throws IOException {
+    super(port);
+    this.waitsForReplica = waitsForReplica;
+  }
+
+  @Override
+  public int read(String key) throws IOException {
+    send("*2\r\n$3\r\nGET\r\n$" + key.length() + "\r\n" + key + "\r\n", new byte[0], "");
+    int length = Integer.parseInt(readLine().substring(1));
+    discard(length < 0 ? 0 : length + 2);
+    return Math.max(length, 0);
+  }
+
+  @Override
+  public void write(String key, byte[] value) throws IOException {
+    String wait = waitsForReplica ? "*3\r\n$4\r\nWAIT\r\n$1\r\n1\r\n$3\r\n500\r\n" : "";
+    send("*3\r\n$3\r\nSET\r\n$" + key.length() + "\r\n" + key + "\r\n$" + value.length + "\r\n", value, "\r\n" + wait);
+    String reply = readLine();
+    String replicas = waitsForReplica ? readLine() : ":1";
+    if (!reply.equals("+OK") || !replicas.equals(":1")) {
+      throw new IOException("SET returned " + reply + ", and WAIT returned " + replicas);
+    }
+  }
+}
+
+/** Aitta with its defaults and a heap of 512 MiB. Its eventual bucket keeps the last write, as Cassandra does. */
+class Aitta extends Store {
+  final String program;
+  final int httpPort; // The HTTP port of the first node. Peer ports are 1,000 higher, and Redis ports 2,000.
+
+  Aitta(String name, String program, int position) {
+    super(name);
+    this.program = program;
+    this.httpPort = 18100 + 10 * position;
   }
 
   @Override
   void start() throws Exception {
     Path folder = emptyFolder();
-    run(
-        folder.resolve("log"),
-        List.of(program, "cluster", "--nodes", "3", "--http-port", "" + port, "--port", "" + (port + 1000),
-            "--data", folder.resolve("data").toString()),
-        Map.of("AITTA_REDIS_PORT", "" + (port + 2000), "AITTA_REDIS_CLUSTER_PORT", "0"));
-    for (int node = 0; node < Benchmark.NODES; node++) {
-      awaitPort("127.0.0.1", port + node);
-      URL health = new URL("http://127.0.0.1:" + (port + node) + "/health/ready");
-      for (int i = 0; ((HttpURLConnection) health.openConnection()).getResponseCode() != 200; i++) {
-        if (i == 300) {
-          throw new IllegalStateException(health + " never said 200");
+    String seeds =
+        IntStream.range(0, Benchmark.NODES).mapToObj(n -> "127.0.0.1:" + (httpPort + 1000 + n)).collect(Collectors.joining(","));
+    for (int n = 0; n < Benchmark.NODES; n++) {
+      run(
+          folder.resolve("n" + n + ".log"),
+          List.of(program, "node"),
+          Map.of("AITTA_NODE_ID", "n" + n, "AITTA_DATA_DIR", folder.resolve("n" + n).toString(), "AITTA_SEEDS", seeds,
+              "AITTA_HTTP_PORT", "" + (httpPort + n), "AITTA_PORT", "" + (httpPort + 1000 + n),
+              "AITTA_REDIS_PORT", "" + (httpPort + 2000 + n), "JAVA_OPTS", "-Xms512m -Xmx512m"));
+    }
+    for (int n = 0; n < Benchmark.NODES; n++) {
+      awaitPort("127.0.0.1", httpPort + n);
+      awaitReady(httpPort + n);
+    }
+    configure(Access.EVENTUAL, "{\"conflicts\":\"latest\"}");
+    configure(Access.STRONG, "{\"consistency\":\"strong\"}");
+  }
+
+  private void awaitReady(int port) throws Exception {
+    for (int attempt = 1; ; attempt++) {
+      try (HttpConnection connection = new HttpConnection(port, "")) {
+        connection.exchange("GET /health/ready", "", new byte[0]);
+        return;
+      } catch (IOException e) {
+        if (attempt == 600) {
+          throw e;
         }
         Thread.sleep(100);
       }
     }
-    if (name.endsWith("strong")) {
-      run(List.of("target/aitta", "bucket", "set", "load", "consistency=strong", "--url", "http://127.0.0.1:" + port));
+  }
+
+  private void configure(Access access, String properties) throws IOException {
+    try (HttpConnection connection = new HttpConnection(httpPort, bucket(access))) {
+      connection.put("", "application/json", properties.getBytes(StandardCharsets.US_ASCII));
     }
   }
 
-  /** Runs an {@code aitta} subcommand and waits for it to succeed. */
-  static void run(List<String> command) throws Exception {
-    Path log = Benchmark.WORK.resolve("aitta-verb.log");
-    int code = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start().waitFor();
-    if (code != 0) {
-      throw new IllegalStateException("aitta " + command.get(1) + " ended with code " + code + "; see " + log);
-    }
+  private static String bucket(Access access) {
+    return access.name().toLowerCase(Locale.ROOT);
   }
 
   @Override
-  Benchmark.Result measure(Benchmark.Workload workload, int seconds, double perSecond) throws Exception {
-    Path json = Benchmark.WORK.resolve("aitta.json");
-    String first = isRedis ? "redis://127.0.0.1:" : "http://127.0.0.1:";
-    String urls =
-        Stream.of(0, 1, 2).map(node -> first + (port + node + (isRedis ? 2000 : 0))).collect(Collectors.joining(","));
-    List<String> command =
-        new ArrayList<>(
-            List.of("target/aitta", "load", "--url", urls, "--workload", workload == Benchmark.Workload.HALF ? "A" : workload.name(),
-                "--rate", "" + Math.round(perSecond), "--warmup", "0s",
-                "--duration", seconds + "s", "--quiet", "--json", json.toString()));
-    if (filled) {
-      command.add("--no-fill");
-    }
-    filled = true;
-    run(command);
-    String report = Files.readString(json);
-    double p99 = 0;
-    Matcher latency = Pattern.compile("\"p99\":([0-9.]+)").matcher(report);
-    while (latency.find()) {
-      p99 = Math.max(p99, Double.parseDouble(latency.group(1)) / 1000);
-    }
-    return new Benchmark.Result(
-        number(report, "cpuMicrosPerOperation"), number(report, "operationsPerSecond"), p99, (long) number(report, "failed"));
-  }
-
-  static double number(String report, String field) {
-    Matcher found = Pattern.compile("\"" + field + "\":([0-9.Ee]+)").matcher(report);
-    if (!found.find()) {
-      throw new IllegalStateException("aitta load reports no " + field);
-    }
-    return Double.parseDouble(found.group(1));
-  }
-}
-
-/** A store with an asynchronous client. Up to 64 requests are in flight; each response starts the next. */
-abstract class Asynchronous extends Store {
-  static final String[] NAMES =
-      Stream.iterate(0, i -> i + 1).limit(Benchmark.KEYS).map(i -> String.format("key%010d", i)).toArray(String[]::new);
-
-  final ScheduledExecutorService later = Executors.newSingleThreadScheduledExecutor(
-      task -> {
-        Thread thread = new Thread(task);
-        thread.setDaemon(true);
-        return thread;
-      });
-  boolean filled;
-
-  /** Reads a key and completes with the size of its value, or 0 if the key is absent. */
-  abstract CompletionStage<Integer> read(String key);
-
-  abstract CompletionStage<?> write(String key, byte[] value);
-
-  @Override
-  Benchmark.Result measure(Benchmark.Workload workload, int seconds, double perSecond) throws Exception {
-    if (!filled) {
-      fill();
-      filled = true;
-    }
-    Run run = new Run(workload.readPercent, new Benchmark.Pace(perSecond));
-    long cpu = cpuTicks();
-    long start = System.nanoTime();
-    for (int i = 0; i < Benchmark.AT_ONCE; i++) {
-      run.next();
-    }
-    Thread.sleep(seconds * 1000L);
-    run.stopping = true;
-    double took = (System.nanoTime() - start) / 1e9;
-    long operations = run.reads.getTotalCount() + run.writes.getTotalCount();
-    double micros = (cpuTicks() - cpu) * 10_000.0 / operations;
-    run.ended.await(30, TimeUnit.SECONDS);
-    double p99 = Math.max(run.reads.getValueAtPercentile(99), run.writes.getValueAtPercentile(99)) / 1e6;
-    return new Benchmark.Result(micros, operations / took, p99, run.failed.sum());
-  }
-
-  void fill() throws InterruptedException {
-    AtomicInteger next = new AtomicInteger();
-    CountDownLatch left = new CountDownLatch(Benchmark.KEYS);
-    for (int i = 0; i < Benchmark.AT_ONCE; i++) {
-      fill(next.getAndIncrement(), next, left);
-    }
-    if (!left.await(120, TimeUnit.SECONDS)) {
-      throw new IllegalStateException(left.getCount() + " keys could not be written to " + name());
-    }
-  }
-
-  void fill(int key, AtomicInteger next, CountDownLatch left) {
-    if (key < Benchmark.KEYS) {
-      write(NAMES[key], value())
-          .whenComplete(
-              (done, failure) -> {
-                if (failure == null) {
-                  left.countDown();
-                  fill(next.getAndIncrement(), next, left);
-                } else {
-                  later.schedule(() -> fill(key, next, left), 100, TimeUnit.MILLISECONDS);
-                }
-              });
-    }
-  }
-
-  static byte[] value() {
-    byte[] bytes = new byte[Benchmark.VALUE_BYTES];
-    ThreadLocalRandom.current().nextBytes(bytes);
-    return bytes;
-  }
-
-  class Run {
-    final int readPercent;
-    final Benchmark.Pace pace;
-    final ConcurrentHistogram reads = new ConcurrentHistogram(TimeUnit.MINUTES.toNanos(1), 3);
-    final ConcurrentHistogram writes = new ConcurrentHistogram(TimeUnit.MINUTES.toNanos(1), 3);
-    final LongAdder failed = new LongAdder();
-    final CountDownLatch ended = new CountDownLatch(Benchmark.AT_ONCE);
-    volatile boolean stopping;
-
-    Run(int readPercent, Benchmark.Pace pace) {
-      this.readPercent = readPercent;
-      this.pace = pace;
-    }
-
-    void next() {
-      long due = pace.nextNanos();
-      long early = due - System.nanoTime();
-      if (early > 0) {
-        later.schedule(() -> send(due), early, TimeUnit.NANOSECONDS);
-      } else {
-        send(due);
-      }
-    }
-
-    void send(long start) {
-      if (stopping) {
-        ended.countDown();
-        return;
-      }
-      String key = NAMES[ThreadLocalRandom.current().nextInt(Benchmark.KEYS)];
-      boolean reading = ThreadLocalRandom.current().nextInt(100) < readPercent;
-      CompletionStage<Boolean> right =
-          reading ? read(key).thenApply(size -> size == Benchmark.VALUE_BYTES) : write(key, value()).thenApply(x -> true);
-      right.whenComplete(
-          (isRight, failure) -> {
-            if (failure == null && isRight) {
-              (reading ? reads : writes).recordValue(Math.min(System.nanoTime() - start, TimeUnit.MINUTES.toNanos(1)));
-              next();
-            } else {
-              failed.increment();
-              later.schedule(this::next, 10, TimeUnit.MILLISECONDS);
-            }
-          });
-    }
+  Connection connect(Access access, int number) throws IOException {
+    int port = httpPort + number % Benchmark.NODES;
+    return access == Access.REDIS ? new RedisConnection(port + 2000, false) : new HttpConnection(port, bucket(access));
   }
 }
 
 /** etcd with its defaults: reads are linearizable, and writes are fsynced on a majority. */
-class Etcd extends Asynchronous {
+class Etcd extends Store {
   final List<KV> clients = new ArrayList<>();
+
+  Etcd() {
+    super("etcd");
+  }
 
   @Override
   void start() throws Exception {
@@ -517,28 +633,36 @@ class Etcd extends Asynchronous {
     }
   }
 
-  KV client() {
-    return clients.get(ThreadLocalRandom.current().nextInt(clients.size()));
+  @Override
+  int warmUpSeconds(int requested) {
+    return Math.min(requested, 3);
   }
 
   @Override
-  CompletionStage<Integer> read(String key) {
-    return client()
-        .get(ByteSequence.from(key, StandardCharsets.UTF_8))
-        .thenApply(found -> found.getKvs().isEmpty() ? 0 : found.getKvs().get(0).getValue().size());
-  }
+  Connection connect(Access access, int number) {
+    KV client = clients.get(number % clients.size());
+    return new Connection() {
+      @Override
+      public int read(String key) throws Exception {
+        List<KeyValue> found = client.get(ByteSequence.from(key, StandardCharsets.UTF_8)).get(30, TimeUnit.SECONDS).getKvs();
+        return found.isEmpty() ? 0 : found.get(0).getValue().size();
+      }
 
-  @Override
-  CompletableFuture<?> write(String key, byte[] value) {
-    return client().put(ByteSequence.from(key, StandardCharsets.UTF_8), ByteSequence.from(value));
+      @Override
+      public void write(String key, byte[] value) throws Exception {
+        client.put(ByteSequence.from(key, StandardCharsets.UTF_8), ByteSequence.from(value)).get(30, TimeUnit.SECONDS);
+      }
+    };
   }
 }
 
-/**
- * A Redis primary with one replica. Each client waits until its write is on both disks before it sends the next. A failover would lose writes that are still being replicated.
- */
+/** A Redis primary with one replica. Both fsync every write, and each client sends {@code WAIT 1} after each write. */
 class Redis extends Store {
   static final int PORT = 26400;
+
+  Redis() {
+    super("redis");
+  }
 
   @Override
   void start() throws Exception {
@@ -555,114 +679,28 @@ class Redis extends Store {
       run(data.resolve("out.txt"), command, Map.of());
       awaitPort("127.0.0.1", PORT + node);
     }
-    try (Connection first = new Connection()) {
-      while (first.write(0) < 1) {
-        Thread.sleep(100);
-      }
-      for (int key = 0; key < Benchmark.KEYS; key++) {
-        first.write(key);
-      }
-    }
-  }
-
-  /** A blocking client connection. Its CPU time is not counted, because only the servers are measured. */
-  static class Connection implements AutoCloseable {
-    final Socket socket = new Socket("127.0.0.1", PORT);
-    final BufferedInputStream in = new BufferedInputStream(socket.getInputStream());
-
-    Connection() throws IOException {
-      socket.setTcpNoDelay(true);
-    }
-
-    /** Writes the key and returns the number of replicas that acknowledged the write. */
-    int write(int key) throws IOException {
-      ByteArrayOutputStream out = new ByteArrayOutputStream();
-      out.writeBytes(ascii("*3\r\n$3\r\nSET\r\n" + name(key) + "$" + Benchmark.VALUE_BYTES + "\r\n"));
-      out.writeBytes(Asynchronous.value());
-      out.writeBytes(ascii("\r\n*3\r\n$4\r\nWAIT\r\n$1\r\n1\r\n$3\r\n500\r\n"));
-      socket.getOutputStream().write(out.toByteArray());
-      if (!line().equals("+OK")) {
-        throw new IOException("a write was refused");
-      }
-      return Integer.parseInt(line().substring(1));
-    }
-
-    int read(int key) throws IOException {
-      socket.getOutputStream().write(ascii("*2\r\n$3\r\nGET\r\n" + name(key)));
-      int length = Integer.parseInt(line().substring(1));
-      in.readNBytes(length + 2);
-      return length;
-    }
-
-    static String name(int key) {
-      return "$13\r\n" + Asynchronous.NAMES[key] + "\r\n";
-    }
-
-    static byte[] ascii(String text) {
-      return text.getBytes(StandardCharsets.US_ASCII);
-    }
-
-    String line() throws IOException {
-      StringBuilder line = new StringBuilder();
-      for (int b = in.read(); b != '\n'; b = in.read()) {
-        line.append((char) b);
-      }
-      return line.toString().trim();
-    }
-
-    @Override
-    public void close() throws IOException {
-      socket.close();
-    }
   }
 
   @Override
-  Benchmark.Result measure(Benchmark.Workload workload, int seconds, double perSecond) throws Exception {
-    ConcurrentHistogram latencies = new ConcurrentHistogram(TimeUnit.MINUTES.toNanos(1), 3);
-    LongAdder failed = new LongAdder();
-    long cpu = cpuTicks();
-    long start = System.nanoTime();
-    long end = start + TimeUnit.SECONDS.toNanos(seconds);
-    Benchmark.Pace pace = new Benchmark.Pace(perSecond);
-    List<Thread> threads = new ArrayList<>();
-    for (int i = 0; i < Benchmark.AT_ONCE; i++) {
-      Thread thread = new Thread(() -> work(workload.readPercent, pace, end, latencies, failed));
-      thread.start();
-      threads.add(thread);
-    }
-    for (Thread thread : threads) {
-      thread.join();
-    }
-    double took = (System.nanoTime() - start) / 1e9;
-    long operations = latencies.getTotalCount();
-    return new Benchmark.Result(
-        (cpuTicks() - cpu) * 10_000.0 / operations, operations / took, latencies.getValueAtPercentile(99) / 1e6, failed.sum());
+  int warmUpSeconds(int requested) {
+    return Math.min(requested, 3);
   }
 
-  static void work(
-      int readPercent, Benchmark.Pace pace, long end, ConcurrentHistogram latencies, LongAdder failed) {
-    try (Connection connection = new Connection()) {
-      for (long due = pace.nextNanos(); due - end < 0; due = pace.nextNanos()) {
-        LockSupport.parkNanos(due - System.nanoTime());
-        int key = ThreadLocalRandom.current().nextInt(Benchmark.KEYS);
-        boolean right =
-            ThreadLocalRandom.current().nextInt(100) < readPercent
-                ? connection.read(key) == Benchmark.VALUE_BYTES
-                : connection.write(key) >= 1;
-        latencies.recordValue(System.nanoTime() - due);
-        failed.add(right ? 0 : 1);
-      }
-    } catch (IOException e) {
-      throw new IllegalStateException(e);
-    }
+  @Override
+  Connection connect(Access access, int number) throws IOException {
+    return new RedisConnection(PORT, true);
   }
 }
 
 /** Cassandra with its default periodic commit log sync, so writes are acknowledged before they are on disk. */
-class Cassandra extends Asynchronous {
+class Cassandra extends Store {
   CqlSession session;
   PreparedStatement reading;
   PreparedStatement writing;
+
+  Cassandra() {
+    super("cassandra");
+  }
 
   @Override
   void start() throws Exception {
@@ -687,7 +725,7 @@ class Cassandra extends Asynchronous {
       run(data.resolve("out.txt"), command, Map.of());
       awaitPort("127.0.0." + n, 9042);
     }
-    connect();
+    createTable();
   }
 
   static String yaml(int n, Path data) {
@@ -712,7 +750,7 @@ class Cassandra extends Asynchronous {
         "");
   }
 
-  void connect() throws InterruptedException {
+  void createTable() throws InterruptedException {
     DriverConfigLoader config =
         DriverConfigLoader.programmaticBuilder()
             .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, Duration.ofSeconds(20))
@@ -738,15 +776,22 @@ class Cassandra extends Asynchronous {
   }
 
   @Override
-  CompletionStage<Integer> read(String key) {
-    return session
-        .executeAsync(reading.bind(key).setConsistencyLevel(ConsistencyLevel.QUORUM))
-        .thenApply(rows -> rows.remaining() == 0 ? 0 : rows.one().getByteBuffer(0).remaining());
+  Connection connect(Access access, int number) {
+    return new Connection() {
+      @Override
+      public int read(String key) {
+        Row row = execute(reading.bind(key));
+        return row == null ? 0 : row.getByteBuffer(0).remaining();
+      }
+
+      @Override
+      public void write(String key, byte[] value) {
+        execute(writing.bind(key, ByteBuffer.wrap(value)));
+      }
+    };
   }
 
-  @Override
-  CompletionStage<?> write(String key, byte[] value) {
-    return session.executeAsync(
-        writing.bind(key, ByteBuffer.wrap(value)).setConsistencyLevel(ConsistencyLevel.QUORUM));
+  private Row execute(BoundStatement statement) {
+    return session.execute(statement.setConsistencyLevel(ConsistencyLevel.QUORUM)).one();
   }
 }

@@ -1,20 +1,25 @@
 #!/bin/bash
-# Benchmarks Aitta and other stores alternately on this machine, with three nodes, three replicas, quorum requests,
-# 1 KiB values and 64 concurrent requests. Adds a table to the top of results.md.
+# Usage: run.sh STORES WORKLOADS ROUNDS SECONDS WARM_UP_SECONDS
 #
-#   run.sh <comma-separated stores> <rounds> <seconds per measurement> <seconds of warm-up>
+# Starts three nodes of each store on this machine, measures the stores alternately, and prints a table.
 #
-# Stores: aitta, aitta-strong (a strong bucket), aitta-redis (over the Redis protocol), aitta-learned (on the
-# newest Java, with its class archive), etcd, cassandra, redis (a primary with one replica, WAIT 1 after each write).
-# Needs target/aitta, and Debian's etcd-server and redis-server; other jars are fetched once. Works in target/benchmarks.
+#   STORES           a comma-separated list of aitta, etcd, cassandra and redis; NAME=PROGRAM adds another build of Aitta
+#   WORKLOADS        a comma-separated list of read, mixed, write, paced, strong-read, strong-write, redis-read,
+#                    redis-write, read-64k, write-64k, read-512k and write-512k
+#   ROUNDS           how often each store runs each workload
+#   SECONDS          the duration of one measurement
+#   WARM_UP_SECONDS  how long a store on a JVM runs each workload with small values before the first round
+#
+# The script needs Linux, target/aitta, and the programs etcd and redis-server if those stores are listed. It downloads
+# Cassandra and the client libraries once. The stores keep their data and logs in target/benchmarks.
 set -eu -o pipefail
 here=$(cd "$(dirname "$0")" && pwd)
-[ $# = 4 ] || { sed -n 5p "$0"; exit 2; }
+[ $# = 5 ] || { sed -n '2,14s/^# \?//p' "$0" >&2; exit 2; }
 cd "$here/../../.."
 lib=target/benchmarks/lib
 for part in clients cassandra; do
   [ -d $lib/$part ] || [[ $part = cassandra && $1 != *cassandra* ]] \
     || mvn -B -q -f "$here/pom.xml" -P$part dependency:copy-dependencies -DoutputDirectory="$PWD/$lib/$part" -DincludeScope=runtime
 done
-exec java -Xms256m -Xmx256m -XX:+UseParallelGC -Dorg.slf4j.simpleLogger.defaultLogLevel=error \
+exec java -Xms512m -Xmx512m -XX:+UseParallelGC -Dfile.encoding=UTF-8 -Dorg.slf4j.simpleLogger.defaultLogLevel=error \
   -cp "$lib/clients/*" "$here/Benchmark.java" "$@"
