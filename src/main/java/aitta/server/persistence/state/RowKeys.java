@@ -1,6 +1,5 @@
 package aitta.server.persistence.state;
 
-import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.TableId;
 import java.nio.ByteBuffer;
 
@@ -15,7 +14,6 @@ import java.nio.ByteBuffer;
 public final class RowKeys {
   static final int TABLE_BYTES = 9;
   static final int PREFIX_BYTES = TABLE_BYTES + 1;
-  static final int MAX_BYTES = PREFIX_BYTES + RowChange.MAX_ROW_BYTES;
 
   static final byte MARK = 0;
   public static final byte ROW = 1;
@@ -37,15 +35,6 @@ public final class RowKeys {
     put(table, section, key);
     System.arraycopy(row, 0, key, PREFIX_BYTES, row.length);
     return key;
-  }
-
-  /**
-   * Writes a key into {@code target}, which has room for {@link #MAX_BYTES}; returns its length.
-   */
-  static int put(TableId table, byte section, byte[] row, byte[] target) {
-    put(table, section, target);
-    System.arraycopy(row, 0, target, PREFIX_BYTES, row.length);
-    return PREFIX_BYTES + row.length;
   }
 
   /** Returns the inclusive lower bound of the table's keys. */
