@@ -74,7 +74,8 @@ public final class FrontEnds implements Part {
             settings.limits().maxContextBytes(),
             settings.http().streamTimeout(),
             new ServerNames(
-                Set.of(settings.cluster().host(), settings.node().id().value()),
+                // The id may equal the host name, and Set.of rejects duplicates.
+                Set.copyOf(List.of(settings.cluster().host(), settings.node().id().value())),
                 settings.http().serverNames()));
     ActorSystem<?> system = guardian.getSystem();
     DataPlane data = dataPlane.get();
