@@ -2,6 +2,7 @@ package aitta.cli;
 
 import static aitta.cli.output.Report.row;
 
+import aitta.api.BucketProperty;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.option.ProgressOptions;
 import aitta.cli.output.ProgressBar;
@@ -139,6 +140,14 @@ final class ImportCommand extends ClientSubcommand {
               ? " archive entries that are not regular files"
               : " entries; those that could be saved are in " + bad;
       printNotice("aitta: skipped " + leftOut.count() + what);
+    }
+    if (work.shortened() > 0) {
+      printNotice(
+          "aitta: shortened the TTL of "
+              + work.shortened()
+              + " records to the maximum of "
+              + BucketProperty.MAX_TTL.toDays()
+              + " days; import them without an expiry time to keep them longer");
     }
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("bucket", bucket);

@@ -41,6 +41,7 @@ public final class Import {
   private String cluster;
   private long items;
   private long expired;
+  private long shortened;
   private long lastCheckpointNanos = System.nanoTime();
 
   /**
@@ -82,6 +83,11 @@ public final class Import {
 
   public long expired() {
     return expired;
+  }
+
+  /** Returns the number of items whose time to live exceeded the maximum and was reduced to it. */
+  public long shortened() {
+    return shortened;
   }
 
   public long different() {
@@ -143,6 +149,7 @@ public final class Import {
               }
               importer.run(reader);
               expired = importer.expired();
+              shortened = importer.shortened();
               return null;
             });
     if (checkpointFile != null && refusal == null) {

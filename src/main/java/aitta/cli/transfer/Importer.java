@@ -67,6 +67,7 @@ public final class Importer {
   private final AtomicLong recordsWritten = new AtomicLong();
   private Group group = new Group();
   private long expired;
+  private long shortened;
 
   /**
    * Creates an importer.
@@ -92,6 +93,11 @@ public final class Importer {
   /** Returns the number of items that were skipped because they had already expired. */
   public long expired() {
     return expired;
+  }
+
+  /** Returns the number of items whose time to live exceeded the maximum and was reduced to it. */
+  public long shortened() {
+    return shortened;
   }
 
   /**
@@ -199,6 +205,7 @@ public final class Importer {
             .filter(item -> item.versions().stream().anyMatch(version -> isAlive(version, now)))
             .toList();
     expired += items.size() - alive.size();
+    shortened += alive.stream().filter(item -> exceedsMaxTtl(item, now)).count();
     boolean needsOwnRequest =
         items.get(0).versions().size() > 1 || group.size > Exporter.MAX_BATCH_BYTES;
     if (needsOwnRequest && !alive.isEmpty() && !BulkReader.needsBatch(items.get(0).in(bucket))) {
@@ -333,6 +340,12 @@ public final class Importer {
 
   private static boolean isAlive(Item.Version version, Instant now) {
     return version.expires() == null || version.expires().isAfter(now);
+  }
+
+  private static boolean exceedsMaxTtl(Item item, Instant now) {
+    Instant latest = now.plus(BucketProperty.MAX_TTL);
+    return item.versions().stream()
+        .anyMatch(version -> version.expires() != null && version.expires().isAfter(latest));
   }
 
   private static Duration left(Item.Version version, Instant now) {

@@ -105,6 +105,18 @@ class TransferTest {
         client, bucket, format, verifies, new SkippedRecords(null), bar, Duration.ZERO);
   }
 
+  @Test
+  void importCountsTheRecordsWhoseTtlItShortens() throws IOException {
+    String record = "{\"key\":\"%s\",\"value\":\"cnll\",\"expires\":\"%s\"}\n";
+    String input =
+        record.formatted("near", Instant.now().plus(Duration.ofDays(3649)))
+            + record.formatted("far", Instant.now().plus(Duration.ofDays(3651)));
+    Import work = importing("attic", Format.NDJSON, false);
+    work.from(null, new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)), null, false);
+    assertThat(work.items()).isEqualTo(2);
+    assertThat(work.shortened()).isEqualTo(1);
+  }
+
   private List<String> contents(String bucket) {
     List<String> contents = new ArrayList<>();
     client
