@@ -206,7 +206,7 @@ final class LoadCommand extends Subcommand {
     LoadReport report = result.report();
     report.table().forEach(out::println);
     write(result);
-    return report.isRight() && report.operations() > report.failed()
+    return result.isCorrect() && report.operations() > report.failed()
         ? spec.exitCodeOnSuccess()
         : spec.exitCodeOnExecutionException();
   }

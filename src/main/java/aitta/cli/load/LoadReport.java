@@ -138,7 +138,7 @@ public record LoadReport(
     return Math.round(value * 10) / 10.0;
   }
 
-  /** Returns whether no read found a missing or corrupt value. Stale reads are tolerated. */
+  /** Returns whether no read found a missing or corrupt value. Stale reads are not considered. */
   public boolean isRight() {
     return corrupt == 0 && missing == 0;
   }

@@ -1,5 +1,6 @@
 package aitta.cli.load;
 
+import aitta.api.BucketDocument;
 import aitta.api.Json;
 import aitta.cli.load.LoadDriver.PhaseBounds;
 import aitta.cli.load.OperationSource.LoadOperation;
@@ -32,8 +33,10 @@ public final class LoadRun {
    * The result of a load test.
    *
    * @param statistics the raw measurements, including the latency histograms
+   * @param isCorrect whether no value was missing or corrupt, and no read of a strong bucket was
+   *     stale
    */
-  public record Result(LoadReport report, LoadStatistics statistics) {}
+  public record Result(LoadReport report, LoadStatistics statistics, boolean isCorrect) {}
 
   /** Thrown when the setup of a load test fails. The message is shown to the user. */
   public static final class CannotRunException extends Exception {
@@ -85,8 +88,37 @@ public final class LoadRun {
       LoadStatistics statistics =
           driver.run(mix, schedule(), bounds(plan.duration(), plan.operations()), progress("run"));
       ServerCpu.ResourceUsage self = ServerCpu.self().minus(selfBefore);
-      return new Result(LoadReport.of(plan, statistics, before, servers.read(), self), statistics);
+      LoadReport report = LoadReport.of(plan, statistics, before, servers.read(), self);
+      return new Result(
+          report, statistics, report.isRight() && (report.stale() == 0 || !isStrong()));
     }
+  }
+
+  /** Returns whether the bucket is strong, according to the first node that responds. */
+  private boolean isStrong() throws InterruptedException {
+    if (plan.isRedis()) {
+      return true;
+    }
+    HttpClient client = adminClient();
+    for (URI url : plan.urls()) {
+      try {
+        HttpResponse<String> response = sendRequest(client, request(url).GET().build());
+        if (response.statusCode() == 200) {
+          return Json.MAPPER.readValue(response.body(), BucketDocument.class).isStrong();
+        }
+      } catch (IOException e) {
+        progressOutput.accept("could not read the bucket's properties: " + e.getMessage());
+      }
+    }
+    return false;
+  }
+
+  private HttpClient adminClient() {
+    HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(ADMIN_TIMEOUT);
+    if (encryption != null) {
+      builder.sslContext(encryption);
+    }
+    return builder.build();
   }
 
   private void fill(LoadDriver driver, TestValues values, int[] acknowledged)
@@ -157,11 +189,7 @@ public final class LoadRun {
    * policy.
    */
   private void setPolicy() throws IOException, InterruptedException, CannotRunException {
-    HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(ADMIN_TIMEOUT);
-    if (encryption != null) {
-      builder.sslContext(encryption);
-    }
-    HttpClient client = builder.build();
+    HttpClient client = adminClient();
     String body = "{\"conflicts\":\"" + plan.conflicts() + "\"}";
     HttpRequest put =
         request(plan.urls().get(0))

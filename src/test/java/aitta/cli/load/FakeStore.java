@@ -29,6 +29,7 @@ final class FakeStore implements AutoCloseable {
   volatile boolean forgets;
   volatile UnaryOperator<byte[]> onWrite = value -> value;
   volatile String policy = "siblings";
+  volatile String consistency = "eventual";
   private final HttpServer server;
   private final String scheme;
   private final ExecutorService threads = Executors.newFixedThreadPool(8);
@@ -83,7 +84,10 @@ final class FakeStore implements AutoCloseable {
     if (exchange.getRequestMethod().equals("PUT")) {
       policy = new String(body).contains("latest") ? "latest" : "siblings";
     }
-    reply(exchange, 200, ("{\"conflicts\":\"" + policy + "\"}").getBytes());
+    reply(
+        exchange,
+        200,
+        ("{\"conflicts\":\"" + policy + "\",\"consistency\":\"" + consistency + "\"}").getBytes());
   }
 
   private static void reply(HttpExchange exchange, int status, byte[] body) throws IOException {

@@ -74,7 +74,17 @@ class LoadRunTest {
   @Test
   void loadGeneratorReportsStaleReadsIfTheServerDropsWrites() throws Exception {
     store.onWrite = FakeStoreFaults.keepingTheFirst();
-    assertThat(run(plan(Workload.A, 2_000, 0)).report().stale()).isPositive();
+    LoadRun.Result result = run(plan(Workload.A, 2_000, 0));
+    assertThat(result.report().stale()).isPositive();
+    assertThat(result.isCorrect()).as("an eventual bucket may return stale values").isTrue();
+  }
+
+  @Test
+  void staleReadsOfAStrongBucketFailTheRun() throws Exception {
+    store.consistency = "strong";
+    assertThat(run(plan(Workload.A, 500, 0)).isCorrect()).isTrue();
+    store.onWrite = FakeStoreFaults.keepingTheFirst();
+    assertThat(run(plan(Workload.A, 500, 0)).isCorrect()).isFalse();
   }
 
   @Test
