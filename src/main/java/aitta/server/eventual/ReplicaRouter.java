@@ -17,6 +17,7 @@ import aitta.server.eventual.replica.RangeReplica.Verdict;
 import aitta.server.eventual.replica.ReplicaGuardian;
 import aitta.server.eventual.replica.ReplicaStatistics;
 import aitta.server.eventual.replica.table.RecoveryState;
+import aitta.server.support.concurrent.StallDetector;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -29,6 +30,8 @@ import org.apache.pekko.actor.typed.ActorRef;
  * thread-safe.
  */
 public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
+  private static final String STALLED = "the disk has stalled, and all storage threads are blocked";
+
   private final Owners owners;
   private final MemoryReads reads;
   private final Consumer<HintedHandoff.Command> hints;
@@ -36,6 +39,7 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
       new ConcurrentHashMap<>();
   private final ReplicaStatistics statistics = new ReplicaStatistics();
   private final PeerPositions peerPositions = new PeerPositions();
+  private final StallDetector storage = new StallDetector();
 
   public ReplicaRouter(Owners owners, MemoryReads reads, Consumer<HintedHandoff.Command> hints) {
     this.owners = owners;
@@ -68,6 +72,14 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
     return peerPositions;
   }
 
+  /**
+   * Returns the detector for the dispatcher on which the replicas run. While that dispatcher is
+   * stalled, reads and writes are refused here, because they would pile up in mailboxes.
+   */
+  public StallDetector storage() {
+    return storage;
+  }
+
   /** Returns whether all replicas have recovered from the event journal. */
   public boolean haveRecovered() {
     return statistics.readyRanges() >= replicas.size();
@@ -83,9 +95,16 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
     PeerMessage.PeerResponse cached = reads.tryRead(range, message);
     if (cached != null) {
       message.replyTo().tell(cached);
+    } else if (storage.isStalled() && message.request() instanceof PeerMessage.ReplicaRequest) {
+      message.replyTo().tell(stalled(message.request()));
     } else if (!tell(range, message)) {
       message.replyTo().tell(noReplica(range, message.request()));
     }
+  }
+
+  /** Returns the refusal of a request that arrives while {@link #storage} is stalled. */
+  public static PeerMessage.Refused stalled(PeerMessage.PeerRequest request) {
+    return new PeerMessage.Refused(request.id(), PeerMessage.Reason.OVERLOADED, STALLED);
   }
 
   private boolean tell(int range, ReplicaGuardian.Command command) {
@@ -146,7 +165,9 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
 
   @Override
   public void assign(int range, RangeReplica.AssignVersion request) {
-    if (!tell(range, request)) {
+    if (storage.isStalled()) {
+      request.refuse(PeerMessage.Reason.STALLED, STALLED);
+    } else if (!tell(range, request)) {
       PeerMessage.Reason reason = PeerMessage.Reason.NOT_OWNER;
       request.requester().refuse(reason, noReplicaOf(range));
     }
@@ -154,7 +175,11 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
 
   @Override
   public void assign(HintStore.AssignVersion request) {
-    hints.accept(request);
+    if (storage.isStalled()) {
+      request.requester().refuse(PeerMessage.Reason.OVERLOADED, STALLED);
+    } else {
+      hints.accept(request);
+    }
   }
 
   // Operations used by anti-entropy and recovery

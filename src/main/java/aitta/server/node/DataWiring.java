@@ -72,6 +72,7 @@ import aitta.server.strong.table.LostRaftLogs;
 import aitta.server.strong.table.RaftTables;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.concurrent.Spawner;
+import aitta.server.support.concurrent.StallDetector;
 import aitta.server.support.concurrent.Supervision;
 import aitta.server.support.config.Settings;
 import java.security.SecureRandom;
@@ -210,6 +211,7 @@ final class DataWiring {
     backups = createBackups(node, storage);
     reimporter = Reimporter.start(shared, reimportSetup(system, node, storage.stateSettings()));
 
+    detectStorageStalls();
     peerRequests.open(
         requestHandlers(),
         new ServiceRequests(
@@ -224,6 +226,18 @@ final class DataWiring {
     guardian.spawn(restarting(relays.prober()), "relay-prober");
     guardian.spawn(restarting(PeerEndpoint.create(receiver)), PeerEndpoint.NAME);
     guardian.spawn(restarting(PeerEndpoint.createBulk(receiver, clock)), PeerEndpoint.BULK_NAME);
+  }
+
+  private void detectStorageStalls() {
+    StallDetector detector = local.router().storage();
+    Executor storage = system.dispatchers().lookup(Supervision.STORAGE);
+    system
+        .scheduler()
+        .scheduleWithFixedDelay(
+            StallDetector.INTERVAL,
+            StallDetector.INTERVAL,
+            () -> detector.probe(storage),
+            system.executionContext());
   }
 
   private ListingService startListings(

@@ -81,6 +81,8 @@ public final class PeerRequests implements LocalHandlers {
           range, new ReplicaGuardian.HandleReplicaRequest(from, request, deadlineNanos, replyTo));
     } else if (request instanceof PeerMessage.Forward forward) {
       parts.coordinators.accept(new CoordinatorActor.Accept(forward, deadlineNanos, replyTo));
+    } else if (parts.replicas.storage().isStalled() && shed(request, replyTo)) {
+      return;
     } else if (parts.logs.answer(from, request, deadlineNanos, replyTo)) {
       return;
     } else if (request instanceof RangeMessage.FindHints about) {
@@ -111,6 +113,23 @@ public final class PeerRequests implements LocalHandlers {
     } else {
       others.answer(from, request, deadlineNanos, replyTo);
     }
+  }
+
+  /**
+   * Keeps a request out of the mailbox of a blocked hint store or Raft replica. Requests to a Raft
+   * replica are dropped without a refusal, because only a silent leader makes their senders start a
+   * failover.
+   *
+   * @return false if requests of this type are too rare to pile up
+   */
+  private static boolean shed(
+      PeerMessage.PeerRequest request, ActorRef<PeerMessage.PeerResponse> replyTo) {
+    if (request instanceof PeerMessage.HintRequest) {
+      replyTo.tell(ReplicaRouter.stalled(request));
+      return true;
+    }
+    return request instanceof PeerMessage.ForwardToLeader
+        || request instanceof PeerMessage.RaftPayload;
   }
 
   private static boolean isRangeTransfer(PeerMessage.PeerRequest request) {
