@@ -46,7 +46,7 @@ public final class Engines {
 
   private final Predicate<String> isStrong;
   private final Scheduler scheduler;
-  private final Duration askTimeout;
+  private final Duration blockingTimeout;
   private final CoordinatorContext eventual;
   private final LeaderCache leaders;
   private final RequestPool coordinators;
@@ -62,10 +62,10 @@ public final class Engines {
       LeaderCache leaders) {
     this.isStrong = setup.isStrong();
     this.scheduler = system.scheduler();
-    // The actors enforce request timeouts themselves, and a blocking Redis command may have no
-    // timeout. The ask timeout is therefore close to the longest delay that the scheduler accepts
-    // (8 months by default).
-    this.askTimeout =
+    // A blocking Redis command may have no timeout, so its ask timeout is close to the longest
+    // delay
+    // that the scheduler accepts (8 months by default).
+    this.blockingTimeout =
         system
             .settings()
             .config()
@@ -128,12 +128,12 @@ public final class Engines {
                 replyTo ->
                     new BlockingCommandTracker.Submit(
                         (Request.RunCommands) request, caller, replyTo),
-                askTimeout,
+                blockingTimeout,
                 scheduler)
             : AskPattern.ask(
                 actorFor(request.key()),
                 replyTo -> new RequestActor.Submit(request, caller, replyTo),
-                askTimeout,
+                request.timeout().plus(RequestActor.LOST_AFTER),
                 scheduler);
     // The stage returned by ask runs dependent stages on the common pool. A direct executor avoids
     // that thread switch.

@@ -82,9 +82,6 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
    */
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** Time beyond a request's timeout after which the router actor is considered to have failed. */
-  private static final Duration ROUTER_GRACE = Duration.ofMinutes(1);
-
   /**
    * Limits the rate at which blocked commands are resent in case a response was lost. The interval
    * between resends is this duration times the number of blocked clients (5 s for 1,000 clients),
@@ -213,7 +210,7 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
         AskPattern.ask(
             routers.actorFor(asked.key()),
             replyTo -> new RequestActor.Submit(asked, caller, replyTo),
-            asked.timeout().plus(ROUTER_GRACE),
+            asked.timeout().plus(RequestActor.LOST_AFTER),
             getContext().getSystem().scheduler());
     // The context's own ask would deliver the response through a thread of the common pool.
     getContext()
