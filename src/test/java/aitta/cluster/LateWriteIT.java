@@ -1,11 +1,14 @@
 package aitta.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import aitta.server.frontend.redis.RespClient;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -59,6 +62,32 @@ class LateWriteIT {
           .as("values of key %d", i)
           .contains("newer");
     }
+  }
+
+  @Test
+  @FaultyCluster(nodes = 3)
+  void abandonedRedisCommandDoesNotReplaceANewerValue(Faults faults) {
+    TestNode paused = faults.node(0);
+    try (RespClient abandoned = paused.redis();
+        RespClient other = faults.node(1).redis()) {
+      set(abandoned, "first");
+      paused.pause();
+      abandoned.send("SET", bucket, "late").finish();
+      TestCluster.awaitUnreachable(faults.node(1), List.of(paused));
+      set(other, "newer");
+
+      paused.resume();
+      assertThat(abandoned.read()).isNotEqualTo("+OK");
+      faults.cluster().awaitHealthy();
+      assertThat(other.ask("GET", bucket)).isEqualTo("\"newer\"");
+    }
+  }
+
+  /** Sets a key, and retries while its range is electing a leader. */
+  private void set(RespClient client, String value) {
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> client.ask("SET", bucket, value).equals("+OK"));
   }
 
   private static void awaitEndOfRequest(RawHttpConnection connection) throws IOException {

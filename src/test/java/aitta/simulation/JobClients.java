@@ -130,7 +130,7 @@ final class JobClients {
       acknowledged.addAll(jobs.subList(0, replies));
       refused.addAll(jobs.subList(replies, jobs.size()));
     } else if (!(outcome instanceof Outcome.QuorumNotMet notMet)
-        || notMet.detail().endsWith("nothing was done")) {
+        || notMet.effect() == Outcome.QuorumNotMet.Effect.NONE) {
       refused.addAll(jobs);
     }
   }

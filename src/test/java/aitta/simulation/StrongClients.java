@@ -191,7 +191,7 @@ final class StrongClients {
       cluster.log(() -> "  " + request + ": " + outcome);
       asked.remove(node);
       if (!(outcome instanceof Outcome.QuorumNotMet notMet)
-          || notMet.detail().endsWith("nothing was done")) {
+          || notMet.effect() == Outcome.QuorumNotMet.Effect.NONE) {
         history.refused(request);
       }
       return;

@@ -85,21 +85,49 @@ public sealed interface Outcome {
   /** The precondition did not hold, so nothing was written. */
   record PreconditionFailed(Siblings current) implements Outcome {}
 
-  /** Too few replicas responded in time. If the request was a write, it may still take effect. */
-  record QuorumNotMet(int required, int received, String detail) implements Outcome {
-    /**
-     * The error detail for a retried write that took effect, but whose response was too large to be
-     * stored for retries.
-     */
-    public static final String REPLY_LOST =
-        "the request was executed, but its response was lost in a leader failover; do not retry it";
+  /**
+   * Too few replicas responded in time.
+   *
+   * @param effect what is known about the effect of the request, if it was a write
+   */
+  record QuorumNotMet(int required, int received, String detail, Effect effect) implements Outcome {
+    /** What a failed write has done. Peers exchange the ordinals, so only append constants. */
+    public enum Effect {
+      /** The write may or may not take effect, now or later. */
+      UNKNOWN,
+      /** The write has had no effect and never will. */
+      NONE,
+      /** The write has taken effect, but its response is lost. */
+      APPLIED
+    }
+
+    /** Creates a failure whose effect is unknown. */
+    public QuorumNotMet(int required, int received, String detail) {
+      this(required, received, detail, Effect.UNKNOWN);
+    }
+
+    /** Returns the failure of a request that certainly had no effect. Its detail says so. */
+    public static QuorumNotMet withoutEffect(int required, String why) {
+      return new QuorumNotMet(required, 0, why + "; nothing was done", Effect.NONE);
+    }
 
     /**
-     * Returns whether the write may or may not have taken effect, now or later, so that the client
-     * cannot assume either.
+     * Returns the outcome of a retried write that took effect, but whose response was too large to
+     * be stored for retries.
+     */
+    public static QuorumNotMet replyLost(int majority) {
+      return new QuorumNotMet(
+          majority,
+          majority,
+          "the request was executed, but its response was lost in a leader failover; do not retry it",
+          Effect.APPLIED);
+    }
+
+    /**
+     * Returns whether the client can assume neither that the write took effect nor that it did not.
      */
     public boolean leavesEffectUnknown() {
-      return !detail.endsWith("nothing was done") && !detail.equals(REPLY_LOST);
+      return effect == Effect.UNKNOWN;
     }
   }
 

@@ -90,12 +90,11 @@ final class WriteOutcomes {
    * @param why each owner's reason
    */
   static Outcome refused(Route route, Request.Write write, Map<NodeId, PeerMessage.Reason> why) {
-    return new Outcome.QuorumNotMet(
+    return Outcome.QuorumNotMet.withoutEffect(
         write.w().of(route.owners().size()),
-        0,
         String.format(
             "every owner of range %s refused the write; check the owners' logs and retry later."
-                + " Reasons: %s; nothing was done",
+                + " Reasons: %s",
             route.range(), why));
   }
 

@@ -30,6 +30,9 @@ public final class ClientConnection {
    */
   static final Duration AT_ONCE = Duration.ofMillis(100);
 
+  /** The largest TLS record that carries the alert {@code close_notify}, including padding. */
+  private static final int MAX_TLS_ALERT = 40;
+
   private static final ThreadLocal<ByteBuffer> BUFFER =
       ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(MAX_UNREAD));
 
@@ -37,6 +40,7 @@ public final class ClientConnection {
   private final InetSocketAddress address;
   private final InetSocketAddress localAddress;
   private final SelectionKey key;
+  private final PauseDetector pauses;
   private final ConnectionAdmission admission = new ConnectionAdmission(this);
   private ByteString unread =
       // This field and all fields below are guarded by this object's monitor.
@@ -50,6 +54,7 @@ public final class ClientConnection {
   private boolean ended;
   private boolean endedAtOnce; // whether the client closed right after its last bytes
   private long heardNanos; // when bytes last arrived, or reading resumed after backpressure
+  private int closingBytes; // a read of up to this size may only announce the close
   private boolean isAnswering;
   private boolean isLasting;
   private boolean isUsed;
@@ -64,11 +69,13 @@ public final class ClientConnection {
    *
    * @param key the channel's selector registration, with {@code OP_READ} set
    */
-  ClientConnection(SocketChannel channel, SelectionKey key) throws IOException {
+  ClientConnection(SocketChannel channel, SelectionKey key, PauseDetector pauses)
+      throws IOException {
     this.channel = channel;
     this.address = (InetSocketAddress) channel.getRemoteAddress();
     this.localAddress = (InetSocketAddress) channel.getLocalAddress();
     this.key = key;
+    this.pauses = pauses;
   }
 
   public InetSocketAddress address() {
@@ -99,10 +106,25 @@ public final class ClientConnection {
    *
    * <p>Some clients send a request and immediately close their sending side, but still want the
    * request executed. A later close most likely means that the client has timed out and abandoned
-   * the request.
+   * the request. So does a close that is read right after a pause of this process, because the
+   * request and the close are then read together, however far apart they arrived.
    */
   public synchronized boolean hasNotGivenUp() {
-    return isWaiting() || endedAtOnce;
+    // While a close would not count as giving up, there is no need to read the socket.
+    return !ended && isAtOnce(System.nanoTime()) || isWaiting() || endedAtOnce;
+  }
+
+  /** Returns whether a close that is read now has closely followed the client's last bytes. */
+  private boolean isAtOnce(long nowNanos) {
+    return nowNanos - heardNanos < AT_ONCE.toNanos() && !pauses.hasJustResumed();
+  }
+
+  /**
+   * Declares that the connection uses TLS. A TLS client sends an alert just before it closes, which
+   * {@link #hasNotGivenUp} must not mistake for the end of a request.
+   */
+  public synchronized void expectTls() {
+    closingBytes = MAX_TLS_ALERT;
   }
 
   /**
@@ -219,8 +241,14 @@ public final class ClientConnection {
     ended = count < 0;
     if (count != 0) {
       usedNanos = System.nanoTime();
-      endedAtOnce = ended && usedNanos - heardNanos < AT_ONCE.toNanos();
-      heardNanos = usedNanos;
+      endedAtOnce = ended && isAtOnce(usedNanos);
+      heardNanos = count > closingBytes ? usedNanos : heardNanos;
+    }
+    if (isLasting && unread.size() >= MAX_UNREAD && pauses.hasJustResumedFromLongPause()) {
+      // The commands of this long pipeline may have outlived their timeout, and they would run
+      // before a close that follows them could be read.
+      unread = ByteString.emptyByteString();
+      close();
     }
     if (ended && !endedAtOnce && admission.isWaiting()) {
       close(); // Otherwise the abandoned request would stay in the admission queue.

@@ -1,5 +1,6 @@
 package aitta.server.frontend.connection;
 
+import aitta.server.support.clock.BootClock;
 import aitta.server.support.concurrent.Daemons;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -56,6 +57,7 @@ public final class ConnectionServer {
   private final Limits limits;
   private final Handler opened;
   private final SelectionKey listening;
+  private final PauseDetector pauses = new PauseDetector(BootClock.OF_THIS_MACHINE);
   private volatile boolean isClosing;
   private boolean isFailing; // whether accept() has failed since the last timeout check
   private boolean isAtLimit; // whether a new client is waiting for a connection slot
@@ -112,7 +114,8 @@ public final class ConnectionServer {
   private void run() {
     while (!isClosing) {
       try {
-        selector.select(this::ready, SWEEP_MILLIS);
+        selector.select(this::ready, PauseDetector.TICK.toMillis());
+        pauses.tick();
         long now = System.nanoTime();
         if (now - sweptNanos >= TimeUnit.MILLISECONDS.toNanos(SWEEP_MILLIS)) {
           sweptNanos = now;
@@ -214,7 +217,7 @@ public final class ConnectionServer {
       // Detect dead peers on connections that have no idle timeout.
       channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
       SelectionKey key = channel.register(selector, SelectionKey.OP_READ);
-      ClientConnection connection = new ClientConnection(channel, key);
+      ClientConnection connection = new ClientConnection(channel, key, pauses);
       key.attach(connection);
       opened.accept(connection, Flow.fromGraph(new ConnectionStage(connection)));
     } catch (IOException e) {

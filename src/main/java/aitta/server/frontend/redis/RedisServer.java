@@ -102,8 +102,11 @@ public final class RedisServer {
                 settings.http().idleTimeout(),
                 settings.http().idleTimeout()),
             (client, bytes) -> {
-              client.disableTimeouts(); // Redis connection pools expect idle connections to stay
-              // open.
+              // Redis connection pools expect idle connections to stay open.
+              client.disableTimeouts();
+              if (protection.tls() != null) {
+                client.expectTls();
+              }
               system
                   .dispatcher()
                   .execute(

@@ -71,7 +71,7 @@ record AllOrNothing(
   }
 
   private Outcome refusal(String why) {
-    return new Outcome.QuorumNotMet(n.getAsInt() / 2 + 1, 0, why + "; nothing was done");
+    return Outcome.QuorumNotMet.withoutEffect(n.getAsInt() / 2 + 1, why);
   }
 
   private static final class GrowsException extends RuntimeException {

@@ -141,8 +141,7 @@ record AtMostOnce(RequestExecutor executor, IntSupplier n, AllOrNothing allOrNot
       reply = objects.blockingReplies().find(run.waiter().id(), run.waiter().number());
     }
     if (reply == RetryReplies.FORGOTTEN) {
-      int majority = n.getAsInt() / 2 + 1;
-      return new Outcome.QuorumNotMet(majority, majority, Outcome.QuorumNotMet.REPLY_LOST);
+      return Outcome.QuorumNotMet.replyLost(n.getAsInt() / 2 + 1);
     }
     return reply == null ? null : new Outcome.CommandsDone(reply);
   }

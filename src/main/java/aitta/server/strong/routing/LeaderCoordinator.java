@@ -124,11 +124,11 @@ final class LeaderCoordinator implements Coordinator {
   }
 
   /**
-   * Returns whether the client of an HTTP write has disconnected. It may have written a newer value
-   * since, which another attempt would overwrite. Redis commands run even after a disconnect.
+   * Returns whether the client of a write has given up. It may have written a newer value since,
+   * which another attempt would overwrite.
    */
   private boolean isAbandoned() {
-    return !request.mayRepeat() && !running.isWanted();
+    return !request.isRead() && !running.isWanted();
   }
 
   private void pause(Route route) {
@@ -188,9 +188,7 @@ final class LeaderCoordinator implements Coordinator {
         || outcome instanceof Outcome.QuorumNotMet notMetOutcome && notMetOutcome.received() > 0) {
       return outcome;
     }
-    return notMet(
-        "refused a retry of the request after the first attempt got no response"
-            + effectSuffix(true));
+    return notMet("refused a retry of the request after the first attempt got no response", true);
   }
 
   /** Extends the deadline after the leader has reported that the request is long-running. */
@@ -278,10 +276,8 @@ final class LeaderCoordinator implements Coordinator {
       } else if (isGone || isLate) {
         end(
             notMet(
-                "elected "
-                    + asked
-                    + " as their leader, but it does not respond"
-                    + effectSuffix(isChange || !request.mayRepeat())));
+                "elected " + asked + " as their leader, but it does not respond",
+                isChange || !request.mayRepeat()));
       } else {
         wakeAfter(CHECK_INTERVAL.toNanos());
       }
@@ -315,24 +311,26 @@ final class LeaderCoordinator implements Coordinator {
     @Override
     void wake(long now, boolean isLate) {
       if (isLate) {
-        end(notMet("have no leader" + effectSuffix(isChange)));
+        end(notMet("have no leader", isChange));
       } else if (isAbandoned()) {
-        end(new Outcome.NotReady("the client has disconnected; nothing was done"));
+        // An earlier attempt at a Redis write may still be committed.
+        end(
+            isChange && id != 0
+                ? notMet("did not confirm the write before its client disconnected", true)
+                : new Outcome.NotReady("the client has disconnected; nothing was done"));
       } else {
         ask(null);
       }
     }
   }
 
-  private static String effectSuffix(boolean mayHaveTakenEffect) {
-    return mayHaveTakenEffect ? "; it may have been done" : "; nothing was done";
-  }
-
-  private Outcome notMet(String why) {
+  private Outcome notMet(String why, boolean mayHaveTakenEffect) {
     Route route = phase.route;
-    int n = route.owners().size();
-    return new Outcome.QuorumNotMet(
-        n / 2 + 1, 0, "the owners " + route.owners() + " of range " + route.range() + " " + why);
+    int majority = route.owners().size() / 2 + 1;
+    String detail = "the owners " + route.owners() + " of range " + route.range() + " " + why;
+    return mayHaveTakenEffect
+        ? new Outcome.QuorumNotMet(majority, 0, detail + "; it may have been done")
+        : Outcome.QuorumNotMet.withoutEffect(majority, detail);
   }
 
   private void end(Outcome outcome) {

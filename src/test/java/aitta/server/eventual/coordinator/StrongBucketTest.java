@@ -19,12 +19,17 @@ import aitta.core.version.Precondition;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.RequestActor;
+import aitta.server.store.Engines;
+import aitta.server.support.concurrent.Spawner;
 import aitta.testing.DirectRef;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +44,9 @@ class StrongBucketTest {
   private static final Supersedes ALL = Supersedes.AllKnown.INSTANCE;
   private static final Request.Write WRITE =
       write(STRONG_KEY, VALUE, ALL, Precondition.NothingLive.INSTANCE);
+
+  private static final Request REDIS_WRITE =
+      new Request.RunCommands(STRONG_KEY, new byte[0], false, TIMEOUT);
 
   private final FakeReplicas cluster = new FakeReplicas(4, 3);
   private final FakeReplicas.Node d = cluster.node("d");
@@ -103,6 +111,49 @@ class StrongBucketTest {
     Caller caller = new Caller(Caller.RequestTrace.NONE, () -> isFirstAttempt.getAndSet(false));
     assertThat(cluster.get(d.submit(WRITE, caller))).isInstanceOf(Outcome.NotReady.class);
     assertThat(cluster.executedBy).isEmpty();
+  }
+
+  @Test
+  void redisWriteIsNotSentAfterItsClientHasGivenUp() {
+    Caller gone = new Caller(Caller.RequestTrace.NONE, () -> false);
+    assertThat(cluster.get(d.submit(REDIS_WRITE, gone))).isInstanceOf(Outcome.NotReady.class);
+    assertThat(cluster.executedBy).isEmpty();
+  }
+
+  /** A leader that redirects a Redis write may have proposed it before it lost its leadership. */
+  @Test
+  void redisWriteThatIsAbandonedAfterARedirectHasAnUnknownEffect() {
+    cluster.elect("b");
+    d.leaders.learn(0, new NodeId("a"));
+    AtomicBoolean isFirstAttempt = new AtomicBoolean(true);
+    Caller caller = new Caller(Caller.RequestTrace.NONE, () -> isFirstAttempt.getAndSet(false));
+    assertThat(cluster.get(d.submit(REDIS_WRITE, caller)))
+        .isInstanceOfSatisfying(
+            Outcome.QuorumNotMet.class,
+            notMet -> assertThat(notMet.leavesEffectUnknown()).isTrue());
+    assertThat(cluster.executedBy).isEmpty();
+  }
+
+  @Test
+  void requestThatItsActorLosesStillGetsAnOutcome() {
+    Spawner losesMessages =
+        new Spawner() {
+          @Override
+          public <T> ActorRef<T> spawn(Behavior<T> behavior, String name) {
+            return cluster.kit.spawn(Behaviors.ignore());
+          }
+        };
+    Engines engines =
+        new Engines(
+            losesMessages,
+            cluster.kit.system(),
+            new Engines.Setup(bucket -> true, bucket -> false, 1, 1),
+            d.shared,
+            d.leaders);
+    CompletableFuture<Outcome> outcome =
+        engines.submit(REDIS_WRITE, Caller.THIS_NODE).toCompletableFuture();
+    cluster.pass(TIMEOUT.plus(RequestActor.LOST_AFTER));
+    assertThat(cluster.get(outcome)).isEqualTo(RequestActor.aborted(d.id));
   }
 
   @Test

@@ -46,6 +46,8 @@ class ClientConnectionTest {
   private SocketChannel client;
   private Selector selector;
   private long nowNanos;
+  private long processNanos; // advances only when a test pauses the process
+  private final PauseDetector pauses = new PauseDetector(() -> processNanos);
   private ClientConnection connection;
 
   @BeforeEach
@@ -57,7 +59,7 @@ class ClientConnectionTest {
       SocketChannel accepted = listener.accept();
       accepted.configureBlocking(false);
       SelectionKey key = accepted.register(selector, SelectionKey.OP_READ);
-      connection = new ClientConnection(accepted, key);
+      connection = new ClientConnection(accepted, key, pauses);
     }
   }
 
@@ -89,6 +91,59 @@ class ClientConnectionTest {
     Awaitility.await().pollDelay(ClientConnection.AT_ONCE).until(() -> true);
     assertThat(connection.hasNotGivenUp()).isTrue();
     client.shutdownOutput();
+    assertThat(connection.hasNotGivenUp()).isFalse();
+  }
+
+  @Test
+  void clientThatClosesDuringAPauseHasGivenUp() throws IOException {
+    send("SET a 1");
+    client.shutdownOutput();
+    processNanos += SECOND.toNanos();
+    Awaitility.await().until(() -> !connection.isWaiting());
+    assertThat(connection.hasNotGivenUp()).isFalse();
+  }
+
+  @Test
+  void clientThatStaysConnectedDuringAPauseHasNotGivenUp() throws IOException {
+    connection.disableTimeouts();
+    send("SET a 1");
+    processNanos += Duration.ofHours(1).toNanos();
+    assertThat(connection.hasNotGivenUp()).isTrue();
+  }
+
+  @Test
+  void pauseIsRememberedUntilTheSelectorHasCaughtUp() {
+    processNanos += SECOND.toNanos();
+    for (int i = 0; i < 5; i++) {
+      pauses.tick();
+      assertThat(pauses.hasJustResumed()).isTrue();
+      assertThat(pauses.hasJustResumedFromLongPause()).isFalse();
+      processNanos += PauseDetector.TICK.toNanos();
+    }
+    assertThat(pauses.hasJustResumed()).isFalse();
+  }
+
+  @Test
+  void pipelineThatCouldHideACloseIsDiscardedAfterALongPause() throws IOException {
+    connection.disableTimeouts();
+    processNanos += Duration.ofHours(1).toNanos();
+    for (int i = 0; i < 64; i++) {
+      assertThat(connection.hasNotGivenUp()).isTrue();
+      send("x".repeat(1024));
+    }
+    Awaitility.await().until(() -> !connection.hasNotGivenUp());
+    assertThat(connection.isAtEnd()).isTrue();
+  }
+
+  @Test
+  void tlsAlertBeforeALateCloseIsNotTakenForARequest() throws IOException {
+    connection.expectTls();
+    send("r".repeat(60));
+    assertThat(connection.hasNotGivenUp()).isTrue();
+    Awaitility.await().pollDelay(ClientConnection.AT_ONCE).until(() -> true);
+    send("a".repeat(24));
+    client.shutdownOutput();
+    Awaitility.await().until(() -> !connection.isWaiting());
     assertThat(connection.hasNotGivenUp()).isFalse();
   }
 

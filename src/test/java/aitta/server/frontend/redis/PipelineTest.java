@@ -163,7 +163,7 @@ class PipelineTest {
       client.pipeline(List.of("INCR a", "DEL b"));
       expectOnly("INCR a", "DEL b")
           .outcome()
-          .complete(new Outcome.QuorumNotMet(2, 0, "full; nothing was done"));
+          .complete(Outcome.QuorumNotMet.withoutEffect(2, "full"));
       expectOnly("DEL b").reply(":1");
       assertThat(client.read(2)).containsExactly("-ERR full; nothing was done", "1");
     }

@@ -79,7 +79,7 @@ public final class RespClient implements AutoCloseable {
   }
 
   /** Closes the sending side of the socket. Replies can still be read. */
-  void finish() {
+  public void finish() {
     try {
       socket.shutdownOutput();
     } catch (IOException e) {
