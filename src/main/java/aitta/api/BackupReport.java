@@ -47,6 +47,8 @@ public record BackupReport(String name, State state, String started, long bytes,
    *     base backup; otherwise null
    * @param saved the time (RFC 3339) up to which a continuous backup contains this node's writes;
    *     null until the node's first backup has completed, and for one-time backups
+   * @param restorable the times to which this node's files of a continuous backup can be restored;
+   *     set only in a {@link BackupList}, and only if there is such a time
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Node(
@@ -56,10 +58,19 @@ public record BackupReport(String name, State state, String started, long bytes,
       long bytes,
       String path,
       String detail,
-      String saved) {
+      String saved,
+      Span restorable) {
     /** Creates the entry of a node for a one-time backup. */
     public Node(String node, State state, String started, long bytes, String path, String detail) {
-      this(node, state, started, bytes, path, detail, null);
+      this(node, state, started, bytes, path, detail, null, null);
+    }
+
+    /** Returns a copy of this entry with the given restorable span. */
+    public Node with(Span span) {
+      return new Node(node, state, started, bytes, path, detail, saved, span);
     }
   }
+
+  /** An interval between two times in RFC 3339 format. Both bounds are inclusive. */
+  public record Span(String from, String until) {}
 }

@@ -76,6 +76,14 @@ class ContractAdminIT {
                     .asText()
                     .equals("done"));
     client.post("/v1/cluster/backup", body, JSON).expectProblem(409, "backup-conflict");
+    assertThat(
+            client
+                .get("/v1/cluster/backup")
+                .expect(200)
+                .json()
+                .path("backups")
+                .findValuesAsText("name"))
+        .contains(name);
     client.get("/v1/cluster/backup/never").expectProblem(404, "not-found");
     client
         .post(

@@ -241,7 +241,11 @@ final class ApiRoutes extends ApiDirectives {
                 concat(
                     getOrHead(() -> asAdmin(runtime::read)), put(() -> asAdmin(runtime::update)))),
         pathPrefix(segment("nodes").slash(NAME), this::member),
-        path("backup", () -> post(() -> asAdmin(backups::start))),
+        path(
+            "backup",
+            () ->
+                concat(
+                    getOrHead(() -> asAdmin(backups::list)), post(() -> asAdmin(backups::start)))),
         path(
             segment("backup").slash(NAME),
             name -> getOrHead(() -> asAdmin(call -> backups.report(call, name)))),

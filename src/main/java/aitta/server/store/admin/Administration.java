@@ -1,5 +1,6 @@
 package aitta.server.store.admin;
 
+import aitta.api.BackupList;
 import aitta.api.BackupReport;
 import aitta.api.BackupSchedule;
 import aitta.api.ClusterReport;
@@ -96,6 +97,9 @@ public interface Administration {
 
   /** Returns the progress of a backup, or null if no reachable node knows the backup. */
   CompletionStage<BackupReport> backup(String name);
+
+  /** Lists the most recent backups that the reachable nodes have. */
+  CompletionStage<BackupList> backups();
 
   /** Returns the runtime settings in effect on this node, by name. */
   Map<String, String> settings();

@@ -1,5 +1,6 @@
 package aitta.server.store.admin;
 
+import aitta.api.BackupList;
 import aitta.api.BackupReport;
 import aitta.api.BackupSchedule;
 import aitta.api.ClusterReport;
@@ -143,6 +144,11 @@ public final class ClusterAdministration implements Administration {
   @Override
   public CompletionStage<BackupReport> backup(String name) {
     return services.get().backups().backup(name);
+  }
+
+  @Override
+  public CompletionStage<BackupList> backups() {
+    return services.get().backups().list();
   }
 
   @Override

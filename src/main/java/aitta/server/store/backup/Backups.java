@@ -1,5 +1,6 @@
 package aitta.server.store.backup;
 
+import aitta.api.BackupList;
 import aitta.api.BackupReport;
 import aitta.api.BackupSchedule;
 import aitta.api.DurationText;
@@ -35,6 +36,7 @@ public final class Backups {
   private static final Duration KEEPER_TIMEOUT = Duration.ofSeconds(5);
 
   private final SettingsClient settings;
+  private final ControlPlane control;
   private final NodeBackup backup;
   private final ContinuousBackup continuous;
   private final BackupCoordinator coordinator;
@@ -51,6 +53,7 @@ public final class Backups {
       ControlPlane control,
       RestoreIntake intake) {
     this.settings = settings;
+    this.control = control;
     this.intake = intake;
     backup = new NodeBackup(root, identity, source, Clock.systemUTC());
     continuous =
@@ -69,6 +72,16 @@ public final class Backups {
                   ? threads.submit(() -> BackupSteps.execute(backup, this::report, topic, document))
                   : CompletableFuture.completedStage(BackupSteps.starting()));
     }
+    BackupCatalog catalog =
+        new BackupCatalog(
+            root,
+            identity.node(),
+            backup,
+            continuous,
+            settings.current()::backupSchedule,
+            threads::submit,
+            Clock.systemUTC());
+    control.on(BackupCatalog.TOPIC, document -> catalog.respond());
     control.on(RestoreIntake.SECRETS, document -> storeSecrets(system, keeper, document));
   }
 
@@ -152,6 +165,10 @@ public final class Backups {
 
   public CompletionStage<BackupReport> backup(String name) {
     return coordinator.report(name);
+  }
+
+  public CompletionStage<BackupList> list() {
+    return BackupCatalog.list(control);
   }
 
   public CompletionStage<RestoreIntake.Outcome> restore(RestoreBatch batch, boolean merge) {

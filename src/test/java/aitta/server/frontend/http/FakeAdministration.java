@@ -2,6 +2,7 @@ package aitta.server.frontend.http;
 
 import static aitta.server.frontend.http.FakeStore.given;
 
+import aitta.api.BackupList;
 import aitta.api.BackupReport;
 import aitta.api.BackupSchedule;
 import aitta.api.ClusterReport;
@@ -177,6 +178,12 @@ public final class FakeAdministration implements Administration {
   @Override
   public CompletionStage<BackupReport> backup(String name) {
     return CompletableFuture.completedFuture(backups.get(name));
+  }
+
+  @Override
+  public CompletionStage<BackupList> backups() {
+    return CompletableFuture.completedFuture(
+        new BackupList(List.copyOf(backups.values()), List.of()));
   }
 
   @Override

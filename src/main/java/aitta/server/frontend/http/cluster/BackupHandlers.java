@@ -28,9 +28,9 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * Handles {@code /v1/cluster/backup} and {@code /v1/cluster/backup/{name}}, which start backups and
- * report their progress, and {@code /v1/cluster/restore}, which restores one batch of backup data
- * per request.
+ * Handles {@code /v1/cluster/backup} and {@code /v1/cluster/backup/{name}}, which start and list
+ * backups and report their progress, and {@code /v1/cluster/restore}, which restores one batch of
+ * backup data per request.
  */
 public record BackupHandlers(Administration admin, BodyReader bodies, StoreCall storeCall) {
   private static final List<String> FIELDS = List.of("name", "every", "keep", "stop");
@@ -108,6 +108,12 @@ public record BackupHandlers(Administration admin, BodyReader bodies, StoreCall 
     }
     List<HttpHeader> headers = Responses.headersWith("Location", "/v1/cluster/backup/" + name);
     return Responses.json(202, headers, begun.report());
+  }
+
+  /** Lists the most recent backups. */
+  public CompletionStage<HttpResponse> list(ApiCall call) throws Refusal {
+    call.query(List.of());
+    return storeCall.run(TIMEOUT, admin::backups, Responses::ok);
   }
 
   /** Reports the progress of a backup. */

@@ -9,9 +9,11 @@ import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.store.backup.format.BackupDamagedException;
 import aitta.server.store.backup.format.ShareFolder;
+import aitta.server.store.backup.format.TimeSpan;
 import aitta.server.store.backup.full.NodeBackup;
 import aitta.server.support.concurrent.Daemons;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -299,6 +301,15 @@ public final class ContinuousBackup implements AutoCloseable {
   }
 
   /**
+   * Returns the times to which this node's files of the named continuous backup can be restored, or
+   * null if there are none. This method blocks, because it reads the backup folder.
+   */
+  public TimeSpan restorable(String name) throws IOException {
+    IncrementFolder folder = folder(name);
+    return Files.isDirectory(folder.path()) ? folder.spanByFileNames() : null;
+  }
+
+  /**
    * Builds this node's entry in the backup report.
    *
    * @param now the current progress, or null if it is unknown
@@ -312,7 +323,8 @@ public final class ContinuousBackup implements AutoCloseable {
         now == null ? 0 : now.bytes(),
         folder.path().toAbsolutePath().toString(),
         now == null ? null : now.failure() == null ? loss : now.failure(),
-        isSaved ? now.savedUntil().toString() : null);
+        isSaved ? now.savedUntil().toString() : null,
+        null);
   }
 
   @Override

@@ -88,12 +88,31 @@ public record IncrementFolder(Path path) {
    * @return null if nothing can be restored
    */
   TimeSpan span() throws IOException {
+    List<Increment> all = new ArrayList<>();
+    for (Increment one : list()) {
+      if (one.isMarker() || isComplete(one)) {
+        all.add(one);
+      }
+    }
+    return spanOf(all);
+  }
+
+  /**
+   * Like {@link #span}, but opens only the files that restore the latest state, and assumes that
+   * the others are complete. A folder can hold many thousands of files.
+   */
+  TimeSpan spanByFileNames() throws IOException {
     List<Increment> all = new ArrayList<>(list());
+    path(all, Instant.MAX); // Removes the file that is still being written.
+    return spanOf(all);
+  }
+
+  private static TimeSpan spanOf(List<Increment> all) {
     all.sort(Comparator.comparingLong(Increment::to));
     NavigableMap<Long, Instant> restorable = new TreeMap<>(); // Keyed by Increment.to.
     for (Increment one : all) {
       boolean hasPredecessor = one.from() == 0 || restorable.containsKey(one.from());
-      if (!one.isMarker() && hasPredecessor && isComplete(one)) {
+      if (!one.isMarker() && hasPredecessor) {
         restorable.put(one.to(), one.until());
       }
     }

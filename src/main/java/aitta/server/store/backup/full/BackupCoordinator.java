@@ -158,6 +158,11 @@ public final class BackupCoordinator {
         known = true;
       }
     }
+    return known ? summarize(name, shares) : null;
+  }
+
+  /** Combines the nodes' entries into the report of the whole backup. */
+  public static BackupReport summarize(String name, List<BackupReport.Node> shares) {
     String started =
         shares.stream()
             .map(BackupReport.Node::started)
@@ -165,7 +170,7 @@ public final class BackupCoordinator {
             .min(String::compareTo)
             .orElse(null);
     long bytes = shares.stream().mapToLong(BackupReport.Node::bytes).sum();
-    return known ? new BackupReport(name, overall(shares), started, bytes, shares) : null;
+    return new BackupReport(name, overall(shares), started, bytes, shares);
   }
 
   private static BackupReport.Node share(NodeId node, State state, String detail) {

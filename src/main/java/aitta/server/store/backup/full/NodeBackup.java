@@ -14,6 +14,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -269,6 +271,19 @@ public final class NodeBackup {
         ? known
         : node(
             State.FAILED, null, 0, folder.unfinished(), "the node was stopped during the backup");
+  }
+
+  /**
+   * Returns the start times of the running backup and of the recent failed ones, by name. These
+   * backups may have no folder. Never blocks.
+   */
+  public synchronized Map<String, Instant> attempts() {
+    Map<String, Instant> attempts = new HashMap<>();
+    failures.forEach((name, failure) -> attempts.put(name, Instant.parse(failure.started())));
+    if (running != null) {
+      attempts.put(running.name, Instant.parse(running.started));
+    }
+    return attempts;
   }
 
   /**

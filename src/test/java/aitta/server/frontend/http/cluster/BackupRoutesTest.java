@@ -55,6 +55,14 @@ class BackupRoutesTest {
   }
 
   @Test
+  void startedBackupIsListed() throws Exception {
+    assertThat(http.send("GET /v1/cluster/backup").text().strip())
+        .isEqualTo("{\"backups\":[],\"unlisted\":[]}");
+    String report = begin("{\"name\":\"monday\"}").text().strip();
+    assertThat(http.send("GET /v1/cluster/backup").text()).contains("\"backups\":[" + report + "]");
+  }
+
+  @Test
   void duplicateBackupNameReturns409() throws Exception {
     begin("{\"name\":\"monday\"}");
     RawConnection.Response again = begin("{\"name\":\"monday\"}");
@@ -94,7 +102,7 @@ class BackupRoutesTest {
     assertThat(http.sendWithBody("POST /v1/cluster/backup", "{\"name\":\"a\"}").status())
         .isEqualTo(415);
     assertThat(http.send("GET /v1/cluster/backup/a%2Fb").status()).isEqualTo(400);
-    assertThat(http.send("GET /v1/cluster/backup").status()).isEqualTo(405);
+    assertThat(http.send("DELETE /v1/cluster/backup").status()).isEqualTo(405);
     assertThat(http.send("GET /v1/cluster/restore").status()).isEqualTo(405);
     assertThat(http.send("DELETE /v1/cluster/backup/a").header("allow"))
         .isEqualTo("GET, HEAD, OPTIONS");
