@@ -117,5 +117,6 @@ export function explain(error) {
     503: 'Too few replicas are available, or the node is still starting. Try again in a moment.',
   }[error.status];
   const id = error.requestId ? ` (request ${error.requestId})` : '';
-  return `${error.message}${id}${hint ? ' ' + hint : ''}`;
+  const text = `${error.message}${id}`;
+  return hint ? `${text.replace(/\.?$/, '.')} ${hint}` : text;
 }

@@ -105,6 +105,20 @@ export function button(text, onclick, kind, more) {
   return h('button', { type: 'button', class: kind, onclick, ...more }, text);
 }
 
+/**
+ * Creates a table whose rows become cards on narrow screens.
+ *
+ * @param rows for each row, the content of its cells; the first cell is the row's header
+ */
+export function table(caption, className, columns, rows) {
+  return h('table', { class: `stacked ${className}`, role: 'table' },
+    h('caption', { class: 'unseen' }, caption),
+    h('thead', { role: 'rowgroup' }, h('tr', { role: 'row' }, columns.map((column) => h('th', { scope: 'col', role: 'columnheader' }, column)))),
+    h('tbody', { role: 'rowgroup' }, rows.map(([header, ...cells]) => h('tr', { role: 'row' },
+      h('th', { scope: 'row', role: 'rowheader' }, header),
+      cells.map((cell, at) => h('td', { role: 'cell', 'data-label': columns[at + 1] }, cell))))));
+}
+
 let fields = 0;
 
 /** Wraps a form control with a label and an optional hint, and links both to it for screen readers. */

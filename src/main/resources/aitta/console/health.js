@@ -54,6 +54,11 @@ export function findings(cluster, ring, repair) {
   return found;
 }
 
+/** Sorts messages so that the most severe ones come first. */
+export function bySeverity(messages) {
+  return ['bad', 'warn', 'well'].flatMap((level) => messages.filter((one) => one.level === level));
+}
+
 /**
  * Returns the repair status of a range: 'in sync', 'waiting' (for owners that may lack versions),
  * 'never' (not compared yet) or 'different'.

@@ -2,12 +2,14 @@
 // appears while the node is not responding.
 
 import { explain, keepToken, refused, token, whenRefused } from './api.js';
+import { backupProblems } from './backups.js';
 import { announce, empty, h, put, say, set } from './dom.js';
 import { clock, span } from './format.js';
 import { signIn } from './sign-in.js';
 import { refresh, silence, start, state, subscribe } from './store.js';
 import { KINDS } from './fields.js';
 import { BUCKET, decodeBytes, encodeBytes, show, showField } from './keys.js';
+import { view as backups } from './view-backups.js';
 import { view as buckets } from './view-buckets.js';
 import { view as cluster } from './view-cluster.js';
 import { view as keys } from './view-keys.js';
@@ -23,6 +25,9 @@ function route() {
   const parts = location.hash.replace(/^#\/?/, '').split('/');
   if (parts[0] === 'traffic') {
     return ['traffic', 'Traffic', traffic];
+  }
+  if (parts[0] === 'backups') {
+    return ['backups', 'Backups', backups];
   }
   if (parts[0] === '') {
     return ['cluster', 'Cluster', cluster];
@@ -94,6 +99,7 @@ function frame() {
   const where = document.getElementById('where');
   say(where, cluster ? cluster.node : '');
   document.getElementById('sign-out').hidden = !token() || asking;
+  document.getElementById('backup-alarm').hidden = !backupProblems(state).some((one) => one.level === 'bad');
   const silent = silence();
   const stale = document.getElementById('stale');
   stale.hidden = silent === 0;

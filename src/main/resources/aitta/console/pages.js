@@ -10,8 +10,9 @@ export const LIMIT = 50;
 
 /**
  * @param load fetches a page for a prefix and a cursor, which may be empty; returns {items, next}
- * @param list creates the element that shows the items; its links must have the attribute data-item
+ * @param list creates the element that shows the items; its links or buttons must have the attribute data-item
  * @param nothing returns the text for an empty listing, given the prefix
+ * @param noun what an item is called, and `plural` what several are called
  */
 export class Pages {
   #prefix = '';
@@ -22,17 +23,19 @@ export class Pages {
   #list;
   #nothing;
   #noun;
+  #plural;
   #place = h('div', { class: 'page-place', 'aria-busy': 'false' });
   #back = button('Previous', () => this.#go(-1));
   #on = button('Next', () => this.#go(1));
   #statusText = h('span', { class: 'hint' });
   #settle = rove(this.#place, '[data-item]');
 
-  constructor(load, list, nothing, noun) {
+  constructor(load, list, nothing, noun, plural = `${noun}s`) {
     this.#load = load;
     this.#list = list;
     this.#nothing = nothing;
     this.#noun = noun;
+    this.#plural = plural;
     this.#back.disabled = true;
     this.#on.disabled = true;
     this.element = h('div', { class: 'pages' }, this.#place, h('div', { class: 'buttons' }, this.#back, this.#on, this.#statusText));
@@ -58,7 +61,7 @@ export class Pages {
     const turn = ++this.#turn; // Responses to earlier requests are ignored.
     this.#place.setAttribute('aria-busy', 'true');
     if (!this.#place.firstChild) {
-      put(this.#place, h('p', { class: 'empty loading', role: 'status' }, `Loading ${this.#noun}s …`));
+      put(this.#place, h('p', { class: 'empty loading', role: 'status' }, `Loading ${this.#plural} …`));
     }
     let page;
     try {
@@ -83,10 +86,10 @@ export class Pages {
     const turn = this.#turn;
     const page = await this.#load(this.#prefix, this.#cursors.at(-1)).catch(() => null);
     if (page && turn === this.#turn && JSON.stringify(page) !== this.#shown) {
-      const focused = this.#place.contains(document.activeElement) ? document.activeElement.getAttribute('href') : null;
+      const focused = this.#place.contains(document.activeElement) ? identityOf(document.activeElement) : null;
       this.#render(page);
       if (focused) {
-        [...this.#place.querySelectorAll('[data-item]')].find((one) => one.getAttribute('href') === focused)?.focus({ preventScroll: true });
+        [...this.#place.querySelectorAll('[data-item]')].find((one) => identityOf(one) === focused)?.focus({ preventScroll: true });
       }
     }
   }
@@ -99,9 +102,14 @@ export class Pages {
     this.#back.hidden = this.#back.disabled && this.#on.disabled;
     this.#on.hidden = this.#back.hidden;
     this.#statusText.textContent = page.items.length === 0 ? ''
-      : `${many(page.items.length, this.#noun)}${this.#back.hidden ? '' : `, page ${this.#cursors.length}`}`;
+      : `${many(page.items.length, this.#noun, this.#plural)}${this.#back.hidden ? '' : `, page ${this.#cursors.length}`}`;
     put(this.#place, page.items.length === 0 ? empty(this.#nothing(this.#prefix)) : this.#list(page.items));
     this.#place.setAttribute('aria-busy', 'false');
     this.#settle();
   }
+}
+
+/** Returns what identifies an item when its page is redrawn: the target of a link, or the data-item of a button. */
+function identityOf(item) {
+  return item.getAttribute('href') ?? item.dataset.item;
 }

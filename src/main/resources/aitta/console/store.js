@@ -1,6 +1,7 @@
 // Holds the state of the cluster and of this node, and polls for updates while the tab is visible.
 
-import { json, refused } from './api.js';
+import { ask, json, refused } from './api.js';
+import { scheduleOf } from './backups.js';
 import { History } from './history.js';
 
 /** The age at which the displayed state is marked as stale. */
@@ -13,6 +14,10 @@ export const state = {
   cluster: null,
   ring: null,
   repair: null,
+  /** The continuous backup: its `schedule` (null if it is off), its `report`, and the time `now` of that report. */
+  continuous: null,
+  /** The list of backups. */
+  backups: null,
   at: {},
   error: {},
   history: new History(),
@@ -78,6 +83,19 @@ poll('cluster', 3_000, async () => {
 
 poll('repair', 15_000, async () => {
   state.repair = await json('/v1/cluster/repair');
+});
+
+poll('continuous', 10_000, async () => {
+  const schedule = scheduleOf((await json('/v1/cluster/settings'))['backup.schedule']);
+  const answer = schedule && await ask(`/v1/cluster/backup/${schedule.name}`);
+  // Ages are measured by the node's clock, so that a wrong clock in the browser neither raises nor hides an alarm.
+  const now = Date.parse(answer?.headers.get('Date')) || Date.now();
+  state.continuous = { schedule, report: await answer?.json(), now };
+});
+
+// This request makes every node read its backup directory, so it is rare unless the Backups page is open.
+poll('backups', 60_000, async () => {
+  state.backups = await json('/v1/cluster/backup');
 });
 
 export const TOGETHER = '*'; // This is not a valid node id.

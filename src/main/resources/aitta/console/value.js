@@ -7,6 +7,8 @@ import { textOf } from './keys.js';
 
 const MOST_TEXT = 256 * 1024;
 const MOST_HEX = 8 * 1024;
+const PREVIEW_TEXT = 200;
+const PREVIEW_BYTES = 12;
 const MOST_IMAGE = 16 << 20;
 const PICTURES = ['image/png', 'image/jpeg', 'image/gif', 'image/webp', 'image/avif', 'image/bmp'];
 const DRAWING = 'image/svg+xml';
@@ -31,6 +33,19 @@ export function show(version, label, common = null) {
   choose(forms[0]);
   return h('div', { class: 'shown', role: 'group', 'aria-label': label },
     choices.length > 1 ? h('div', { class: 'forms', role: 'group', 'aria-label': 'Shown as' }, choices) : null, place);
+}
+
+/** Returns the beginning of a value for a table cell: as text if possible, and otherwise in hex. */
+export function preview(bytes) {
+  if (bytes.length === 0) {
+    return h('span', { class: 'quiet-text' }, '(empty)');
+  }
+  const text = textOf(bytes);
+  if (text !== null && !looksBinary(text)) {
+    return h('bdi', {}, visible(text.slice(0, PREVIEW_TEXT)), text.length > PREVIEW_TEXT ? ' …' : '');
+  }
+  const hex = [...bytes.subarray(0, PREVIEW_BYTES)].map((byte) => byte.toString(16).padStart(2, '0')).join(' ');
+  return [h('code', {}, hex, bytes.length > PREVIEW_BYTES ? ' …' : ''), ' ', h('span', { class: 'badge' }, `binary, ${size(bytes.length)}`)];
 }
 
 /** Returns the lines that occur in all of the given values, after JSON formatting. */

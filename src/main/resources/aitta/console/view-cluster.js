@@ -1,9 +1,10 @@
 // The Cluster page, which is the console's start page. It shows health messages, the nodes and the ring.
 
 import { explain } from './api.js';
+import { backupProblems } from './backups.js';
 import { empty, h, keyed, loading, put, s, say, set } from './dom.js';
 import { count, many } from './format.js';
-import { findings, oneZone } from './health.js';
+import { bySeverity, findings, oneZone } from './health.js';
 import { NodeTable } from './nodes.js';
 import * as palette from './palette.js';
 import { RangeCard, RangeTable, transfers } from './ranges.js';
@@ -101,8 +102,9 @@ class ClusterPage {
 
   #update() {
     const { cluster, ring } = state;
-    keyed(this.findings, findings(cluster, ring, state.repair), (one) => one.level + one.text,
-      (one) => h('li', { class: one.level }, one.text));
+    const ofBackups = backupProblems(state).map((one) => ({ ...one, href: '#/backups' }));
+    keyed(this.findings, bySeverity([...findings(cluster, ring, state.repair), ...ofBackups]), (one) => one.level + one.text,
+      (one) => h('li', { class: one.level }, one.href ? h('a', { href: one.href }, one.text) : one.text));
     this.#drawRing(cluster, ring);
     this.range.show(state, this.#look.range);
     this.table.show(state);

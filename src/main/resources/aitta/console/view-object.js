@@ -1,4 +1,4 @@
-// The page of a key or a field. It shows the value, siblings or fields, and the actions that change them.
+// The page of a key or a field. It shows the value, siblings, fields or elements, and the actions that change them.
 
 import { explain } from './api.js';
 import { nextConflict } from './conflicts.js';
@@ -10,10 +10,9 @@ import { ago, bytes, moment } from './format.js';
 import { fields, KINDS } from './fields.js';
 import { href, isFolded, named, show as showKey, showField, textOf } from './keys.js';
 import { add, FIRST_BYTES, isStrong, read, remove, touch, ttlLeft, write } from './objects.js';
+import { sequence, SEQUENCES } from './sequences.js';
 import { siblings } from './siblings.js';
 import { show } from './value.js';
-
-const OF_REDIS = { list: 'List', stream: 'Stream' };
 
 export function view(root, bucket, key) {
   const page = new ObjectPage(bucket, key);
@@ -141,13 +140,12 @@ class ObjectPage {
 
   #fields({ of, expires }) {
     return h('section', { class: 'card', 'aria-labelledby': 'fields-title' },
-      h('div', { class: 'head' }, h('h2', { id: 'fields-title' }, KINDS[of]?.title ?? OF_REDIS[of]),
+      h('div', { class: 'head' }, h('h2', { id: 'fields-title' }, (KINDS[of] ?? SEQUENCES[of]).title),
         h('div', { class: 'buttons small' },
           isFolded(this.#key) ? null : button('Time to live', () => this.#timeToLive({ expires })),
           button('Delete', () => this.#delete({ of }), 'danger'))),
       expires ? h('p', { class: 'hint', title: moment(expires) }, `Expires ${ago(expires)}.`) : null,
-      KINDS[of] ? fields(this.#bucket, this.#key, of, (pages) => { this.#pages = pages; })
-        : h('p', { class: 'hint' }, 'The console cannot display Redis lists and streams. Use “aitta get” or a Redis client to see the elements.'));
+      (KINDS[of] ? fields : sequence)(this.#bucket, this.#key, of, (pages) => { this.#pages = pages; }));
   }
 
   #several(seen) {

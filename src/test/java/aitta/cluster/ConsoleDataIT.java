@@ -4,6 +4,7 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.cluster.ConsoleBrowser.Viewport;
+import aitta.server.frontend.redis.RespClient;
 import com.microsoft.playwright.Download;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
@@ -13,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.Base64;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -33,12 +35,14 @@ class ConsoleDataIT {
 
   private static ConsoleBrowser browser;
 
+  private final TestNode node;
   private final TestClient client;
   private final String base;
   private final String bucket = Paths.fresh("console");
   private Page page;
 
   ConsoleDataIT(TestCluster cluster) {
+    this.node = cluster.node(0);
     this.client = cluster.client(0);
     this.base = cluster.node(0).url();
   }
@@ -204,6 +208,90 @@ class ConsoleDataIT {
         .click();
     done("Deleted.");
     client.get(ann).expect(404);
+  }
+
+  @Test
+  void listIsPaginatedAndShowsBinaryElementsInHex() {
+    String key = Paths.fresh("queue");
+    try (RespClient redis = node.redis()) {
+      assertThat(redis.ask("RPUSH", key, HOSTILE, "\0\1\2", "", "{\"rye\":12}")).isEqualTo("4");
+      redis.pipeline(IntStream.range(4, 60).mapToObj(i -> "RPUSH " + key + " job-" + i).toList());
+      assertThat(redis.read(56)).endsWith("60");
+      open("#/data/redis-0/" + key);
+      Locator values = page.locator("[data-label=Value]");
+      assertThat(values).hasCount(50);
+      assertThat(values).containsText(new String[] {HOSTILE, "00 01 02 binary", "(empty)"});
+      browser.check(page, "list");
+      button("0").press("ArrowDown");
+      page.keyboard().press("Enter");
+      assertThat(page.getByLabel("Bytes of the value")).containsText("000000  00 01 02");
+      browser.check(page, "list-element");
+      page.keyboard().press("Escape");
+      assertThat(button("1")).isFocused();
+
+      button("Next").press("Enter");
+      assertThat(values.first()).hasText("job-50");
+      assertThat(button("Next")).isDisabled();
+      startAt("Start at index", "last");
+      assertThat(page.getByRole(AriaRole.ALERT)).containsText("Enter the index as a whole number");
+      startAt("Start at index", "59");
+      assertThat(values).hasText(new String[] {"job-59"});
+      button("59").focus();
+      assertThat(redis.ask("RPUSH", key, "late")).isEqualTo("61");
+      assertThat(values).hasText(new String[] {"job-59", "late"});
+      assertThat(button("59")).isFocused();
+      startAt("Start at index", "61");
+      assertThat(page.locator(".page-place")).hasText("The list ends before this index.");
+    }
+  }
+
+  @Test
+  void streamShowsItsEntriesApartFromItsConsumerGroups() {
+    String key = Paths.fresh("events");
+    try (RespClient redis = node.redis()) {
+      redis.ask("XADD", key, "1700000000000-0", "a&b=c", HOSTILE, "raw", "\0\1", "raw", "1+1 2");
+      redis
+          .pipeline(
+              IntStream.range(1, 100)
+                  .mapToObj(i -> "XADD " + key + " 1700000000000-" + i + " sacks " + i)
+                  .toList())
+          .read(99);
+      assertThat(redis.ask("XGROUP", "CREATE", key, "mail:eu", "0")).isEqualTo("+OK");
+      redis.ask("XREADGROUP", "GROUP", "mail:eu", "anna", "COUNT", "1", "STREAMS", key, ">");
+    }
+    open("#/data/redis-0/" + key);
+    Locator entries = page.locator("button[data-item]");
+    assertThat(entries).hasCount(50);
+    assertThat(page.locator(".facts")).containsText(Pattern.compile("0-99.*ever added100"));
+    assertThat(page.locator(".pairs").first().locator("dt, dd"))
+        .containsText(new String[] {"a&b=c", HOSTILE, "raw", "00 01 binary", "raw", "1+1 2"});
+    page.locator(".groups summary").press("Enter");
+    assertThat(page.locator(".groups tbody th"))
+        .hasText(new String[] {"mail:eu", "mail:eu", "mail:eu"});
+    assertThat(page.locator("[data-label=Record]"))
+        .hasText(new String[] {"group", "consumer anna", "pending entry 1700000000000-0"});
+    browser.check(page, "stream");
+    button("Next").click();
+    assertThat(entries.last()).hasText("1700000000000-99");
+    assertThat(button("Next")).isDisabled();
+    startAt("Start at id or time", "2023-11-15 22:00");
+    assertThat(page.getByLabel("Entries").first()).containsText("no entries from this point on");
+    startAt("Start at id or time", "1700000000000");
+    entries.first().press("Enter");
+    assertThat(page.getByRole(AriaRole.DIALOG)).containsText("Entry 1700000000000-0");
+    browser.check(page, "stream-entry");
+
+    page = browser.open(base, Viewport.PHONE_DARK);
+    page.navigate(base + "/#/data/redis-0/" + key);
+    startAt("Start at id or time", "1700000000000-98");
+    assertThat(page.locator("button[data-item]"))
+        .hasText(new String[] {"1700000000000-98", "1700000000000-99"});
+    browser.check(page, "stream-phone");
+  }
+
+  private void startAt(String label, String position) {
+    page.getByLabel(label).fill(position);
+    page.keyboard().press("Enter");
   }
 
   @Test

@@ -37,6 +37,11 @@ final class ConsoleKeyboardTour {
     arriveAt("Traffic");
     tabTo(page.getByLabel("Plots of"));
     check("traffic");
+    enter(page.locator("[data-view=backups]"));
+    arriveAt("Backups");
+    assertThat(page.locator(".findings")).containsText("Continuous backup is off");
+    assertThat(page.locator("main")).containsText("The nodes have no one-time backups.");
+    check("no-backups");
     enter(page.locator("[data-view=data]"));
     arriveAt("Data");
     assertThat(page.locator(".rows")).containsText("2 versions");

@@ -120,6 +120,29 @@ final class ConsoleMockResponses {
     page.route("**/v1/cluster/ring", route -> respond(route, 200, ring));
   }
 
+  /**
+   * Mocks a continuous backup with an interval of one minute, on nodes whose clocks are years
+   * behind the browser's. The last backup is two minutes old on n1 and four minutes old on n2.
+   * Requests for the list of backups fail.
+   */
+  static void overdueBackup(Page page) {
+    ObjectNode settings =
+        Reply.JSON.createObjectNode().put("backup.schedule", "shop every 1m keep 7d");
+    page.route("**/v1/cluster/settings", route -> respond(route, 200, settings));
+    page.route("**/v1/cluster/backup", route -> refuse(route, 429, "the node is busy"));
+    String report =
+        """
+        {"name": "shop", "state": "running", "bytes": 0, "nodes": [
+          {"node": "n1", "state": "running", "bytes": 0, "saved": "2020-01-01T09:58:00Z"},
+          {"node": "n2", "state": "running", "bytes": 0, "saved": "2020-01-01T09:56:00Z"},
+          {"node": "n3", "state": "unreachable", "bytes": 0}]}
+        """;
+    Map<String, String> headers = Map.of("Date", "Wed, 01 Jan 2020 10:00:00 GMT");
+    page.route(
+        "**/v1/cluster/backup/shop",
+        route -> route.fulfill(new Route.FulfillOptions().setHeaders(headers).setBody(report)));
+  }
+
   private static String name(int i) {
     return "storehouse-%02d.rack-%d.example".formatted(i, i % 5);
   }

@@ -88,6 +88,10 @@ class SecureConsoleIT {
     page.navigate(base + "/");
     assertThat(main).containsText("All 3 nodes are up", LONG_WAIT);
     browser.check(page, "encrypted");
+    page.navigate(base + "/#/backups");
+    assertThat(page.getByRole(AriaRole.ALERT))
+        .containsText("This token cannot read the state of backups.");
+    browser.check(page, "backups-refused");
   }
 
   @Test

@@ -289,6 +289,96 @@ class WebConsoleIT {
     assertThat(page.evaluate("() => sessionStorage.length")).isEqualTo(0);
   }
 
+  @Order(8)
+  @Test
+  void showsBackupsAndRaisesAnAlarmWhileOneFails() throws IOException {
+    Path backups = cluster.home().resolve("backups");
+    backUp("{'name':'monday'}");
+    awaitCompletion("monday");
+    // A file in the place of a node's directory makes its backups fail.
+    Files.createDirectory(backups.resolve("shop"));
+    Path obstacle = Files.createFile(backups.resolve("shop/n2"));
+    Files.createFile(backups.resolve("tuesday"));
+    backUp("{'name':'tuesday'}");
+    backUp("{'name':'shop','every':'1s'}");
+
+    open("", Viewport.PHONE_DARK);
+    Locator alarm = page.locator(".findings .bad a");
+    assertThat(alarm).containsText("The continuous backup is failing on n2.");
+    assertThat(page.locator("#backup-alarm")).isVisible();
+    browser.check(page, "backup-alarm");
+    alarm.press("Enter");
+    assertThat(row("n2").first()).containsText(Pattern.compile("failing.*shop/n2"));
+    assertThat(row("n1").first()).containsText("up to date");
+    awaitText("without the data of n2");
+    assertThat(row("monday")).containsText(Pattern.compile("complete.*3 of 3 nodes"));
+    assertThat(row("tuesday")).containsText(Pattern.compile("failed.*FileAlreadyExists"));
+    browser.check(page, "backups-failing-phone");
+    page.setViewportSize(1280, 800);
+    browser.check(page, "backups-failing");
+
+    Files.delete(obstacle);
+    open("#/backups", Viewport.DESKTOP_LIGHT);
+    awaitText("The continuous backup is up to date on all nodes.");
+    assertThat(page.locator("#backup-alarm")).isHidden();
+    assertThat(page.locator(".facts"))
+        .containsText(Pattern.compile("Restorable[-0-9: ]+ to [-0-9: ]+$"));
+    browser.check(page, "backups");
+    button("monday").press("Enter");
+    assertThat(page.getByRole(AriaRole.DIALOG))
+        .containsText(backups.resolve("monday/n3").toString());
+    browser.check(page, "backup-shares");
+    page.keyboard().press("Escape");
+    assertThat(button("monday")).isFocused();
+
+    backUp("{'name':'shop','stop':true}");
+    page.reload();
+    assertThat(row("shop")).containsText("stopped");
+    assertThat(page.locator(".findings .bad"))
+        .hasText("The latest one-time backup, tuesday, has failed.");
+    backUp("{'name':'wednesday'}");
+    awaitCompletion("wednesday");
+  }
+
+  private static void backUp(String request) {
+    cluster
+        .client(0)
+        .post("/v1/cluster/backup", request.replace('\'', '"'), "Content-Type", "application/json")
+        .expect(202);
+  }
+
+  private static void awaitCompletion(String name) {
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(30))
+        .until(
+            () ->
+                cluster
+                    .client(0)
+                    .get("/v1/cluster/backup/" + name)
+                    .json()
+                    .path("state")
+                    .asText()
+                    .equals("done"));
+  }
+
+  private Locator row(String header) {
+    return page.locator("tr:has(th :text-is('" + header + "'))");
+  }
+
+  @Order(8)
+  @Test
+  void backupIsOverdueByTheNodesClockEvenIfBackupsCannotBeListed() {
+    page = browser.open(base, Viewport.DESKTOP_LIGHT);
+    ConsoleMockResponses.overdueBackup(page);
+    page.navigate(base + "/#/backups");
+    assertThat(page.locator(".findings .bad"))
+        .containsText("The continuous backup is overdue on n2.");
+    assertThat(row("n1")).containsText("up to date");
+    assertThat(row("n3")).containsText("not responding");
+    assertThat(page.getByRole(AriaRole.ALERT)).containsText("the node is busy");
+    browser.check(page, "backups-overdue");
+  }
+
   @Order(9)
   @Test
   void showsRangeTransfersToAJoiningNode() {

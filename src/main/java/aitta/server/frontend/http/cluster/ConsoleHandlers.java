@@ -45,6 +45,7 @@ public final class ConsoleHandlers {
   static final List<String> FILES =
       List.of(
           "api.js",
+          "backups.js",
           "base.css",
           "cluster.css",
           "conflicts.js",
@@ -73,11 +74,13 @@ public final class ConsoleHandlers {
           "replicas.js",
           "ring.js",
           "rove.js",
+          "sequences.js",
           "siblings.js",
           "sign-in.js",
           "store.js",
           "theme.js",
           "value.js",
+          "view-backups.js",
           "view-buckets.js",
           "view-cluster.js",
           "view-keys.js",
