@@ -52,6 +52,9 @@ public record ClusterReport(
    *
    * @param address the host and port for node-to-node traffic
    * @param http the host and port of the node's HTTP API
+   * @param version the release of Aitta that the node last reported; null if the reporting node has
+   *     not heard from it since its own start
+   * @param commit the Git commit from which that release was built; null if {@code version} is
    * @param hintsHeld the number of writes that the node holds for other nodes (hinted handoff)
    * @param hintsFor the number of those writes by target node
    * @param catchingUp the number of the node's replicas that may still lack data and therefore do
@@ -68,6 +71,8 @@ public record ClusterReport(
       String zone,
       double weight,
       Status status,
+      String version,
+      String commit,
       int rangesOwned,
       long keys,
       long bytes,

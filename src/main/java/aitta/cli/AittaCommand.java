@@ -9,12 +9,12 @@ import aitta.cli.transfer.TransferException;
 import aitta.client.error.AittaException;
 import aitta.core.model.ExplainedFailure;
 import aitta.core.model.NearestName;
+import aitta.server.support.process.Build;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
@@ -295,17 +295,13 @@ public final class AittaCommand implements Runnable {
     return FlagNames.in(failure.getMessage(), command.getCommandSpec());
   }
 
-  /** Reads the version from the jar's manifest. */
+  /** Provides the output of {@code --version}. */
   static final class Version implements IVersionProvider {
-    static String number() {
-      return Optional.ofNullable(AittaCommand.class.getPackage().getImplementationVersion())
-          .orElse("(not packed)");
-    }
 
     @Override
     public String[] getVersion() {
       return new String[] {
-        "Aitta " + number(), "Java ${java.version} (${java.vendor}), ${os.name} ${os.arch}"
+        Build.CURRENT.toString(), "Java ${java.version} (${java.vendor}), ${os.name} ${os.arch}"
       };
     }
   }

@@ -4,6 +4,7 @@ import aitta.cli.local.ChildJvm;
 import aitta.cli.local.ClusterPlan;
 import aitta.cli.local.Heap;
 import aitta.cli.local.LocalCluster;
+import aitta.server.support.process.Build;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
@@ -72,8 +73,7 @@ final class ClusterCommand extends Subcommand {
     }
     plan = plan.withSettingsFrom(System.getenv()).withFreeRedisPorts(System.getenv());
     PrintWriter out = spec.commandLine().getOut();
-    out.println(
-        "Aitta " + AittaCommand.Version.number() + ", heap " + heap + " per node, data in " + data);
+    out.println(Build.CURRENT + ", heap " + heap + " per node, data in " + data);
     return new LocalCluster(plan, jvm::command, out).run();
   }
 }

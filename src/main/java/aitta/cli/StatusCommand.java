@@ -93,7 +93,9 @@ final class StatusCommand extends ClientSubcommand {
                         forPeople ? hints(node) : node.hintsHeld(),
                         node.catchingUp(),
                         node.diskFull() ? "full" : "ok",
-                        node.http()))
+                        node.http(),
+                        node.version(),
+                        node.commit()))
             .toList();
     return new Report(
         List.of(
@@ -107,7 +109,9 @@ final class StatusCommand extends ClientSubcommand {
             "HINTS",
             "CATCHING-UP",
             "DISK",
-            "HTTP"),
+            "HTTP",
+            "VERSION",
+            "COMMIT"),
         rows,
         report);
   }

@@ -37,6 +37,7 @@ export class NodeTable {
       link(row.link, here ? null : `${location.protocol}//${node.http}/`, node);
       say(row.status, node.status);
       set(row.status, 'class', `status ${node.status}`);
+      say(row.build, node.version ? `${node.version} · ${node.commit}` : '');
       say(cells[2].firstChild, count(node.keys));
       say(row.bytes, bytes(node.bytes));
       row.share.style.setProperty('--part', (node.bytes / most).toFixed(3));
@@ -64,6 +65,7 @@ export class NodeTable {
       note: h('span', { class: 'note' }),
       link: h('a', { class: 'note' }),
       status: h('span'),
+      build: h('span', { class: 'note', title: 'Version and commit' }),
       bytes: h('span'),
       share: h('span', { class: 'share', 'aria-hidden': 'true' }),
       hints: h('span'),
@@ -73,7 +75,7 @@ export class NodeTable {
     };
     parts.actions = h('span', { class: 'actions' }, parts.leave, parts.removal);
     const contents = [
-      [pick, parts.note, parts.link], [parts.status], [h('span')], [parts.bytes, parts.share],
+      [pick, parts.note, parts.link], [parts.status, parts.build], [h('span')], [parts.bytes, parts.share],
       [h('span')], [parts.hints, parts.hintsFor], [], [parts.actions],
     ];
     const row = h('tr', { role: 'row' }, contents.map((content, index) =>

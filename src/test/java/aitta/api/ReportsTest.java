@@ -33,6 +33,8 @@ class ReportsTest {
                     "a",
                     1.5,
                     ClusterReport.Status.UNREACHABLE,
+                    "1.0.0",
+                    "0123456789ab",
                     43,
                     10,
                     20,
@@ -48,7 +50,8 @@ class ReportsTest {
         .isEqualTo(
             "{\"node\":\"n1\",\"replicas\":3,\"ranges\":128,\"ringVersion\":7,\"nodes\":[{"
                 + "\"id\":\"n1\",\"address\":\"10.0.0.1:7600\",\"http\":\"10.0.0.1:8080\","
-                + "\"zone\":\"a\",\"weight\":1.5,\"status\":\"unreachable\",\"rangesOwned\":43,"
+                + "\"zone\":\"a\",\"weight\":1.5,\"status\":\"unreachable\","
+                + "\"version\":\"1.0.0\",\"commit\":\"0123456789ab\",\"rangesOwned\":43,"
                 + "\"keys\":10,\"bytes\":20,\"hintsHeld\":17,\"hintsFor\":{\"n2\":17,\"n3\":2},"
                 + "\"catchingUp\":1,\"diskFull\":true,\"setAside\":2,"
                 + "\"start\":\"data/cluster/start-n1\"}],\"transfers\":[{\"range\":5,"

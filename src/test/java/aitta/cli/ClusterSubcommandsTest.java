@@ -116,9 +116,12 @@ class ClusterSubcommandsTest {
   @Test
   void statusCommandPrintsTheNodesInTableRawOrJsonFormat() throws IOException {
     assertThat(aitta.run("status")).isZero();
-    assertThat(aitta.out()).contains("ring version 1", "NODE  STATUS", "n3    up", "2.0 KiB");
+    assertThat(aitta.out())
+        .contains("ring version 1", "NODE  STATUS", "n3    up", "2.0 KiB")
+        .containsPattern("n2 .* 1.1.0 +abc1")
+        .containsPattern("n3 .* 1.2.0 +abc2");
     assertThat(aitta.run("status -o raw")).isZero();
-    assertThat(aitta.out().lines()).hasSize(3).allMatch(line -> line.split("\t").length == 11);
+    assertThat(aitta.out().lines()).hasSize(3).allMatch(line -> line.split("\t").length == 13);
     assertThat(aitta.run("status -o json")).isZero();
     assertThat(Json.MAPPER.readValue(aitta.out(), ClusterReport.class).nodes()).hasSize(3);
   }

@@ -27,7 +27,9 @@ class CommandLineIT {
   @Test
   void versionFlagPrintsTheJarVersion() throws Exception {
     assertThat(run(Map.of(), "--version")).isZero();
-    assertThat(output("out")).containsPattern("^Aitta [0-9]+\\.[0-9]+\\.[0-9]+").contains("Java");
+    assertThat(output("out"))
+        .containsPattern("^Aitta [0-9]+\\.[0-9]+\\.[0-9]+\\S* \\(commit \\S+\\)")
+        .contains("Java");
   }
 
   @Test

@@ -364,6 +364,7 @@ public final class MemoryCluster implements AutoCloseable {
       ObjectNode node = array.addObject().put("id", "n" + (i + 1));
       node.put("address", "127.0.0.1:" + (7600 + i)).put("http", nodes.get(i).address());
       node.put("zone", "default").put("weight", 1.0).put("status", "up").put("rangesOwned", RANGES);
+      node.put("version", "1." + i + ".0").put("commit", "abc" + i);
       node.put("keys", 5).put("bytes", 2048).put("hintsHeld", 0).putObject("hintsFor");
       node.put("catchingUp", 0).put("diskFull", false).put("setAside", 0);
     }

@@ -39,6 +39,7 @@ import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.replica.RaftRouter;
 import aitta.server.strong.table.RaftTables;
 import aitta.server.support.config.Settings;
+import aitta.server.support.process.Build;
 import aitta.server.support.throttle.Rate;
 import java.util.List;
 import java.util.Map;
@@ -240,7 +241,9 @@ final class EventualWiring {
         storage.disk().getAsBoolean(),
         orphanedFolders,
         transfers,
-        logs.running().size());
+        logs.running().size(),
+        Build.CURRENT.version(),
+        Build.CURRENT.commit());
   }
 
   private int ownedRanges() {

@@ -6,6 +6,7 @@ import aitta.server.cluster.membership.join.JoinTimeouts;
 import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.support.concurrent.Daemons;
 import aitta.server.support.config.Settings;
+import aitta.server.support.process.Build;
 import aitta.server.support.process.LogFiles;
 import aitta.server.support.process.Signals;
 import aitta.server.support.security.AuditFile;
@@ -33,6 +34,11 @@ public final class NodeProcess {
    */
   public static int run(Settings settings, Parts parts) {
     Thread.setDefaultUncaughtExceptionHandler(NodeProcess::onUncaught);
+    LOG.info(
+        "{} is starting node {} on Java {}",
+        Build.CURRENT,
+        settings.node().id(),
+        Runtime.version());
     try (DataDirectory directory =
         DataDirectory.open(
             settings.node().dataDir(), settings.node().id(), settings.cluster().name())) {

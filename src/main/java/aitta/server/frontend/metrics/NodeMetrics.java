@@ -10,6 +10,7 @@ import aitta.server.frontend.redis.RedisTraffic.Result;
 import aitta.server.frontend.redis.command.CommandFamily;
 import aitta.server.support.metrics.MetricsHistory;
 import aitta.server.support.metrics.ScrapeBuilder;
+import aitta.server.support.process.Build;
 import aitta.server.support.security.Credentials;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -55,6 +56,10 @@ public final class NodeMetrics implements Telemetry, RedisTraffic.Meter, AutoClo
    */
   public NodeMetrics(Duration slowRequest, Credentials credentials) {
     this.slowRequest = slowRequest;
+    Gauge.builder("aitta.build.info", () -> 1)
+        .description("The version and commit of this node")
+        .tags("version", Build.CURRENT.version(), "commit", Build.CURRENT.commit())
+        .register(registry);
     Gauge.builder("aitta.security.stale.files", credentials, Credentials::staleFiles)
         .description("Changed credential files that cannot be loaded")
         .register(registry);

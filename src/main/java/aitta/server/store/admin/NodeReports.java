@@ -19,7 +19,7 @@ public final class NodeReports {
 
   private static final long FRESH_NANOS = INTERVAL.multipliedBy(3).toNanos();
   private static final NodeReport NONE =
-      new NodeReport(0, 0, 0, Map.of(), Map.of(), 0, false, 0, List.of(), 0);
+      new NodeReport(0, 0, 0, Map.of(), Map.of(), 0, false, 0, List.of(), 0, "", "");
 
   private record Received(NodeReport report, long atNanos) {}
 
@@ -39,7 +39,7 @@ public final class NodeReports {
     newest.put(node, new Received(report, nanos.getAsLong()));
   }
 
-  /** Returns the latest report from a node, or a report of all zeros if none has arrived. */
+  /** Returns the latest report from a node, or an empty report if none has arrived. */
   public NodeReport of(NodeId node) {
     Received received = newest.get(node);
     return received == null ? NONE : received.report();

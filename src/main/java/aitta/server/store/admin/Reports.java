@@ -138,6 +138,7 @@ public final class Reports {
     ClusterReport.Status status = status(id, peer, ring, owned);
     Map<String, Long> hintsFor = new TreeMap<>();
     report.hintsFor().forEach((target, count) -> hintsFor.put(target.value(), count));
+    boolean hasReported = !report.version().isEmpty();
     return new ClusterReport.Node(
         id.value(),
         peer == null || peer.address() == null ? null : peer.address().hostPort(),
@@ -145,6 +146,8 @@ public final class Reports {
         member.zone(),
         member.weight(),
         status,
+        hasReported ? report.version() : null,
+        hasReported ? report.commit() : null,
         owned,
         report.keys(),
         report.bytes(),

@@ -1,2 +1,2 @@
-/** Integration with the operating system: signal handling and external log rotation. */
+/** The process as a whole: the build that it runs, signal handling and external log rotation. */
 package aitta.server.support.process;

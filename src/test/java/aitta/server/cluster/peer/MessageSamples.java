@@ -85,7 +85,19 @@ final class MessageSamples {
             new RangeTransfer(17, null, 18, 19, 20, -1));
     all.put(
         "report",
-        new NodeReport(0, 8, 9, Map.of(NODE, 10L), Map.of(NODE, 18L), 11, true, 12, transfers, 0));
+        new NodeReport(
+            0,
+            8,
+            9,
+            Map.of(NODE, 10L),
+            Map.of(NODE, 18L),
+            11,
+            true,
+            12,
+            transfers,
+            0,
+            "1.0.0",
+            "0123456789ab"));
     writes()
         .forEach(
             (name, write) ->

@@ -60,6 +60,8 @@ public final class FakeAdministration implements Administration {
             "default",
             1.0,
             ClusterReport.Status.UP,
+            "1.0.0",
+            "0123456789ab",
             128,
             3,
             4,

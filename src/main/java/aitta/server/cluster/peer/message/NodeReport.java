@@ -17,6 +17,8 @@ import java.util.Map;
  * @param orphanedFolders the number of folders with orphaned data that may exist nowhere else
  * @param transfers the ranges being transferred to the node, at most {@value #MAX_TRANSFERS}
  * @param logs the number of ranges for which the node has a Raft log
+ * @param version the release of Aitta that the node runs
+ * @param commit the Git commit from which that release was built
  */
 public record NodeReport(
     long id,
@@ -28,7 +30,9 @@ public record NodeReport(
     boolean diskFull,
     int orphanedFolders,
     List<RangeTransfer> transfers,
-    int logs)
+    int logs,
+    String version,
+    String commit)
     implements PeerMessage.PeerRequest {
   static final int MAX_TRANSFERS = 64;
 
