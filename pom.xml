@@ -6,17 +6,27 @@
 
   <groupId>aitta</groupId>
   <artifactId>aitta</artifactId>
-  <version>1.0.0-SNAPSHOT</version>
+  <version>1.0.0</version>
   <packaging>jar</packaging>
   <name>Aitta</name>
   <description>A distributed key-value store that is never down: no master, always writable, conflicts kept and shown.</description>
+
+  <licenses>
+    <license>
+      <name>Apache-2.0</name>
+    </license>
+  </licenses>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
     <!-- Reproducible archives: every entry carries this time. -->
-    <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2026-12-30T00:00:00Z</project.build.outputTimestamp>
+    <!-- The commit that nodes report. With `auto`, the build asks Git, or uses `unknown` outside a Git repository. -->
+    <aitta.commit>auto</aitta.commit>
+    <!-- The contents of the client jar. ClientJarIT checks that these classes need nothing else but Jackson. -->
+    <client.files>aitta/client/**,aitta/api/**,aitta/core/model/**,aitta/core/codec/**,aitta/core/quorum/ConsistencyLevel*</client.files>
     <scala.binary>2.13</scala.binary>
     <!-- Every pekko-* core jar has this one version; Pekko refuses to start on a mixture. -->
     <pekko.version>1.7.0</pekko.version>
@@ -88,17 +98,14 @@
     </dependencies>
   </dependencyManagement>
 
-  <!-- All runtime dependencies except Jackson are optional, because the client jar needs only Jackson. -->
   <dependencies>
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-actor-typed_${scala.binary}</artifactId>
-      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-cluster-typed_${scala.binary}</artifactId>
-      <optional>true</optional>
       <exclusions>
         <!-- LMDB adds 2,000 classes and serves only durable Distributed Data, which Aitta does not use. -->
         <exclusion>
@@ -110,7 +117,6 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-cluster-sharding-typed_${scala.binary}</artifactId>
-      <optional>true</optional>
       <exclusions>
         <!-- LMDB adds 2,000 classes and serves only durable Distributed Data, which Aitta does not use. -->
         <exclusion>
@@ -122,23 +128,19 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-persistence-typed_${scala.binary}</artifactId>
-      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-stream_${scala.binary}</artifactId>
-      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-slf4j_${scala.binary}</artifactId>
-      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-http_${scala.binary}</artifactId>
       <version>${pekko-http.version}</version>
-      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
@@ -147,91 +149,76 @@
     <dependency>
       <groupId>com.fasterxml.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-cbor</artifactId>
-      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.rocksdb</groupId>
       <artifactId>rocksdbjni</artifactId>
       <version>${rocksdb.version}</version>
-      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>com.github.luben</groupId>
       <artifactId>zstd-jni</artifactId>
       <version>${zstd.version}</version>
-      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>
       <artifactId>caffeine</artifactId>
       <version>${caffeine.version}</version>
-      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
       <version>${jspecify.version}</version>
-      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.luaj</groupId>
       <artifactId>luaj-jse</artifactId>
       <version>${luaj.version}</version>
-      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
       <version>${picocli.version}</version>
-      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-compress</artifactId>
       <version>${commons-compress.version}</version>
-      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-csv</artifactId>
       <version>${commons-csv.version}</version>
-      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
       <version>${bouncycastle.version}</version>
-      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
       <version>${slf4j.version}</version>
-      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <version>${logback.version}</version>
-      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
       <version>${micrometer.version}</version>
-      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
       <version>${micrometer.version}</version>
-      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
       <version>${hdrhistogram.version}</version>
-      <optional>true</optional>
     </dependency>
   </dependencies>
 
@@ -257,18 +244,18 @@
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.7.0</version>
         <executions>
           <execution>
             <goals>
@@ -289,7 +276,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-resources-plugin</artifactId>
-        <version>3.4.0</version>
+        <version>3.5.0</version>
       </plugin>
       <plugin>
         <artifactId>maven-site-plugin</artifactId>
@@ -303,7 +290,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.15.0</version>
+        <version>3.16.0</version>
         <configuration>
           <showWarnings>true</showWarnings>
           <compilerArgs>
@@ -318,9 +305,9 @@
       </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
-        <version>3.5.0</version>
+        <version>3.5.1</version>
         <executions>
-          <!-- The client jar for Java applications. It contains no server, command line or logging setup. -->
+          <!-- The client jar for Java applications. Its pom is src/release/aitta-client.pom. -->
           <execution>
             <id>client</id>
             <goals>
@@ -328,18 +315,14 @@
             </goals>
             <configuration>
               <classifier>client</classifier>
-              <includes>
-                <include>aitta/client/**</include>
-                <include>aitta/api/**</include>
-                <include>aitta/core/model/**</include>
-              </includes>
+              <includes>${client.files}</includes>
             </configuration>
           </execution>
         </executions>
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.6</version>
+        <version>3.6.1</version>
         <configuration>
           <!-- Tests run in two JVMs, because many of them mostly wait and none share files or ports. -->
           <forkCount>2</forkCount>
@@ -354,7 +337,7 @@
       -->
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <version>3.5.6</version>
+        <version>3.6.1</version>
         <configuration>
           <forkCount>2</forkCount>
           <!-- Tests share clusters, so they must run in the same order on every machine. -->
@@ -472,8 +455,9 @@
         </executions>
       </plugin>
       <!--
-        Renders the documentation into the jar, from which nodes serve it, and as a web site for `mvn site`. Also creates
-        the launcher target/aitta, which needs the packaged jar, so this plugin must come after the packaging plugins.
+        Records the version and commit in the jar. Renders the documentation into the jar, from which nodes serve it, and
+        as a web site for `mvn site`. Also creates the launcher target/aitta, which needs the packaged jar, so this plugin
+        must come after the packaging plugins.
       -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
@@ -481,6 +465,22 @@
         <!-- This is the last version that supports Maven 3.8. -->
         <version>3.6.4</version>
         <executions>
+          <execution>
+            <id>build-properties</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>sh</executable>
+              <arguments combine.self="override">
+                <argument>src/release/build-properties.sh</argument>
+                <argument>${project.version}</argument>
+                <argument>${aitta.commit}</argument>
+              </arguments>
+              <outputFile>${project.build.outputDirectory}/aitta/build.properties</outputFile>
+            </configuration>
+          </execution>
           <execution>
             <id>book-in-jar</id>
             <phase>process-resources</phase>
@@ -548,7 +548,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.10.4</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <googleJavaFormat>
@@ -723,6 +723,190 @@
                 </configuration>
               </execution>
             </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!--
+        Builds the release archive, whose contents src/release/archive.xml lists. The profile is active whenever tests are,
+        because ArchiveIT needs the archive. The plugins run in the order in which they are listed.
+      -->
+      <id>release</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <properties>
+        <release.name>aitta-${project.version}</release.name>
+        <release.directory>${project.build.directory}/release</release.directory>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>book-in-archive</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <arguments combine.children="append">
+                    <argument>${release.directory}/docs</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+              <execution>
+                <id>shell-completion</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <arguments combine.self="override">
+                    <argument>-jar</argument>
+                    <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
+                    <argument>completion</argument>
+                  </arguments>
+                  <outputFile>${release.directory}/completion/aitta.bash</outputFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.4.0</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+            <configuration>
+              <classifier>client-sources</classifier>
+              <excludeResources>true</excludeResources>
+              <includes>${client.files}</includes>
+            </configuration>
+          </plugin>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+            <configuration>
+              <classifier>client-javadoc</classifier>
+              <sourceFileIncludes>
+                <include>aitta/client/*.java</include>
+                <include>aitta/client/error/*.java</include>
+                <include>aitta/api/*.java</include>
+                <include>aitta/core/model/*.java</include>
+              </sourceFileIncludes>
+              <doctitle>Aitta client ${project.version}</doctitle>
+              <windowtitle>Aitta client ${project.version}</windowtitle>
+              <bottom>Aitta is licensed under Apache 2.0.</bottom>
+              <doclint>all,-missing</doclint>
+              <quiet>true</quiet>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>license-maven-plugin</artifactId>
+            <version>2.7.1</version>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>add-third-party</goal>
+                </goals>
+              </execution>
+            </executions>
+            <configuration>
+              <excludedScopes>test</excludedScopes>
+              <failOnMissing>true</failOnMissing>
+              <force>true</force>
+              <fileTemplate>${project.basedir}/src/release/THIRD-PARTY.ftl</fileTemplate>
+              <outputDirectory>${release.directory}</outputDirectory>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+              </execution>
+            </executions>
+            <configuration>
+              <projectType>application</projectType>
+              <outputFormat>json</outputFormat>
+              <outputName>sbom</outputName>
+              <outputDirectory>${release.directory}</outputDirectory>
+              <skipAttach>true</skipAttach>
+            </configuration>
+          </plugin>
+          <plugin>
+            <artifactId>maven-assembly-plugin</artifactId>
+            <version>3.8.0</version>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>single</goal>
+                </goals>
+              </execution>
+            </executions>
+            <configuration>
+              <descriptors>
+                <descriptor>src/release/archive.xml</descriptor>
+              </descriptors>
+              <finalName>${release.name}</finalName>
+              <appendAssemblyId>false</appendAssemblyId>
+              <attach>false</attach>
+              <tarLongFileMode>posix</tarLongFileMode>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>net.nicoulaj.maven.plugins</groupId>
+            <artifactId>checksum-maven-plugin</artifactId>
+            <version>1.11</version>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>files</goal>
+                </goals>
+              </execution>
+            </executions>
+            <configuration>
+              <fileSets>
+                <fileSet>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>${release.name}.tar.gz</include>
+                  </includes>
+                </fileSet>
+              </fileSets>
+              <algorithms>
+                <algorithm>SHA-256</algorithm>
+              </algorithms>
+              <!-- This gives the format that `sha256sum -c` reads. -->
+              <appendFilename>true</appendFilename>
+              <csvSummary>false</csvSummary>
+            </configuration>
           </plugin>
         </plugins>
       </build>
