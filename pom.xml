@@ -315,6 +315,9 @@
             </goals>
             <configuration>
               <classifier>client</classifier>
+              <archive>
+                <addMavenDescriptor>false</addMavenDescriptor>
+              </archive>
               <includes>${client.files}</includes>
             </configuration>
           </execution>
@@ -790,6 +793,9 @@
             </executions>
             <configuration>
               <classifier>client-sources</classifier>
+              <archive>
+                <addMavenDescriptor>false</addMavenDescriptor>
+              </archive>
               <excludeResources>true</excludeResources>
               <includes>${client.files}</includes>
             </configuration>
@@ -903,8 +909,10 @@
               <algorithms>
                 <algorithm>SHA-256</algorithm>
               </algorithms>
-              <!-- This gives the format that `sha256sum -c` reads. -->
-              <appendFilename>true</appendFilename>
+              <!-- Only this summary has the format that `sha256sum -c` reads. -->
+              <shasumSummary>true</shasumSummary>
+              <shasumSummaryFile>${release.name}.tar.gz.sha256</shasumSummaryFile>
+              <individualFiles>false</individualFiles>
               <csvSummary>false</csvSummary>
             </configuration>
           </plugin>

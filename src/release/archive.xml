@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The contents of the release archive. Every mode is explicit, so that the builder's umask does not change the result. -->
+<!-- The contents of the release archive. Every mode is explicit, so that it does not depend on the builder's umask. -->
 <assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0"
           xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
           xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 https://maven.apache.org/xsd/assembly-2.2.0.xsd">
@@ -53,6 +53,23 @@
   </files>
 
   <fileSets>
+    <!-- Without entries of their own, these two directories would get their mode from the umask of the user who unpacks. -->
+    <fileSet>
+      <directory>src/release</directory>
+      <outputDirectory>bin</outputDirectory>
+      <excludes>
+        <exclude>*/**</exclude>
+      </excludes>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>src/release</directory>
+      <outputDirectory>lib</outputDirectory>
+      <excludes>
+        <exclude>*/**</exclude>
+      </excludes>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
     <!-- The release profile generates the HTML pages, the completion script, the third-party notices and the SBOM here. -->
     <fileSet>
       <directory>target/release</directory>

@@ -5,13 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,8 @@ class ClientJarIT {
       }
       """;
 
+  private final Path jar =
+      Path.of(System.getProperty("aitta.jar")).resolveSibling("aitta-client.jar").toAbsolutePath();
   private final TestCluster cluster;
   @TempDir private Path folder;
 
@@ -44,16 +47,33 @@ class ClientJarIT {
     this.cluster = cluster;
   }
 
+  /** Returns the class path of the three jars that jackson-databind brings. */
+  private static String jackson() {
+    List<String> jars =
+        Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
+            .filter(entry -> entry.matches(".*jackson-(core|databind|annotations)-[0-9.]+\\.jar"))
+            .toList();
+    assertThat(jars).hasSize(3);
+    return String.join(File.pathSeparator, jars);
+  }
+
+  /**
+   * A program loads only some of the classes, so this test checks the references of all of them.
+   */
+  @Test
+  void everyClassThatTheClientRefersToIsInItsJarOrInJackson() {
+    assertThat(jar).exists();
+    StringWriter missing = new StringWriter();
+    PrintWriter out = new PrintWriter(missing, true);
+    ToolProvider.findFirst("jdeps")
+        .orElseThrow()
+        .run(out, out, "--missing-deps", "--multi-release", "17", "-cp", jackson(), "" + jar);
+    assertThat(missing.toString()).isBlank();
+  }
+
   @Test
   void programRunsWithOnlyTheClientJarAndJackson() throws IOException {
-    Path jar = Path.of(System.getProperty("aitta.jar")).resolveSibling("aitta-client.jar");
-    assertThat(jar).exists();
-    List<String> path = new ArrayList<>(List.of(jar.toAbsolutePath().toString()));
-    Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
-        .filter(entry -> entry.matches(".*jackson-(core|databind|annotations)-[0-9.]+\\.jar"))
-        .forEach(path::add);
-    assertThat(path).hasSize(4);
-    String classPath = path.stream().collect(Collectors.joining(File.pathSeparator));
+    String classPath = jar + File.pathSeparator + jackson();
     Path source = Files.writeString(folder.resolve("Program.java"), PROGRAM);
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
 

@@ -111,6 +111,20 @@ class ClusterReportTest {
   }
 
   @Test
+  void eachNodeIsListedWithTheBuildThatItReported() {
+    NodeReports reports = new NodeReports(() -> 0);
+    reports.put(
+        id(1),
+        new NodeReport(0, 0, 0, Map.of(), Map.of(), 0, false, 0, List.of(), 0, "1.0.0", "a"));
+    reports.put(
+        id(2),
+        new NodeReport(0, 0, 0, Map.of(), Map.of(), 0, false, 0, List.of(), 0, "1.1.0", "b"));
+    assertThat(Reports.cluster(view(FOUR, 1, 2, 3), reports, Map.of()).nodes())
+        .extracting(node -> node.version() + " " + node.commit())
+        .containsExactly("1.0.0 a", "1.1.0 b", "null null", "null null");
+  }
+
+  @Test
   void nodesThatBlockRangeMovesAreListedWithTheReason() {
     NodeReports reports = new NodeReports(() -> 0);
     reports.put(
