@@ -20,11 +20,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("endurance") // The test builds the older version from source.
 @Tag("external")
 class UpgradeIT {
-  /** The oldest commit that uses the current disk and wire formats. */
-  private static final String OLDEST = "fa03dc75df8e05afa6b1f0a460aad03f229bfa3d";
+  /** The commit of release 1.0.0, whose formats every later 1.x release must support. */
+  private static final String FIRST_RELEASE = "fa03dc75df8e05afa6b1f0a460aad03f229bfa3d";
 
   private static final int NODES = 3;
-  private static final int WORKERS = 2;
+
+  /** One worker writes to each of these buckets. */
+  private static final List<String> BUCKETS = List.of("eventual", "strong");
 
   @TempDir Path folder;
 
@@ -33,29 +35,31 @@ class UpgradeIT {
     Installed.requireProgram("git", "git");
     assertThat(isInHistory())
         .withFailMessage(
-            "This test builds commit %s. Run it in a full clone of the repository.", OLDEST)
+            "This test builds commit %s. Run it in a full clone of the repository.", FIRST_RELEASE)
         .isTrue();
     Path newer = Path.of(System.getProperty("aitta.jar", "target/aitta.jar")).toAbsolutePath();
     Path older = build(folder.resolve("older"));
     Path program = Files.copy(older, folder.resolve("program"));
     AtomicBoolean stopped = new AtomicBoolean();
-    try (TestCluster cluster = TestCluster.of("upgrade", NODES).program(program).start();
-        Workers.Running<Integer> load =
-            Workers.start(WORKERS, worker -> write(cluster, worker, stopped::get))) {
-      for (Path next : List.of(newer, older)) {
-        for (TestNode node : cluster.nodes()) {
-          assertThat(node.term()).isZero();
-          replace(program, next);
-          node.startAndAwaitReady();
+    try (TestCluster cluster = TestCluster.of("upgrade", NODES).program(program).start()) {
+      cluster.client(0).putJson(Paths.bucket("strong"), "{\"consistency\":\"strong\"}").expect(200);
+      try (Workers.Running<Integer> load =
+          Workers.start(BUCKETS.size(), worker -> write(cluster, worker, stopped::get))) {
+        for (Path next : List.of(newer, older)) {
+          for (TestNode node : cluster.nodes()) {
+            assertThat(node.term()).isZero();
+            replace(program, next);
+            node.startAndAwaitReady();
+          }
         }
-      }
-      stopped.set(true);
-      List<Integer> written = load.join();
-      for (int worker = 0; worker < WORKERS; worker++) {
-        assertThat(written.get(worker)).isPositive();
-        for (int i = 0; i < written.get(worker); i++) {
-          assertThat(cluster.client(i % NODES).get(key(worker, i)).expect(200).text())
-              .isEqualTo("v" + i);
+        stopped.set(true);
+        List<Integer> written = load.join();
+        for (int worker = 0; worker < BUCKETS.size(); worker++) {
+          assertThat(written.get(worker)).isPositive();
+          for (int i = 0; i < written.get(worker); i++) {
+            assertThat(cluster.client(i % NODES).get(key(worker, i)).expect(200).text())
+                .isEqualTo("v" + i);
+          }
         }
       }
     }
@@ -80,7 +84,7 @@ class UpgradeIT {
   }
 
   private static String key(int worker, int i) {
-    return Paths.key("upgrade", worker + "-" + i);
+    return Paths.key(BUCKETS.get(worker), "key-" + i);
   }
 
   /** Replaces the program file atomically. Running nodes keep using the old file. */
@@ -91,7 +95,7 @@ class UpgradeIT {
 
   private static boolean isInHistory() throws Exception {
     return Files.exists(Path.of(".git"))
-        && run(Path.of("."), "git", "cat-file", "-e", OLDEST + "^{commit}") == 0;
+        && run(Path.of("."), "git", "cat-file", "-e", FIRST_RELEASE + "^{commit}") == 0;
   }
 
   /** Builds the older version in a folder of its own. */
@@ -99,8 +103,8 @@ class UpgradeIT {
     Path here = Path.of(".").toAbsolutePath().normalize();
     assertThat(run(here, "git", "clone", "-q", "--no-checkout", here.toString(), "" + sources))
         .isZero();
-    assertThat(run(sources, "git", "checkout", "-q", OLDEST)).isZero();
-    assertThat(run(sources, "mvn", "-B", "-q", "-Dmaven.test.skip=true", "package")).isZero();
+    assertThat(run(sources, "git", "checkout", "-q", FIRST_RELEASE)).isZero();
+    assertThat(run(sources, "mvn", "-B", "-q", "-DskipTests", "package")).isZero();
     return sources.resolve("target/aitta.jar");
   }
 

@@ -36,6 +36,11 @@ class FeedCursorsTest {
   }
 
   @Test
+  void cursorOfTheFirstReleaseIsAccepted() throws Exception {
+    assertThat(CURSORS.decode("b", "AgEDIAIAGbic2Gj7Dm_KzN-JGgP3vtnUtfMIaMirjjKsAsnM34kaAMLwaKiaZS_1OZecXSmS7D8")).isEqualTo(random(1, 2));
+  }
+
+  @Test
   void largestCursorFitsIntoAUrlOrHttpHeader() {
     String text = CURSORS.encode("b", random(1, FeedPart.MAX_RANGES));
     assertThat(text).matches("[A-Za-z0-9_-]+").hasSizeLessThan(7000);

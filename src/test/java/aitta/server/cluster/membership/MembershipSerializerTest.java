@@ -13,7 +13,6 @@ import aitta.core.codec.MalformedException;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
 import aitta.server.cluster.membership.directory.DirectoryClaims;
-import aitta.server.cluster.membership.join.JoinPlan;
 import aitta.server.cluster.membership.view.NodeStatus;
 import aitta.server.cluster.membership.view.RingRegistry;
 import aitta.server.cluster.membership.view.RingState;
@@ -53,10 +52,11 @@ class MembershipSerializerTest {
         RingRegistry.EMPTY.with(STATE));
   }
 
-  private static String sample(int format, String manifest) throws IOException {
+  private static String sample(String manifest) throws IOException {
     Properties samples = new Properties();
-    String name = "messages-" + format + ".properties";
-    try (InputStream file = MembershipSerializerTest.class.getResourceAsStream(name)) {
+
+    try (InputStream file =
+        MembershipSerializerTest.class.getResourceAsStream("messages-3.properties")) {
       samples.load(file);
     }
     return samples.getProperty(manifest);
@@ -66,26 +66,16 @@ class MembershipSerializerTest {
   @MethodSource("messages")
   void serializedMessagesMatchTheBytesInTheGoldenFile(Object message) throws IOException {
     String manifest = serializer.manifest(message);
-    String sample = sample(3, manifest);
+    String sample = sample(manifest);
     assertThat(HexFormat.of().formatHex(serializer.toBinary(message))).isEqualTo(sample);
     assertThat(serializer.fromBinary(HexFormat.of().parseHex(sample), manifest)).isEqualTo(message);
-  }
-
-  @Test
-  void joinIsRefusedWithAnExplanationIfNodesUseDifferentMessageFormats() throws IOException {
-    byte[] probe = HexFormat.of().parseHex(sample(2, "probe"));
-    NodeStatus old = ((Membership.Probe) serializer.fromBinary(probe, "probe")).from();
-    assertThat(JoinPlan.refusal(old, joined(2, "r", up(2))))
-        .contains("the joining node uses format 2", "aitta export", "aitta import");
-    assertThat(JoinPlan.refusal(MembershipSamples.alone(2, ""), old))
-        .contains("the cluster uses message format 2");
   }
 
   @Test
   void messageThatDeliversTheRingKeepsItsSigningSecretsWhenSerialized() throws IOException {
     RingBootstrap.DeliverRing message =
         new RingBootstrap.DeliverRing(at(1), STATE, List.of(new byte[] {1, 2, 3}), true);
-    String sample = sample(3, serializer.manifest(message));
+    String sample = sample(serializer.manifest(message));
     assertThat(HexFormat.of().formatHex(serializer.toBinary(message))).isEqualTo(sample);
     RingBootstrap.DeliverRing read =
         (RingBootstrap.DeliverRing)

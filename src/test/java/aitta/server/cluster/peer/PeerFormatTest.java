@@ -131,12 +131,12 @@ class PeerFormatTest {
   }
 
   @Test
-  void messageInObsoleteWireFormatVersion1IsRejected() {
+  void messageInAnUnknownFormatIsRejected() {
     byte[] bytes = PeerFormat.encode(samples.get("go-on"));
-    bytes[0] = 1;
+    bytes[0] = 3;
     assertThatThrownBy(() -> PeerFormat.decode(bytes))
         .isInstanceOf(MalformedException.class)
-        .hasMessageContainingAll("format 1", "reads format 2");
+        .hasMessageContainingAll("format 3", "reads format 2");
   }
 
   private static Map<String, byte[]> golden() throws IOException {

@@ -192,27 +192,15 @@ final class AtomicFile {
       throw new MalformedException("the file does not start with Aitta's file header");
     }
     int format = in.getByte();
-    if (format > FORMAT) {
-      throw new DataDirectoryException(
-          path()
-              + " has format "
-              + format
-              + ", and this version reads format "
-              + FORMAT
-              + "; start the version that wrote it, or a newer one");
-    }
     byte[] checked = Arrays.copyOf(bytes, bytes.length - Long.BYTES);
     if (new Input(bytes, checked.length, Long.BYTES).getLong() != checksum(checked)) {
       throw new MalformedException("the file's checksum does not match its content");
     }
-    // Check the format after the checksum, so that corruption is not mistaken for an old format.
-    if (format < FORMAT) {
+    // Check the format after the checksum, so that corruption is not mistaken for another format.
+    if (format != FORMAT) {
       throw new DataDirectoryException(
-          String.format(
-              "the data in %s has format %d, but this version reads only format %d. Start the build"
-                  + " that wrote it and run 'aitta export' for each bucket, then run 'aitta import'"
-                  + " on a new cluster of this version",
-              folder, format, FORMAT));
+          "%s has format %d, but this version reads format %d; start the version that wrote it"
+              .formatted(path(), format, FORMAT));
     }
     String written = in.getString();
     if (!written.equals(name)) {

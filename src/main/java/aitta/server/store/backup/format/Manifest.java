@@ -140,14 +140,9 @@ public record Manifest(
 
   private static void checkFormat(int format, Path file) throws BackupFormatException {
     if (format != FORMAT) {
-      String remedy =
-          format > FORMAT
-              ? "Restore it with the version that wrote it, or a newer one"
-              : "Restore it with the build that wrote it and run 'aitta export' there for each"
-                  + " bucket, then run 'aitta import' here";
       throw new BackupFormatException(
-          "%s belongs to a backup in format %d, but this version reads only format %d. %s"
-              .formatted(file, format, FORMAT, remedy));
+          "%s belongs to a backup in format %d, but this version reads format %d; restore it with the version that wrote it"
+              .formatted(file, format, FORMAT));
     }
   }
 

@@ -23,6 +23,7 @@ import java.util.TreeMap;
 /** An in-memory owner of one range, which serves as the source of incremental backups. */
 public final class SavedOwner implements IncrementSaver.Source {
   Runnable whileOpening = () -> {};
+  int format = Manifest.FORMAT;
 
   private record Row(Siblings siblings, long change) {}
 
@@ -141,7 +142,7 @@ public final class SavedOwner implements IncrementSaver.Source {
   @Override
   public Manifest manifest(String fileName, Instant since) {
     return new Manifest(
-        Manifest.FORMAT,
+        format,
         "always",
         "barn",
         "ring",
