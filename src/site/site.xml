@@ -4,6 +4,7 @@
     <menu name="Aitta">
       <item name="Contents" href="index.html"/>
       <item name="Introduction" href="README.html"/>
+      <item name="Installation" href="installation.html"/>
       <item name="Guarantees" href="guarantees.html"/>
       <item name="Examples" href="examples.html"/>
       <item name="HTTP API" href="http-api.html"/>
@@ -16,6 +17,8 @@
       <item name="Security" href="security.html"/>
       <item name="Metrics" href="metrics.html"/>
       <item name="Troubleshooting" href="troubleshooting.html"/>
+      <item name="Compatibility" href="compatibility.html"/>
+      <item name="Changelog" href="changelog.html"/>
       <item name="Benchmarks" href="benchmarks.html"/>
       <item name="Architecture" href="architecture.html"/>
       <item name="How Aitta uses Pekko" href="pekko.html"/>
