@@ -149,7 +149,8 @@ class ClusterSubcommandsTest {
                     + "\"n1\",\"zone\":\"z\",\"weight\":1,\"status\":\"up\",\"hintsHeld\":9,"
                     + "\"hintsFor\":{\"n2\":7,\"n3\":2},\"diskFull\":true,\"http\":\"here\"}],\"transfers\":[],\"heldUpBy\":[]}"));
     aitta.run("status");
-    assertThat(aitta.out()).containsPattern("DISK +HTTP\nn1 .* 7 for n2, 2 for n3 .* full +here");
+    assertThat(aitta.out())
+        .containsPattern("DISK +HTTP +VERSION +COMMIT\nn1 .* 7 for n2, 2 for n3 .* full +here");
   }
 
   @Test

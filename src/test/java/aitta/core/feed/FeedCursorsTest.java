@@ -37,7 +37,10 @@ class FeedCursorsTest {
 
   @Test
   void cursorOfTheFirstReleaseIsAccepted() throws Exception {
-    assertThat(CURSORS.decode("b", "AgEDIAIAGbic2Gj7Dm_KzN-JGgP3vtnUtfMIaMirjjKsAsnM34kaAMLwaKiaZS_1OZecXSmS7D8")).isEqualTo(random(1, 2));
+    assertThat(
+            CURSORS.decode(
+                "b", "AgEDIAIAGbic2Gj7Dm_KzN-JGgP3vtnUtfMIaMirjjKsAsnM34kaAMLwaKiaZS_1OZecXSmS7D8"))
+        .isEqualTo(random(1, 2));
   }
 
   @Test
