@@ -6,7 +6,9 @@ WORKDIR /build
 COPY pom.xml README.md LICENSE ./
 COPY conf conf
 COPY src src
-RUN mvn -B -DskipTests package
+# The build has no Git history. To let nodes report their commit, add --build-arg COMMIT=$(git rev-parse --short HEAD).
+ARG COMMIT
+RUN mvn -B -DskipTests -Daitta.commit="${COMMIT:-auto}" package
 
 # Java 25 can store JIT profiles in the class archive, so a new node reaches full speed sooner.
 FROM eclipse-temurin:25-jre

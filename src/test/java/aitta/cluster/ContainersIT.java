@@ -1,5 +1,6 @@
 package aitta.cluster;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,6 +12,7 @@ import aitta.cluster.ReplayedImage.Mount;
 import aitta.cluster.ReplayedImage.Running;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -91,8 +93,10 @@ class ContainersIT {
     }
     Container first = containers.get(0);
     assertThat(exec(first, "aitta status")).contains(names);
-    int redisPort = services.at("/n1/ports/1/target").asInt();
-    exec(first, "aitta load --url redis://n1:" + redisPort + " --warmup 0s --duration 100ms");
+    try (Socket redis = new Socket(network.address(0), services.at("/n1/ports/1/target").asInt())) {
+      redis.getOutputStream().write("*1\r\n$4\r\nPING\r\n".getBytes(US_ASCII));
+      assertThat(redis.getInputStream().readNBytes(5)).asString(US_ASCII).isEqualTo("+PONG");
+    }
 
     backUpAndDeleteCarts(first);
     JsonNode restore = services.path("restore");

@@ -155,6 +155,7 @@ final class ReplayedImage {
     line.addAll(List.of("/usr/bin/env", "-i", "-C", workingDirectory));
     Map<String, String> variables = new HashMap<>(environment);
     variables.putAll(container.environment());
+    variables.put("AITTA_RANGES", "16"); // A handoff of fewer ranges takes less time.
     variables.merge("JAVA_OPTS", SMALL_JVM, String::concat);
     variables.forEach((name, value) -> line.add(name + "=" + value));
     line.addAll(command);
