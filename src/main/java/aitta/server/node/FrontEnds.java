@@ -76,7 +76,8 @@ public final class FrontEnds implements Part {
             new ServerNames(
                 // The id may equal the host name, and Set.of rejects duplicates.
                 Set.copyOf(List.of(settings.cluster().host(), settings.node().id().value())),
-                settings.http().serverNames()));
+                settings.http().serverNames()),
+            settings.http().allowedOrigins());
     ActorSystem<?> system = guardian.getSystem();
     DataPlane data = dataPlane.get();
     Store store =

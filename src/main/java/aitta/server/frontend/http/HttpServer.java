@@ -104,7 +104,7 @@ public final class HttpServer {
         new InFlightRequests(settings.maxRequests(), settings.maxBodyBytes());
     StoreCall storeCall = new StoreCall(inFlight, GRACE);
     BodyReader bodies = BodyReader.of(materializer, inFlight, settings);
-    AccessGuard guard = new AccessGuard(protection, settings.names());
+    AccessGuard guard = new AccessGuard(protection, settings.names(), settings.allowedOrigins());
     OpenFeeds feeds = new OpenFeeds(guard);
     system
         .scheduler()

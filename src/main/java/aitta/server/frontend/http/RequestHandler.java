@@ -10,6 +10,7 @@ import aitta.server.frontend.http.limit.InFlightRequests;
 import aitta.server.frontend.http.request.AccessGuard;
 import aitta.server.frontend.http.request.ApiCall;
 import aitta.server.frontend.http.request.BodyReader;
+import aitta.server.frontend.http.request.CorsPolicy;
 import aitta.server.frontend.http.request.EventStreams;
 import aitta.server.frontend.http.request.RequestKind;
 import aitta.server.frontend.http.request.Telemetry;
@@ -59,8 +60,11 @@ final class RequestHandler implements ConnectionAdmission.Heads {
   private final UnparsedRequest.Prepared overloadedResponse =
       UnparsedRequest.Prepared.of(OVERLOADED);
   private final UnparsedRequest.Prepared retry = UnparsedRequest.Prepared.of(EventStreams.retry());
+  private final UnparsedRequest.Prepared preflight =
+      UnparsedRequest.Prepared.of(CorsPolicy.PREFLIGHT);
   private final Function<HttpRequest, CompletionStage<HttpResponse>> routes;
   private final AccessGuard guard;
+  private final CorsPolicy cors;
   private final BodyReader bodies;
   private final LargeResponses large;
   private final Telemetry telemetry;
@@ -81,6 +85,7 @@ final class RequestHandler implements ConnectionAdmission.Heads {
       HttpServerSettings settings) {
     this.routes = routes;
     this.guard = guard;
+    this.cors = new CorsPolicy(settings.allowedOrigins());
     this.bodies = bodies;
     this.large = large;
     this.telemetry = telemetry;
@@ -95,8 +100,7 @@ final class RequestHandler implements ConnectionAdmission.Heads {
     AdmissionQueue.Permit permit = client.begun();
     long begunNanos = System.nanoTime();
     ApiCall call = new ApiCall(request, client);
-    CompletionStage<HttpResponse> answer =
-        permit != null || call.target().path().startsWith(API) ? admit(call, permit) : route(call);
+    CompletionStage<HttpResponse> answer = start(call, permit);
     if (!request.entity().isStrict()) {
       answer =
           answer.thenCompose(
@@ -119,11 +123,23 @@ final class RequestHandler implements ConnectionAdmission.Heads {
   }
 
   /**
-   * Passes the request through the admission queue and then routes it. Only requests under /v1/ are
-   * queued, so that health checks and metrics still respond under overload.
+   * Starts handling a request. Only requests under /v1/ are queued, so that health checks and
+   * metrics still respond under overload. A CORS preflight request is not queued either, because a
+   * browser would report its refusal to the page as a network failure.
    *
    * @param held the permit that the connection has already obtained, or null
    */
+  private CompletionStage<HttpResponse> start(ApiCall call, AdmissionQueue.Permit held) {
+    if (cors.isAllowedPreflight(call)) {
+      if (held != null) {
+        held.leave();
+      }
+      return CompletableFuture.completedFuture(CorsPolicy.PREFLIGHT);
+    }
+    return held != null || call.target().path().startsWith(API) ? admit(call, held) : route(call);
+  }
+
+  /** Passes the request through the admission queue and then routes it. */
   private CompletionStage<HttpResponse> admit(ApiCall call, AdmissionQueue.Permit held) {
     AdmissionQueue.Permit permit = held == null ? admission.enter() : held;
     if (permit.isDone()) {
@@ -152,9 +168,15 @@ final class RequestHandler implements ConnectionAdmission.Heads {
 
   @Override
   public ByteString refusal(String head, Duration waited) {
-    telemetry.answered(RequestKind.OTHER, overloadedResponse.status(), waited.toNanos());
     UnparsedRequest request = new UnparsedRequest(head);
-    return request.answer(request.isEventStream() ? retry : overloadedResponse);
+    String origin = cors.isEnabled() ? request.origin() : null;
+    if (cors.allows(origin) && request.isPreflight()) {
+      telemetry.answered(RequestKind.OTHER, preflight.status(), waited.toNanos());
+      return request.answer(preflight, cors.headers(origin));
+    }
+    telemetry.answered(RequestKind.OTHER, overloadedResponse.status(), waited.toNanos());
+    return request.answer(
+        request.isEventStream() ? retry : overloadedResponse, cors.headers(origin));
   }
 
   private CompletionStage<HttpResponse> route(ApiCall call) {
@@ -196,6 +218,7 @@ final class RequestHandler implements ConnectionAdmission.Heads {
         EventStreams.retryIfTemporary(call, counted).addHeader(call.id().header());
     HttpHeader trace = call.id().traceHeader();
     answer = trace == null ? answer : answer.addHeader(trace);
+    answer = cors.addHeaders(call, answer);
     guard.answered(call, status);
     long nanos = System.nanoTime() - begunNanos;
     telemetry.answered(call.kind(), status, nanos);

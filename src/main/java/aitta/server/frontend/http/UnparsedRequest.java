@@ -1,16 +1,19 @@
 package aitta.server.frontend.http;
 
 import aitta.server.frontend.http.request.ApiCall;
+import aitta.server.frontend.http.request.CorsPolicy;
 import aitta.server.frontend.http.request.EventStreams;
 import aitta.server.frontend.http.response.Problems;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.syntax.RequestId;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.DateTime;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.util.ByteString;
 
@@ -28,6 +31,8 @@ record UnparsedRequest(String head) {
   private static final Pattern ACCEPT = header("Accept");
   private static final Pattern ID = header("X-Request-Id");
   private static final Pattern TRACEPARENT = header("traceparent");
+  private static final Pattern ORIGIN = header("Origin");
+  private static final Pattern REQUEST_METHOD = header(CorsPolicy.REQUEST_METHOD);
 
   private static Pattern header(String name) {
     return Pattern.compile("\n" + name + ":([^\r\n]*)", Pattern.CASE_INSENSITIVE);
@@ -46,6 +51,16 @@ record UnparsedRequest(String head) {
         && EventStreams.isRequested(line.group(1), line.group(2), value(ACCEPT));
   }
 
+  /** Returns the Origin header, or null if it is absent. */
+  String origin() {
+    return value(ORIGIN);
+  }
+
+  /** Returns whether this is a CORS preflight request. */
+  boolean isPreflight() {
+    return head.startsWith("OPTIONS ") && value(REQUEST_METHOD) != null;
+  }
+
   /**
    * A pre-rendered response, without the per-request headers. The response is built at startup.
    * Otherwise its classes would be loaded during an overload, when loading is too slow.
@@ -61,8 +76,10 @@ record UnparsedRequest(String head) {
       ByteString body = ((HttpEntity.Strict) answer.entity()).getData();
       StringBuilder head = new StringBuilder("HTTP/1.1 " + answer.status() + "\r\n");
       answer.getHeaders().forEach(header -> append(head, header.name(), header.value()));
-      append(head, "Content-Type", answer.entity().getContentType().toString());
-      append(head, "Content-Length", Integer.toString(body.size()));
+      if (answer.status().allowsEntity()) {
+        append(head, "Content-Type", answer.entity().getContentType().toString());
+        append(head, "Content-Length", Integer.toString(body.size()));
+      }
       append(head, "Connection", "close");
       return new Prepared(answer.status().intValue(), head.toString(), body);
     }
@@ -71,9 +88,10 @@ record UnparsedRequest(String head) {
   /**
    * Renders the complete HTTP response to this request. The response has {@code Connection: close}.
    */
-  ByteString answer(Prepared refusal) {
+  ByteString answer(Prepared refusal, List<HttpHeader> corsHeaders) {
     RequestId id = RequestId.of(value(ID), value(TRACEPARENT));
     StringBuilder text = new StringBuilder(refusal.head());
+    corsHeaders.forEach(header -> append(text, header.name(), header.value()));
     append(text, "X-Request-Id", id.id());
     if (id.traceparent() != null) {
       append(text, "traceparent", id.traceparent());

@@ -26,6 +26,7 @@ public enum EnvironmentVariable {
   AITTA_REPLICAS("aitta.ring.replicas"),
   AITTA_HTTP_PORT("aitta.http.port"),
   AITTA_SERVER_NAMES("aitta.http.server-names"),
+  AITTA_ALLOWED_ORIGINS("aitta.http.allowed-origins"),
   AITTA_REDIS_PORT("aitta.redis.port"),
   AITTA_REDIS_CLUSTER_PORT("aitta.redis.cluster-port"),
   AITTA_DURABILITY("aitta.storage.durability"),

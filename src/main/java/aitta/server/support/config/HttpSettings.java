@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Settings and limits of the HTTP server.
@@ -21,6 +23,8 @@ import java.util.regex.Pattern;
  * @param maxUriLength the maximum length of a URI in bytes
  * @param serverNames host names of this node in addition to {@code aitta.cluster.host}, in lower
  *     case
+ * @param allowedOrigins the origins of the web pages that may call the API, as browsers send them:
+ *     in lower case and without a default port
  */
 public record HttpSettings(
     int port,
@@ -33,9 +37,12 @@ public record HttpSettings(
     Duration streamTimeout,
     Duration idleTimeout,
     int maxUriLength,
-    Set<String> serverNames) {
+    Set<String> serverNames,
+    Set<String> allowedOrigins) {
   private static final long LARGEST_BODY = 16L << 20;
   private static final Pattern NAME = Pattern.compile("[a-z0-9_][a-z0-9_.-]{0,252}");
+  private static final Pattern ORIGIN =
+      Pattern.compile("(https?)://(" + NAME.pattern() + "|\\[[0-9a-f:]+])(?::([1-9][0-9]{0,4}))?");
 
   public HttpSettings {
     InvalidSettingException.unless(
@@ -68,7 +75,24 @@ public record HttpSettings(
         reader.duration("aitta.http.stream-timeout", "1s", "10m"),
         reader.duration("aitta.http.idle-timeout", "61s", "1h"),
         reader.smallSize("aitta.http.max-uri-length", "4KiB", "64KiB"),
-        names(reader.words("aitta.http.server-names")));
+        names(reader.words("aitta.http.server-names")),
+        reader.words("aitta.http.allowed-origins").stream()
+            .map(HttpSettings::origin)
+            .collect(Collectors.toUnmodifiableSet()));
+  }
+
+  private static String origin(String word) {
+    Matcher parts = ORIGIN.matcher(word.toLowerCase(Locale.ROOT));
+    InvalidSettingException.unless(
+        parts.matches() && (parts.group(3) == null || Integer.parseInt(parts.group(3)) <= 65_535),
+        "aitta.http.allowed-origins",
+        word,
+        "must be origins such as https://shop.example.com or http://localhost:3000, without a"
+            + " wildcard, path or trailing slash");
+    String defaultPort = parts.group(1).equals("https") ? "443" : "80";
+    return defaultPort.equals(parts.group(3))
+        ? parts.group(1) + "://" + parts.group(2)
+        : parts.group();
   }
 
   private static Set<String> names(List<String> words) {

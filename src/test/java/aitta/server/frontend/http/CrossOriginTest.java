@@ -45,7 +45,9 @@ class CrossOriginTest {
     assertThat(status(host, origin)).isEqualTo(403);
     assertThat(http.backend.requests).isEmpty();
     String text = http.send("GET /v1/cluster", "Origin: http://evil.example").text();
-    assertThat(text).contains("/problems/forbidden", "evil.example", "AITTA_SERVER_NAMES");
+    assertThat(text)
+        .contains(
+            "/problems/forbidden", "evil.example", "AITTA_SERVER_NAMES", "AITTA_ALLOWED_ORIGINS");
   }
 
   @ParameterizedTest
@@ -76,6 +78,16 @@ class CrossOriginTest {
     assertThat(status("localhost:8080", "http://evil.example")).isEqualTo(403);
     assertThat(status("evil.example", null)).isEqualTo(403);
     assertThat(status("evil.example", null)).isEqualTo(403);
+  }
+
+  @Test
+  void responsesHaveNoCorsHeadersByDefault() throws Exception {
+    String[] preflight = {"Origin: https://shop.example", "Access-Control-Request-Method: PUT"};
+    RawConnection.Response response = http.send("OPTIONS /v1/buckets/b/keys/k", preflight);
+    assertThat(response.status()).isEqualTo(403);
+    assertThat(response.headers())
+        .noneMatch(header -> header.getKey().startsWith("access-control-"))
+        .noneMatch(header -> header.getValue().equals("Origin"));
   }
 
   @Test

@@ -105,7 +105,10 @@ public final class TestHttpServer
   }
 
   static TestHttpServer start(Protection protection) {
-    HttpServerSettings settings = settings(64, 10L * MAX_VALUE, Duration.ofSeconds(30));
+    return start(settings(64, 10L * MAX_VALUE, Duration.ofSeconds(30)), protection);
+  }
+
+  static TestHttpServer start(HttpServerSettings settings, Protection protection) {
     return new TestHttpServer(settings, NO_TELEMETRY, protection);
   }
 
@@ -122,12 +125,24 @@ public final class TestHttpServer
   /** Returns the default test settings with the given connection limit. */
   static HttpServerSettings withConnections(int max) {
     return settings(
-        0, MAX_VALUE, 9, 10L * MAX_VALUE, Duration.ofSeconds(1), Duration.ofSeconds(30), max);
+        0,
+        MAX_VALUE,
+        9,
+        10L * MAX_VALUE,
+        Duration.ofSeconds(1),
+        Duration.ofSeconds(30),
+        max,
+        Set.of());
   }
 
   static HttpServerSettings withoutLimitOnHeads() {
     return settings(
-        0, MAX_VALUE, 9, 10L * MAX_VALUE, Duration.ofHours(1), Duration.ofSeconds(30), 9);
+        0, MAX_VALUE, 9, 10L * MAX_VALUE, Duration.ofHours(1), Duration.ofSeconds(30), 9, Set.of());
+  }
+
+  static HttpServerSettings withAllowedOrigins(String... origins) {
+    Duration timeout = Duration.ofSeconds(30);
+    return settings(0, MAX_VALUE, 64, 10L * MAX_VALUE, timeout, timeout, 4096, Set.of(origins));
   }
 
   /**
@@ -136,7 +151,14 @@ public final class TestHttpServer
   static HttpServerSettings settings(
       int port, int maxValueBytes, int maxRequests, long maxBodyBytes, Duration bodyStall) {
     return settings(
-        port, maxValueBytes, maxRequests, maxBodyBytes, Duration.ofSeconds(1), bodyStall, 4096);
+        port,
+        maxValueBytes,
+        maxRequests,
+        maxBodyBytes,
+        Duration.ofSeconds(1),
+        bodyStall,
+        4096,
+        Set.of());
   }
 
   private static HttpServerSettings settings(
@@ -146,7 +168,8 @@ public final class TestHttpServer
       long maxBodyBytes,
       Duration head,
       Duration bodyStall,
-      int maxConnections) {
+      int maxConnections,
+      Set<String> allowedOrigins) {
     return new HttpServerSettings(
         "127.0.0.1",
         port,
@@ -163,7 +186,8 @@ public final class TestHttpServer
         8192,
         ContextTokens.DEFAULT_MAX_CHARACTERS,
         Duration.ofSeconds(30),
-        new ServerNames(Set.of("edge", "aitta-0.aitta.svc.local"), Set.of("aitta.example")));
+        new ServerNames(Set.of("edge", "aitta-0.aitta.svc.local"), Set.of("aitta.example")),
+        allowedOrigins);
   }
 
   @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.server.frontend.http.limit.InFlightRequests;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class UnparsedRequestTest {
@@ -23,7 +24,7 @@ class UnparsedRequestTest {
   void overloadRejectionIsACompleteHttp429ResponseWithHeadersAndBody() {
     String[] answer =
         new UnparsedRequest("PUT /v1/a HTTP/1.1\r\nx-request-id: mine\r\n\r\n")
-            .answer(OVERLOADED)
+            .answer(OVERLOADED, List.of())
             .utf8String()
             .split("\r\n\r\n");
     assertThat(answer[0].lines())
@@ -49,7 +50,10 @@ class UnparsedRequestTest {
 
   @Test
   void overloadResponseToAHeadRequestHasNoBody() {
-    assertThat(new UnparsedRequest("HEAD /v1/a HTTP/1.1\r\n\r\n").answer(OVERLOADED).utf8String())
+    assertThat(
+            new UnparsedRequest("HEAD /v1/a HTTP/1.1\r\n\r\n")
+                .answer(OVERLOADED, List.of())
+                .utf8String())
         .endsWith("\r\n\r\n");
   }
 }

@@ -65,6 +65,8 @@ class SettingsEnvironmentTest {
     environment.put("AITTA_PORT", "7601");
     environment.put("AITTA_HTTP_PORT", "8081");
     environment.put("AITTA_SERVER_NAMES", "Aitta.example, aitta");
+    environment.put(
+        "AITTA_ALLOWED_ORIGINS", "https://Shop.example:443, http://[::1]:3000,http://a:443");
     environment.put("AITTA_REDIS_PORT", "6380");
     environment.put("AITTA_REDIS_CLUSTER_PORT", "7380");
     environment.put("AITTA_SEEDS", "a:7600, B:7601,[fe80::1]:7602,b:7601,localhost:7603");
@@ -106,6 +108,8 @@ class SettingsEnvironmentTest {
                 Duration.ofSeconds(10)));
     assertThat(settings.http().port()).isEqualTo(8081);
     assertThat(settings.http().serverNames()).containsExactlyInAnyOrder("aitta.example", "aitta");
+    assertThat(settings.http().allowedOrigins())
+        .containsExactlyInAnyOrder("https://shop.example", "http://[::1]:3000", "http://a:443");
     assertThat(settings.redis()).isEqualTo(new RedisSettings(6380, 7380, "mymaster"));
     assertThat(settings.ring()).isEqualTo(new RingSettings(65536, 16));
     assertThat(settings.storage().durability()).isEqualTo(Durability.PERIODIC);
@@ -160,6 +164,11 @@ class SettingsEnvironmentTest {
           AITTA_PORT            | seven        | must be a whole number
           AITTA_HTTP_PORT       | 0            | must be from 1 to 65535
           AITTA_SERVER_NAMES    | https://a.b  | must be host names without a scheme
+          AITTA_ALLOWED_ORIGINS | *            | without a wildcard
+          AITTA_ALLOWED_ORIGINS | null         | must be origins such as https://shop.example.com
+          AITTA_ALLOWED_ORIGINS | a.example    | must be origins such as https://shop.example.com
+          AITTA_ALLOWED_ORIGINS | https://a.b/ | path or trailing slash
+          AITTA_ALLOWED_ORIGINS | http://a:65536 | must be origins
           AITTA_HTTP_PORT       | 7600         | must differ from aitta.cluster.port
           AITTA_REDIS_PORT      | 65536        | must be from 0 to 65535
           AITTA_REDIS_PORT      | 8080         | must differ from aitta.cluster.port and aitta.http.port

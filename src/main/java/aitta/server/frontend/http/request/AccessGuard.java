@@ -14,6 +14,7 @@ import aitta.server.support.security.Role;
 import aitta.server.support.security.TokenTable;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
@@ -21,7 +22,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 /**
  * Authenticates and authorizes a request before its body is read, using the rules in {@link
  * aitta.server.support.security}. While access control is off, every client is {@link
- * Principal#ANYONE}, but cross-origin browser requests are still refused.
+ * Principal#ANYONE}, but requests from web pages are still refused unless their origin is allowed.
  */
 public final class AccessGuard {
   private static final String SCHEME = "bearer ";
@@ -33,13 +34,15 @@ public final class AccessGuard {
   private final Supplier<TokenTable> tokens; // null while access control is off
   private final AuditSink audit;
   private final ServerNames names;
+  private final Set<String> allowedOrigins;
   // The last Host header that passed the check. Caching it lets nearly all requests skip the check.
   private volatile String knownHost;
 
-  public AccessGuard(Protection protection, ServerNames names) {
+  public AccessGuard(Protection protection, ServerNames names, Set<String> allowedOrigins) {
     this.tokens = protection.tokens();
     this.audit = protection.audit();
     this.names = names;
+    this.allowedOrigins = allowedOrigins;
   }
 
   /** Admits any client with a valid token. */
@@ -95,7 +98,8 @@ public final class AccessGuard {
 
   private void checkNames(String host, String origin) throws Refusal {
     if (origin != null || host == null || !host.equals(knownHost)) {
-      names.check(host, origin);
+      // An allowed origin passes the Origin check, but never the Host check.
+      names.check(host, origin != null && allowedOrigins.contains(origin) ? null : origin);
       knownHost = host;
     }
   }

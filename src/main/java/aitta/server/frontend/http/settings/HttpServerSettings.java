@@ -1,6 +1,7 @@
 package aitta.server.frontend.http.settings;
 
 import java.time.Duration;
+import java.util.Set;
 
 /**
  * The validated settings of the HTTP server.
@@ -27,6 +28,7 @@ import java.time.Duration;
  * @param maxContextLength the maximum length of a context token in characters
  * @param streamStall how long a streamed listing may make no progress before it is aborted
  * @param names the host names that the node accepts while access control is off
+ * @param allowedOrigins the origins of the web pages that may call the API, as browsers send them
  */
 public record HttpServerSettings(
     String host,
@@ -44,7 +46,8 @@ public record HttpServerSettings(
     int maxUriLength,
     int maxContextLength,
     Duration streamStall,
-    ServerNames names) {
+    ServerNames names,
+    Set<String> allowedOrigins) {
   public static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
   public static final Duration MAX_TIMEOUT = Duration.ofSeconds(60);
 }

@@ -3,7 +3,6 @@ package aitta.server.frontend.http.settings;
 import aitta.api.ProblemType;
 import aitta.server.frontend.http.response.Refusal;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -69,7 +68,7 @@ public record ServerNames(Set<String> own, Set<String> added) {
     if (host != null && !host.isBlank() && (here == null || !isKnown(here.name()))) {
       throw refusal(
           "the Host header is '" + host + "', which is not known as a name of this node",
-          "add the name to " + SETTING);
+          "add the name to " + SETTING + ", or enable access tokens (AITTA_TOKENS_FILE)");
     }
     if (origin == null) {
       return;
@@ -78,7 +77,8 @@ public record ServerNames(Set<String> own, Set<String> added) {
     if (page == null || !page.equals(here) && !added.contains(page.name())) {
       throw refusal(
           "the Origin header is '" + origin + "', and cross-origin requests are not allowed",
-          "add the page's host name to " + SETTING + " if you trust it");
+          "if you trust the page, add its origin to aitta.http.allowed-origins (AITTA_ALLOWED_ORIGINS); if the origin is a proxy for this node, add its host name to "
+              + SETTING);
     }
   }
 
@@ -91,13 +91,6 @@ public record ServerNames(Set<String> own, Set<String> added) {
   }
 
   private static Refusal refusal(String what, String remedy) {
-    return new Refusal(
-        ProblemType.FORBIDDEN,
-        String.join(
-            "; ",
-            List.of(
-                what,
-                "nothing was done",
-                remedy + ", or enable access tokens (AITTA_TOKENS_FILE)")));
+    return new Refusal(ProblemType.FORBIDDEN, what + "; nothing was done; " + remedy);
   }
 }

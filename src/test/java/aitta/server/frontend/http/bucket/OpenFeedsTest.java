@@ -35,7 +35,7 @@ class OpenFeedsTest {
   private final String token = TokenText.fresh("reader", new Random(5));
   private final AtomicReference<TokenTable> tokens = new AtomicReference<>();
   private final OpenFeeds feeds =
-      new OpenFeeds(new AccessGuard(new Protection(tokens::get, null, event -> {}), null));
+      new OpenFeeds(new AccessGuard(new Protection(tokens::get, null, event -> {}), null, null));
 
   @AfterEach
   void stop() {
