@@ -52,6 +52,7 @@
     <snakeyaml.version>2.7</snakeyaml.version>
     <archunit.version>1.5.1</archunit.version>
     <playwright.version>1.64.0</playwright.version>
+    <openapi-generator.version>7.27.0</openapi-generator.version>
     <jedis.version>8.0.2</jedis.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <redisson.version>4.8.0</redisson.version>
@@ -640,6 +641,7 @@
                 <exclude>aitta/cluster/*Console*.java</exclude>
                 <exclude>aitta/cluster/BalancedProgramsIT.java</exclude>
                 <exclude>aitta/cluster/LockedCounter.java</exclude>
+                <exclude>aitta/cluster/PythonAndJavaScriptIT.java</exclude>
                 <exclude>aitta/cluster/RedisClients.java</exclude>
                 <exclude>aitta/cluster/RedisExamples.java</exclude>
                 <exclude>aitta/cluster/RedisListenersIT.java</exclude>
@@ -723,6 +725,31 @@
                 <configuration>
                   <proc combine.self="override"/>
                   <annotationProcessors>org.openjdk.jmh.generators.BenchmarkProcessor</annotationProcessors>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <!-- A test runs OpenAPI Generator as a program. It bundles its own Jackson, so it is not a test dependency. -->
+            <artifactId>maven-dependency-plugin</artifactId>
+            <version>3.11.0</version>
+            <executions>
+              <execution>
+                <id>openapi-generator</id>
+                <phase>generate-test-resources</phase>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <configuration>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>org.openapitools</groupId>
+                      <artifactId>openapi-generator-cli</artifactId>
+                      <version>${openapi-generator.version}</version>
+                    </artifactItem>
+                  </artifactItems>
+                  <outputDirectory>${project.build.directory}/tools</outputDirectory>
+                  <stripVersion>true</stripVersion>
                 </configuration>
               </execution>
             </executions>

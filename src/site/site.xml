@@ -9,6 +9,7 @@
       <item name="Examples" href="examples.html"/>
       <item name="HTTP API" href="http-api.html"/>
       <item name="Java client" href="java-client.html"/>
+      <item name="Python and JavaScript" href="python-and-javascript.html"/>
       <item name="Redis" href="redis.html"/>
       <item name="Command line" href="command-line.html"/>
       <item name="Configuration" href="configuration.html"/>
