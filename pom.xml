@@ -26,7 +26,7 @@
     <!-- The commit that nodes report. With `auto`, the build asks Git, or uses `unknown` outside a Git repository. -->
     <aitta.commit>auto</aitta.commit>
     <!-- The contents of the client jar. ClientJarIT checks that these classes need nothing else but Jackson. -->
-    <client.files>aitta/client/**,aitta/api/**,aitta/core/model/**,aitta/core/codec/**,aitta/core/quorum/ConsistencyLevel*</client.files>
+    <client.files>aitta/build.properties,aitta/client/**,aitta/api/**,aitta/core/model/**,aitta/core/codec/**,aitta/core/quorum/ConsistencyLevel*</client.files>
     <scala.binary>2.13</scala.binary>
     <!-- Every pekko-* core jar has this one version; Pekko refuses to start on a mixture. -->
     <pekko.version>1.7.0</pekko.version>

@@ -1,5 +1,6 @@
 package aitta.cli;
 
+import aitta.api.Build;
 import aitta.api.DurationText;
 import aitta.cli.BucketCommand.BucketSetCommand;
 import aitta.cli.local.CannotStartException;
@@ -9,7 +10,6 @@ import aitta.cli.transfer.TransferException;
 import aitta.client.error.AittaException;
 import aitta.core.model.ExplainedFailure;
 import aitta.core.model.NearestName;
-import aitta.server.support.process.Build;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.time.Duration;

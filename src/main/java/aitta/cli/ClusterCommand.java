@@ -1,10 +1,10 @@
 package aitta.cli;
 
+import aitta.api.Build;
 import aitta.cli.local.ChildJvm;
 import aitta.cli.local.ClusterPlan;
 import aitta.cli.local.Heap;
 import aitta.cli.local.LocalCluster;
-import aitta.server.support.process.Build;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.Installed;
 import aitta.ShellBlock;
+import aitta.api.Build;
 import aitta.cluster.PastedBlock.Shell;
-import aitta.server.support.process.Build;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package aitta.server.node;
 import static aitta.server.support.concurrent.Supervision.STORAGE;
 import static aitta.server.support.concurrent.Supervision.restarting;
 
+import aitta.api.Build;
 import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.strong.BucketSize;
@@ -39,7 +40,6 @@ import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.replica.RaftRouter;
 import aitta.server.strong.table.RaftTables;
 import aitta.server.support.config.Settings;
-import aitta.server.support.process.Build;
 import aitta.server.support.throttle.Rate;
 import java.util.List;
 import java.util.Map;

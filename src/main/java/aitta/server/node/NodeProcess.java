@@ -1,12 +1,12 @@
 package aitta.server.node;
 
+import aitta.api.Build;
 import aitta.core.model.ExplainedFailure;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.join.JoinTimeouts;
 import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.support.concurrent.Daemons;
 import aitta.server.support.config.Settings;
-import aitta.server.support.process.Build;
 import aitta.server.support.process.LogFiles;
 import aitta.server.support.process.Signals;
 import aitta.server.support.security.AuditFile;

@@ -1,5 +1,6 @@
 package aitta.server.frontend.metrics;
 
+import aitta.api.Build;
 import aitta.api.MetricsReport;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
@@ -10,7 +11,6 @@ import aitta.server.frontend.redis.RedisTraffic.Result;
 import aitta.server.frontend.redis.command.CommandFamily;
 import aitta.server.support.metrics.MetricsHistory;
 import aitta.server.support.metrics.ScrapeBuilder;
-import aitta.server.support.process.Build;
 import aitta.server.support.security.Credentials;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -1,2 +1,2 @@
-/** The process as a whole: the build that it runs, signal handling and external log rotation. */
+/** Integration with the operating system: signal handling and external log rotation. */
 package aitta.server.support.process;

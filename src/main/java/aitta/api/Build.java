@@ -1,4 +1,4 @@
-package aitta.server.support.process;
+package aitta.api;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -6,7 +6,7 @@ import java.io.UncheckedIOException;
 import java.util.Properties;
 
 /**
- * Identifies a build of Aitta.
+ * Identifies a build of Aitta, as nodes and the command line report it.
  *
  * @param version the release, such as {@code 1.0.0}
  * @param commit the abbreviated Git commit of the sources. It ends with {@code -dirty} if they had
