@@ -37,7 +37,5 @@ HEALTHCHECK --interval=5s --timeout=3s --start-period=60s --retries=3 \
     then curl -fsS --cacert "$AITTA_TLS_CA" "https://${AITTA_HOST:-127.0.0.1}:${AITTA_HTTP_PORT:-8080}/health/ready"; \
     else curl -fsS "http://${AITTA_BIND:-${AITTA_HOST:-127.0.0.1}}:${AITTA_HTTP_PORT:-8080}/health/ready"; \
     fi || exit 1
-# Use half of the container's memory for the Java heap. RocksDB needs the other half.
-ENV JAVA_OPTS="-XX:InitialRAMPercentage=50 -XX:MaxRAMPercentage=50"
 ENTRYPOINT ["aitta"]
 CMD ["node"]

@@ -92,7 +92,7 @@ spec:
               value: https://$(AITTA_HOST):$(AITTA_HTTP_PORT)
             - name: AITTA_TOKEN
               valueFrom: { secretKeyRef: { name: aitta-admin, key: token } }
-          # The Java heap uses half of the memory, and RocksDB uses the rest.
+          # The node sizes its heap and caches to fit the memory limit, which can be as low as 512Mi.
           resources:
             requests: { cpu: "1", memory: 2Gi }
             limits: { memory: 2Gi }

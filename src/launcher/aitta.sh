@@ -13,7 +13,11 @@ case $1 in
   get | put | delete | add | touch | list | status) main='-cp "$self" aitta.Main' ;;
 esac
 case $1 in
-  node) options="@jvm.options@" ;;
+  node)
+    options="@jvm.options@"
+    # By default, glibc creates up to eight malloc arenas per core, and each arena keeps the memory that was freed in it.
+    export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
+    ;;
   load | import | export) options= ;;
   # Short commands exit before the optimizing JIT compiler would pay off.
   *)

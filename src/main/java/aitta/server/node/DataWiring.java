@@ -104,12 +104,6 @@ final class DataWiring {
    */
   private static final int ACTORS_PER_PROCESSOR = 4;
 
-  /**
-   * Values that are being read may use one eighth of the heap. The responses that carry these
-   * values need about another eighth.
-   */
-  private static final int HEAP_SHARE_OF_READS = 8;
-
   private final ActorSystem<?> system;
   private final Settings settings;
   private final BucketRegistry buckets;
@@ -353,7 +347,7 @@ final class DataWiring {
   }
 
   private Engines startEngines(ActorContext<?> guardian) {
-    Runtime runtime = Runtime.getRuntime();
+
     return new Engines(
         Spawner.restarting(guardian),
         system,
@@ -361,7 +355,7 @@ final class DataWiring {
             bucket -> buckets.propertiesOf(bucket).strong(),
             buckets::isClosed,
             settings.http().maxRequestsInFlight(),
-            ACTORS_PER_PROCESSOR * runtime.availableProcessors()),
+            ACTORS_PER_PROCESSOR * settings.memory().resources().cores()),
         new CoordinatorContext(
             shared.self(),
             shared.peers(),
@@ -372,7 +366,7 @@ final class DataWiring {
             settings.request().hedgeAfterMin(),
             settings.request().fallbackAfter(),
             new CoordinatorStatistics(shared.clock()),
-            ReadMemory.Budgets.of(runtime.maxMemory() / HEAP_SHARE_OF_READS)),
+            ReadMemory.Budgets.of(settings.memory().readBytes())),
         new LeaderCache(shared.owners().ranges()));
   }
 

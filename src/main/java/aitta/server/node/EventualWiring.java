@@ -81,10 +81,9 @@ final class EventualWiring {
     this.directory = node.directory();
     this.storage = storage;
     this.shared = shared;
-    ByteBudget budget = new ByteBudget(settings.journal().queueBytes());
+    ByteBudget budget = new ByteBudget(settings.memory().journalQueueBytes());
     disk = new LocalDisk(storage.store(), budget, storage.disk(), storage.dropped()::drop);
-    rowCache =
-        new RowCache(Runtime.getRuntime().maxMemory() / 100 * settings.storage().rowCachePercent());
+    rowCache = new RowCache(settings.memory().rowCacheBytes());
     router =
         new ReplicaRouter(
             shared.owners(), new MemoryReads(rowCache, shared.clock()), this::tellHints);

@@ -43,6 +43,7 @@ public final class NodeProcess {
         DataDirectory.open(
             settings.node().dataDir(), settings.node().id(), settings.cluster().name())) {
       Ports.requireFree(settings);
+      LOG.info(settings.memory().describe());
       logWarnings(settings);
       if (settings.security().auditFile().isPresent()) {
         AuditFile.open(settings.security().auditFile().get(), settings.log());

@@ -111,9 +111,9 @@ final class NodeStorage {
   StateSettings stateSettings() {
     StateSettings defaults = StateSettings.defaults();
     return new StateSettings(
-        settings.storage().memtableBytes(),
-        settings.storage().blockCacheBytes(),
-        defaults.maxBackgroundJobs(),
+        settings.memory().memtableBytes(),
+        settings.memory().blockCacheBytes(),
+        settings.memory().resources().compactionThreads(),
         defaults.maxOpenFiles(),
         settings.storage().blobThresholdBytes(),
         settings.storage().diskReserveBytes(),
@@ -149,7 +149,7 @@ final class NodeStorage {
    * before it knows the size of its write.
    */
   private long journalQueueBytes() {
-    return settings.journal().queueBytes() + 8L * settings.limits().maxSiblingsBytes();
+    return settings.memory().journalQueueBytes() + 8L * settings.limits().maxSiblingsBytes();
   }
 
   StateStore store() {

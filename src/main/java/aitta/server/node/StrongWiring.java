@@ -32,8 +32,6 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** Creates the actors for the Raft groups that store strong buckets, one group per range. */
 final class StrongWiring {
-  /** The memory limit for Raft entries that some owner has not received yet. */
-  private static final long MAX_LOG_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
   private StrongWiring() {}
 
@@ -47,6 +45,7 @@ final class StrongWiring {
       RaftStatistics statistics,
       ChangeSignals signals) {
     RaftStates states = new RaftStates();
+    long maxLogBytes = node.settings().memory().raftLogBytes();
     RedisCommandExecutor commands =
         new RedisCommandExecutor(shared.random(), new LuaScripts(), RequestExecutor.MAX_RUN_TIME);
     RaftSetup setup =
@@ -61,7 +60,7 @@ final class StrongWiring {
             lost,
             states,
             new RaftCapacity(
-                MAX_LOG_BYTES, MAX_LOG_BYTES / 4 / shared.owners().ranges(), storage.disk()),
+                maxLogBytes, maxLogBytes / 4 / shared.owners().ranges(), storage.disk()),
             node.settings().tombstone().grace(),
             new LogStarts(shared.self(), Dot.drawWriter(shared.random())),
             statistics,

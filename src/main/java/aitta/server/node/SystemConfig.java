@@ -44,6 +44,8 @@ final class SystemConfig {
         "pekko.remote.artery.advanced.maximum-frame-size",
         Math.max(FRAME_BYTES, settings.ring().ranges() * RING_BYTES_PER_RANGE) + "b");
     own.put(
+        "pekko.remote.artery.advanced.inbound-lanes", settings.memory().resources().inboundLanes());
+    own.put(
         "pekko.cluster.roles",
         Stream.concat(roles.toRoles().stream(), RedisPorts.roles(settings)).toList());
     Config compat =

@@ -67,7 +67,7 @@ public final class ClientConnection {
   /**
    * Wraps an accepted socket.
    *
-   * @param key the channel's selector registration, with {@code OP_READ} set
+   * @param key the channel's selector registration, without any interest set
    */
   ClientConnection(SocketChannel channel, SelectionKey key, PauseDetector pauses)
       throws IOException {
@@ -294,7 +294,12 @@ public final class ClientConnection {
     }
   }
 
-  // Methods called by the selector thread
+  // Methods called by the selector threads
+
+  /** Makes the selector report input. Call this method once the connection is set up. */
+  void startReading() {
+    await(SelectionKey.OP_READ);
+  }
 
   /** Handles a readiness event from the selector: reads input, and resumes pending output. */
   synchronized void ready() {

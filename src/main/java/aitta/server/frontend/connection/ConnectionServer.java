@@ -2,6 +2,7 @@ package aitta.server.frontend.connection;
 
 import aitta.server.support.clock.BootClock;
 import aitta.server.support.concurrent.Daemons;
+import aitta.server.support.config.Resources;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -10,6 +11,9 @@ import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -20,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Accepts client connections and runs the selector for all of them on one thread. The package
- * documentation explains why this replaces Pekko's own TCP binding.
+ * Accepts client connections and distributes them among selector threads. The first of these
+ * threads also accepts connections and enforces the timeouts. The package documentation explains
+ * why this replaces Pekko's own TCP binding.
  */
 public final class ConnectionServer {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionServer.class);
@@ -53,23 +58,26 @@ public final class ConnectionServer {
       extends BiConsumer<ClientConnection, Flow<ByteString, ByteString, NotUsed>> {}
 
   private final ServerSocketChannel listener;
-  private final Selector selector;
+  private final List<Selector> selectors;
+  private final Selector selector; // the first of the selectors
   private final Limits limits;
   private final Handler opened;
   private final SelectionKey listening;
   private final PauseDetector pauses = new PauseDetector(BootClock.OF_THIS_MACHINE);
   private volatile boolean isClosing;
   private boolean isFailing; // whether accept() has failed since the last timeout check
-  private boolean isAtLimit; // whether a new client is waiting for a connection slot
+  private volatile boolean isAtLimit; // whether a new client is waiting for a connection slot
   private boolean isBusy; // whether a search since the last timeout check found no idle connection
+  private int nextSelector;
   private long sweptNanos = System.nanoTime();
 
   private ConnectionServer(
-      ServerSocketChannel listener, Selector selector, Limits limits, Handler opened)
+      ServerSocketChannel listener, List<Selector> selectors, Limits limits, Handler opened)
       throws IOException {
     this.listener = listener;
+    this.selectors = List.copyOf(selectors);
+    this.selector = selectors.get(0);
     this.listening = listener.register(selector, SelectionKey.OP_ACCEPT);
-    this.selector = selector;
     this.limits = limits;
     this.opened = opened;
   }
@@ -81,15 +89,31 @@ public final class ConnectionServer {
    */
   public static ConnectionServer bind(InetSocketAddress address, Limits limits, Handler opened)
       throws IOException {
+    return bind(address, limits, Resources.ofThisProcess().socketThreads(), opened);
+  }
+
+  static ConnectionServer bind(
+      InetSocketAddress address, Limits limits, int threads, Handler opened) throws IOException {
     ServerSocketChannel listener = ServerSocketChannel.open();
+    List<Selector> selectors = new ArrayList<>();
     try {
       listener.bind(address, BACKLOG);
       listener.configureBlocking(false);
-      ConnectionServer server = new ConnectionServer(listener, Selector.open(), limits, opened);
-      Daemons.named("aitta-http-connections").newThread(server::run).start();
+      while (selectors.size() < threads) {
+        selectors.add(Selector.open());
+      }
+      ConnectionServer server = new ConnectionServer(listener, selectors, limits, opened);
+      ThreadFactory factory = Daemons.named("aitta-http-connections");
+      factory.newThread(server::run).start();
+      for (Selector other : selectors.subList(1, threads)) {
+        factory.newThread(() -> server.serve(other)).start();
+      }
       return server;
     } catch (IOException e) {
       listener.close();
+      for (Selector opening : selectors) {
+        opening.close();
+      }
       throw new IOException("Bind failed: " + address + ": " + e.getMessage(), e);
     }
   }
@@ -105,7 +129,7 @@ public final class ConnectionServer {
     selector.wakeup(); // Java releases the socket only during the selector's next select().
   }
 
-  /** Makes the selector thread close all connections and exit. Does not wait for it. */
+  /** Makes the selector threads close all connections and exit. Does not wait for them. */
   public void close() {
     isClosing = true;
     selector.wakeup();
@@ -139,9 +163,27 @@ public final class ConnectionServer {
     forAll(ClientConnection::close);
     try {
       listener.close();
-      selector.close();
+      for (Selector each : selectors) {
+        each.close();
+      }
     } catch (IOException e) {
       LOG.warn("Failed to close the listening socket for clients: {}", e.getMessage());
+    }
+  }
+
+  /** Runs one of the additional selectors, until the first thread closes it. */
+  private void serve(Selector own) {
+    while (own.isOpen()) {
+      try {
+        own.select(this::ready);
+        if (isAtLimit && hasRoom()) {
+          selector.wakeup();
+        }
+      } catch (IOException | RuntimeException e) {
+        if (!isClosing) {
+          LOG.error("Unexpected error in the selector loop for client connections; continuing", e);
+        }
+      }
     }
   }
 
@@ -167,9 +209,11 @@ public final class ConnectionServer {
   }
 
   private void forAll(Consumer<ClientConnection> action) {
-    for (SelectionKey key : selector.keys()) {
-      if (key.attachment() instanceof ClientConnection connection) {
-        action.accept(connection);
+    for (Selector each : selectors) {
+      for (SelectionKey key : each.keys()) {
+        if (key.attachment() instanceof ClientConnection connection) {
+          action.accept(connection);
+        }
       }
     }
   }
@@ -183,8 +227,12 @@ public final class ConnectionServer {
   }
 
   private boolean hasRoom() {
-    // The selector also has a key for the listening socket, hence <= rather than <.
-    return selector.keys().size() <= limits.max();
+    int keys = 0;
+    for (Selector each : selectors) {
+      keys += each.keys().size();
+    }
+    // One key belongs to the listening socket, hence <= rather than <.
+    return keys <= limits.max();
   }
 
   private void accept() {
@@ -216,10 +264,12 @@ public final class ConnectionServer {
       channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
       // Detect dead peers on connections that have no idle timeout.
       channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
-      SelectionKey key = channel.register(selector, SelectionKey.OP_READ);
+      SelectionKey key = channel.register(selectors.get(nextSelector), 0);
+      nextSelector = (nextSelector + 1) % selectors.size();
       ClientConnection connection = new ClientConnection(channel, key, pauses);
       key.attach(connection);
       opened.accept(connection, Flow.fromGraph(new ConnectionStage(connection)));
+      connection.startReading();
     } catch (IOException e) {
       channel.close(); // The client has already disconnected.
     }

@@ -11,7 +11,8 @@
  * <p>Invariants:
  *
  * <ul>
- *   <li>One selector thread serves all sockets of a port, and no thread blocks on a single socket.
+ *   <li>Each socket belongs to one selector thread of its port, and no thread blocks on a single
+ *       socket.
  *   <li>Bytes reach the protocol layer in the order of their arrival, whichever thread read them.
  *   <li>The read-ahead of each connection and the number of connections are bounded.
  * </ul>

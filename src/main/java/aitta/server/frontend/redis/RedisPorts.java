@@ -92,7 +92,7 @@ public final class RedisPorts {
             settings.redis().sentinelMasterName(),
             () -> sentinelView(view.get(), cluster),
             message -> channels.get().announceMaster(message));
-    RedisPorts bound = new RedisPorts(new RedisTraffic(settings.http(), meter));
+    RedisPorts bound = new RedisPorts(new RedisTraffic(settings.memory(), meter));
     ports.forEach(
         (port, nodes) -> {
           InetSocketAddress address = new InetSocketAddress(settings.cluster().bind(), port);

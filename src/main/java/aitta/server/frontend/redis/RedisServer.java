@@ -98,7 +98,7 @@ public final class RedisServer {
         ConnectionServer.bind(
             address,
             new ConnectionServer.Limits(
-                settings.http().maxConnections(),
+                settings.memory().maxConnections(),
                 settings.http().idleTimeout(),
                 settings.http().idleTimeout()),
             (client, bytes) -> {

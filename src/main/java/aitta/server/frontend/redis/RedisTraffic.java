@@ -3,7 +3,7 @@ package aitta.server.frontend.redis;
 import aitta.server.frontend.redis.command.CommandFamily;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
-import aitta.server.support.config.HttpSettings;
+import aitta.server.support.config.MemoryBudget;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.util.Collection;
@@ -58,8 +58,8 @@ public final class RedisTraffic {
   private long commandsPerSecond;
   private long memoryPeak;
 
-  public RedisTraffic(HttpSettings limits, Meter meter) {
-    this.memory = new HeldMemory(limits.maxBytesInFlight());
+  public RedisTraffic(MemoryBudget limits, Meter meter) {
+    this.memory = new HeldMemory(limits.bodyBytes());
     this.maxConnections = limits.maxConnections();
     this.meter = meter;
   }

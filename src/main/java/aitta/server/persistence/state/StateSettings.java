@@ -43,10 +43,7 @@ public record StateSettings(
     atLeast("reserve-bytes", reserveBytes, 0);
   }
 
-  /**
-   * Returns settings for a small machine with a 512 MiB heap. They use about 150 MiB of native
-   * memory.
-   */
+  /** Returns fixed settings for tools and tests. A node derives its sizes from its memory. */
   public static StateSettings defaults() {
     return new StateSettings(64 * MIB, 64 * MIB, 2, 1024, 4096, 512 * MIB, true);
   }

@@ -38,12 +38,6 @@ public final class FeedService {
    */
   private static final Duration MAX_STALENESS = Duration.ofSeconds(30);
 
-  /**
-   * The memory budget for changes that are buffered for clients is the heap size divided by this
-   * number.
-   */
-  private static final int HEAP_DIVISOR = 16;
-
   private final SharedContext shared;
   private final Scheduler scheduler;
   private final RouteTable routes;
@@ -87,7 +81,7 @@ public final class FeedService {
             bucket -> buckets.propertiesOf(bucket).strong(),
             bucket -> buckets.propertiesOf(bucket).latest(),
             settings.http().maxFeeds(),
-            Runtime.getRuntime().maxMemory() / HEAP_DIVISOR,
+            settings.memory().feedBytes(),
             settings.http().streamTimeout(),
             statistics);
     feeds = guardian.spawn(restarting(Feeds.create(setup)), "feeds");

@@ -31,7 +31,6 @@ public record ClusterSettings(
     Optional<PortRange> fallbackPorts,
     Duration joinTimeout) {
 
-  private static final String AUTO = "auto";
   private static final String ANY = "any";
 
   public ClusterSettings {
@@ -75,7 +74,7 @@ public record ClusterSettings(
         HostPort.canonical(reader.text("aitta.cluster.bind")),
         port,
         seeds,
-        reader.text("aitta.cluster.initial-nodes").equals(AUTO)
+        reader.isAuto("aitta.cluster.initial-nodes")
             ? seeds.size()
             : reader.integer("aitta.cluster.initial-nodes", 1, 1000),
         reader.text("aitta.cluster.fallback-ports").equals(ANY)

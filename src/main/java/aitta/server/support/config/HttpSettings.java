@@ -14,7 +14,6 @@ import java.util.stream.Collectors;
  * Settings and limits of the HTTP server.
  *
  * @param maxFeeds the maximum number of open change feeds
- * @param maxBytesInFlight the maximum total size of the request and response bodies in memory
  * @param bodyTimeout how long a request body may stall before the server responds with 408
  * @param minBodyRate the minimum sustained upload rate in bytes per second, below which the server
  *     responds with 408; 0 disables the check
@@ -28,10 +27,8 @@ import java.util.stream.Collectors;
  */
 public record HttpSettings(
     int port,
-    int maxConnections,
     int maxRequestsInFlight,
     int maxFeeds,
-    long maxBytesInFlight,
     Duration bodyTimeout,
     int minBodyRate,
     Duration streamTimeout,
@@ -39,7 +36,6 @@ public record HttpSettings(
     int maxUriLength,
     Set<String> serverNames,
     Set<String> allowedOrigins) {
-  private static final long LARGEST_BODY = 16L << 20;
   private static final Pattern NAME = Pattern.compile("[a-z0-9_][a-z0-9_.-]{0,252}");
   private static final Pattern ORIGIN =
       Pattern.compile("(https?)://(" + NAME.pattern() + "|\\[[0-9a-f:]+])(?::([1-9][0-9]{0,4}))?");
@@ -54,22 +50,11 @@ public record HttpSettings(
             + ", or a connection is closed before the 408 is sent");
   }
 
-  /**
-   * Returns the memory limit for request and response bodies. The limit is the configured value or
-   * a quarter of the heap, whichever is less. Even on a small heap, the largest allowed body still
-   * fits.
-   */
-  public long maxBytesInFlight(long heapBytes) {
-    return Math.min(maxBytesInFlight, Math.max(LARGEST_BODY, heapBytes / 4));
-  }
-
   static HttpSettings read(SettingReader reader) {
     return new HttpSettings(
         reader.port("aitta.http.port"),
-        reader.integer("aitta.http.max-connections", 1, 100_000),
         reader.integer("aitta.http.max-requests-in-flight", 1, 100_000),
         reader.integer("aitta.http.max-feeds", 1, 100_000),
-        reader.size("aitta.http.max-bytes-in-flight", "16MiB", "64GiB"),
         reader.duration("aitta.http.body-timeout", "1s", "10m"),
         reader.smallSize("aitta.http.min-body-rate", "0B", "1MiB"),
         reader.duration("aitta.http.stream-timeout", "1s", "10m"),

@@ -1,16 +1,15 @@
 package aitta.server.support.config;
 
 /**
- * Size limits for the event journal's files and write queue.
+ * Size limits for the event journal's files.
  *
  * @param segmentBytes the size of one preallocated segment file
  * @param spareSegments the number of empty segment files kept for reuse, in addition to the one
  *     reserved for recovering from a full disk
  * @param maxBytes the total size of segments in use, above which the state is flushed so that the
  *     oldest segment can be freed
- * @param queueBytes the maximum size of the writes that wait for the writer thread
  */
-public record JournalSettings(int segmentBytes, int spareSegments, long maxBytes, long queueBytes) {
+public record JournalSettings(int segmentBytes, int spareSegments, long maxBytes) {
   private static final int LEAST_SEGMENTS = 4;
 
   public JournalSettings {
@@ -28,7 +27,6 @@ public record JournalSettings(int segmentBytes, int spareSegments, long maxBytes
     return new JournalSettings(
         reader.smallSize("aitta.journal.segment-size", "1MiB", "1GiB"),
         reader.integer("aitta.journal.spare-segments", 0, 63),
-        reader.size("aitta.journal.max-size", "1MiB", "1TiB"),
-        reader.size("aitta.journal.queue-bytes", "1MiB", "4GiB"));
+        reader.size("aitta.journal.max-size", "1MiB", "1TiB"));
   }
 }

@@ -51,6 +51,11 @@ final class SettingReader {
     }
   }
 
+  /** Returns whether the setting is {@code auto}, which leaves its value to the node. */
+  boolean isAuto(String key) {
+    return text(key).equals("auto");
+  }
+
   /** Reads a list, or a comma-separated string from which blank entries are dropped. */
   List<String> words(String key) {
     read.add(key);

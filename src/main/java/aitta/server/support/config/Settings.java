@@ -25,6 +25,7 @@ public record Settings(
     RequestSettings request,
     StorageSettings storage,
     JournalSettings journal,
+    MemoryBudget memory,
     HintSettings hint,
     RepairSettings repair,
     HandoffSettings handoff,
@@ -55,11 +56,6 @@ public record Settings(
         redis.clusterPort(),
         "must differ from aitta.cluster.port, aitta.http.port and aitta.redis.port");
     InvalidSettingException.unless(
-        http.maxBytesInFlight() >= limits.maxValueBytes(),
-        "aitta.http.max-bytes-in-flight",
-        Sizes.format(http.maxBytesInFlight()),
-        "must be at least aitta.limits.max-value-size = " + Sizes.format(limits.maxValueBytes()));
-    InvalidSettingException.unless(
         2L * journal.segmentBytes() >= 9L * limits.maxSiblingsBytes(),
         "aitta.journal.segment-size",
         Sizes.format(journal.segmentBytes()),
@@ -67,12 +63,6 @@ public record Settings(
             + Sizes.format(limits.maxSiblingsBytes())
             + ", so that one journal event can hold the siblings that three owners accepted during"
             + " a partition");
-    InvalidSettingException.unless(
-        journal.queueBytes() >= limits.maxSiblingsBytes(),
-        "aitta.journal.queue-bytes",
-        Sizes.format(journal.queueBytes()),
-        "must be at least aitta.limits.max-siblings-size = "
-            + Sizes.format(limits.maxSiblingsBytes()));
   }
 
   /**
@@ -81,13 +71,18 @@ public record Settings(
    * @param file a HOCON file, which needs to contain only the settings that differ from the
    *     defaults
    * @throws InvalidSettingException if a value is invalid, a key is unknown, the file cannot be
-   *     read, or the node would be reachable from other machines without authentication
+   *     read, the settings do not fit into the memory, or the node would be reachable from other
+   *     machines without authentication
    */
   public static Settings load(Optional<Path> file, Map<String, String> environment) {
+    return load(file, environment, Resources.ofThisProcess());
+  }
+
+  static Settings load(Optional<Path> file, Map<String, String> environment, Resources resources) {
     Config merged = ConfigLayers.merge(file, environment);
     SettingReader reader = new SettingReader(merged);
     try {
-      Settings settings = read(reader, merged, environment);
+      Settings settings = read(reader, merged, environment, resources);
       NetworkExposure.requireAuthentication(settings.cluster(), settings.security());
       return settings;
     } catch (InvalidSettingException e) {
@@ -95,17 +90,20 @@ public record Settings(
     }
   }
 
-  static Settings read(SettingReader reader, Config merged, Map<String, String> environment) {
+  static Settings read(
+      SettingReader reader, Config merged, Map<String, String> environment, Resources resources) {
+    LimitSettings limits = LimitSettings.read(reader);
     return new Settings(
         NodeSettings.read(reader),
         ClusterSettings.read(reader),
         RingSettings.read(reader),
         HttpSettings.read(reader),
         RedisSettings.read(reader),
-        LimitSettings.read(reader),
+        limits,
         RequestSettings.read(reader),
         StorageSettings.read(reader),
         JournalSettings.read(reader),
+        MemoryBudget.read(reader, resources, limits),
         HintSettings.read(reader),
         RepairSettings.read(reader),
         HandoffSettings.read(reader),

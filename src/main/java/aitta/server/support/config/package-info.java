@@ -4,7 +4,8 @@
  * <p>There are three layers, in order of precedence: environment variables ({@link
  * aitta.server.support.config.EnvironmentVariable}), the file given with {@code --config}, and the
  * built-in {@code aitta.conf}, which documents every setting. Defaults are defined only in that
- * file, never in Java code.
+ * file, never in Java code. {@link aitta.server.support.config.MemoryBudget} derives the memory
+ * limits whose default is {@code auto}.
  *
  * <p>Invariants:
  *

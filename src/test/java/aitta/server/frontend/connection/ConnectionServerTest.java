@@ -26,6 +26,7 @@ class ConnectionServerTest {
         ConnectionServer.bind(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             new ConnectionServer.Limits(2, HOUR, HOUR),
+            2, // The connection limit and the eviction must span both selector threads.
             (connection, bytes) -> opened.add(connection));
   }
 

@@ -50,7 +50,7 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
 
     channels.events =
         bucket -> backend.administration.settings.getOrDefault(RuntimeSetting.KEY_EVENTS.key(), "");
-    traffic = new RedisTraffic(settings.http(), (family, result, nanos) -> {});
+    traffic = new RedisTraffic(settings.memory(), (family, result, nanos) -> {});
     try {
       server =
           RedisServer.bind(

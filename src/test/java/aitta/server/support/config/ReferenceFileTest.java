@@ -22,7 +22,7 @@ class ReferenceFileTest {
   void referenceConfigContainsExactlyTheSettingsThatTheCodeReads() {
     Config merged = ConfigLayers.merge(Optional.empty(), Map.of());
     SettingReader reader = new SettingReader(merged);
-    Settings.read(reader, merged, Map.of());
+    Settings.read(reader, merged, Map.of(), Resources.ofThisProcess());
     assertThat(reader.keys()).isEqualTo(ConfigLayers.keys(packed.resolve()));
   }
 

@@ -1,0 +1,96 @@
+package aitta.server.support.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class MemoryBudgetTest {
+  private static final long MIB = 1L << 20;
+
+  @TempDir Path folder;
+
+  private MemoryBudget budget(long memoryMib, long heapMib, String settings) throws IOException {
+    Path file = Files.writeString(folder.resolve("node.conf"), settings);
+    Resources resources = new Resources(memoryMib * MIB, heapMib * MIB, 2);
+    return Settings.load(Optional.of(file), Map.of(), resources).memory();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+          # memory, heap, memtables, block cache, bodies, journal queue, connections
+          448,      174,  8,         24,          43,     21,            1979
+          512,      174,  21,        65,          43,     21,            1979
+          2048,     718,  89,        269,         128,    64,            4096
+          65536,    4096, 256,       1792,        128,    64,            4096
+          65536,    64,   8,         24,          16,     16,            728
+          """)
+  void limitsFollowTheMemoryAndTheHeap(
+      long memory, long heap, long memtables, long cache, long bodies, long queue, int connections)
+      throws IOException {
+    MemoryBudget budget = budget(memory, heap, "");
+    assertThat(budget.memtableBytes() / MIB).isEqualTo(memtables);
+    assertThat(budget.blockCacheBytes() / MIB).isEqualTo(cache);
+    assertThat(budget.bodyBytes() / MIB).isEqualTo(bodies);
+    assertThat(budget.journalQueueBytes() / MIB).isEqualTo(queue);
+    assertThat(budget.maxConnections()).isEqualTo(connections);
+  }
+
+  @Test
+  void explicitSettingsReplaceDerivedLimits() throws IOException {
+    MemoryBudget budget =
+        budget(
+            8192,
+            1024,
+            """
+            aitta.storage { memtable-size = 10MiB, block-cache-size = 4GiB }
+            aitta.http { max-bytes-in-flight = 400MiB, max-connections = 9000 }
+            aitta.journal.queue-bytes = 200MiB
+            """);
+    assertThat(budget.describe())
+        .contains("memtables 10MiB", "block cache 4096MiB", "bodies 400MiB")
+        .contains("journal queue 200MiB", "9000 connections");
+  }
+
+  @Test
+  void derivedBlockCacheLeavesRoomForExplicitMemtables() throws IOException {
+    MemoryBudget budget = budget(512, 174, "aitta.storage.memtable-size = 64MiB");
+    assertThat(budget.blockCacheBytes()).isEqualTo(23 * MIB);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          400 | ''                                      | -Xmx = 400MiB: must be smaller
+          174 | aitta.storage.block-cache-size = 128MiB | block-cache-size = 128MiB (
+          174 | aitta.storage.memtable-size = 128MiB    | memtable-size = 128MiB (
+          174 | aitta.http.max-bytes-in-flight = 128MiB | max-bytes-in-flight (128MiB)
+          174 | aitta.journal.queue-bytes = 128MiB      | queue-bytes (128MiB)
+          """)
+  void settingsThatCannotFitInto512MebibytesAreRefused(long heap, String settings, String named) {
+    assertThatThrownBy(() -> budget(512, heap, settings))
+        .isInstanceOf(InvalidSettingException.class)
+        .hasMessageContaining(named);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 1, 1, 2", "2, 1, 1, 2", "16, 4, 4, 4", "128, 4, 4, 8"})
+  void threadPoolsFollowTheCores(int cores, int sockets, int lanes, int compactions) {
+    Resources resources = new Resources(1024 * MIB, 256 * MIB, cores);
+    assertThat(resources.socketThreads()).isEqualTo(sockets);
+    assertThat(resources.inboundLanes()).isEqualTo(lanes);
+    assertThat(resources.compactionThreads()).isEqualTo(compactions);
+  }
+}
