@@ -149,11 +149,13 @@ final class DataWiring {
     Supplier<ClusterView> views = node.view();
     NodeId self = views.get().self();
     PeerRequests peerRequests = new PeerRequests();
-    Relays relays =
+    long peerBytes = settings.memory().peerBytes();
+ ArteryTransport transport = new ArteryTransport(self, system, peerBytes, id -> address(views, id));
+ Relays relays =
         new Relays(
             self,
             clock,
-            new ArteryTransport(self, system, id -> address(views, id)),
+            transport,
             links(views),
             relayed -> node.membership().tell(new Membership.RelayedChanged(relayed)));
     Peers peers = new Peers(self, clock, peerRequests, relays, Responders.in(system));
@@ -216,10 +218,10 @@ final class DataWiring {
             (from, request, deadline, replyTo) ->
                 channels.answer(from, (ChannelMessage.PubSubRequest) request, replyTo)));
     // The endpoints start last, because peers can send requests as soon as they exist.
-    Consumer<Envelope> receiver = envelope -> relays.received(envelope, peers::received);
+    Consumer<Envelope> receiver = envelope -> { transport.heardFrom(envelope.from()); relays.received(envelope, peers::received); };
     guardian.spawn(restarting(relays.prober()), "relay-prober");
     guardian.spawn(restarting(PeerEndpoint.create(receiver)), PeerEndpoint.NAME);
-    guardian.spawn(restarting(PeerEndpoint.createBulk(receiver, clock)), PeerEndpoint.BULK_NAME);
+    guardian.spawn(restarting(PeerEndpoint.createBulk(receiver, clock, peerBytes)), PeerEndpoint.BULK_NAME);
   }
 
   private void detectStorageStalls() {

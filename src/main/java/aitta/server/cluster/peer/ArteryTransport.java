@@ -24,9 +24,10 @@ public final class ArteryTransport implements PeerTransport {
    */
   private static final int MAX_WHOLE_BYTES = 128 * 1024;
 
-  private record Route(Address address, PeerOutbox outbox, ActorRef<Chunk> bulk) {}
+  private record Route(Address address, SendWindow window, PeerOutbox outbox, ActorRef<Chunk> bulk) {}
 
   private final NodeId self;
+ private final long windowBytes;
   private final ActorRefResolver resolver;
   private final Executor executor;
   private final Function<NodeId, Optional<Address>> addresses;
@@ -41,10 +42,12 @@ public final class ArteryTransport implements PeerTransport {
   /**
    * Creates a transport for the node {@code self}.
    *
-   * @param addresses returns the current address of a node, or empty if it is unknown
+   * @param windowBytes how much is sent to a silent peer; see {@link SendWindow}
+ * @param addresses returns the current address of a node, or empty if it is unknown
    */
   public ArteryTransport(
-      NodeId self, ActorSystem<?> system, Function<NodeId, Optional<Address>> addresses) {
+      NodeId self, ActorSystem<?> system, long windowBytes, Function<NodeId, Optional<Address>> addresses) {
+ this.windowBytes = windowBytes;
     this.self = self;
     this.resolver = ActorRefResolver.get(system);
     this.executor = system.executionContext();
@@ -58,11 +61,18 @@ public final class ArteryTransport implements PeerTransport {
       return false;
     }
     byte[] bytes = PeerFormat.encode(envelope);
-    if (bytes.length <= MAX_WHOLE_BYTES) {
+    if (!route.window().admit(bytes.length)) { return false; }
+ if (bytes.length <= MAX_WHOLE_BYTES) {
       return route.outbox().add(bytes);
     }
     Chunks.cut(self, transfers.incrementAndGet(), bytes).forEach(route.bulk()::tell);
     return true;
+  }
+
+  /** Records that a message has arrived directly from a peer. */
+  public void heardFrom(NodeId peer) {
+    Route route = routes.get(peer);
+    if (route != null) { route.window().reopen(); }
   }
 
   private Route route(NodeId to) {
@@ -76,7 +86,7 @@ public final class ArteryTransport implements PeerTransport {
       route =
           new Route(
               address,
-              new PeerOutbox(executor, endpoint::tell, MAX_WHOLE_BYTES),
+              new SendWindow(windowBytes, System::nanoTime), new PeerOutbox(executor, endpoint::tell, MAX_WHOLE_BYTES),
               resolver.resolveActorRef(address + "/user/" + PeerEndpoint.BULK_NAME));
       routes.put(to, route);
     }

@@ -16,7 +16,7 @@ public final class PeerEndpoint {
   public static final String NAME = "gate";
   public static final String BULK_NAME = "bulk";
 
-  private static final long MAX_UNFINISHED_BYTES = 128L << 20;
+  
   private static final Duration MAX_UNFINISHED_AGE = Duration.ofSeconds(60);
 
   private PeerEndpoint() {}
@@ -42,8 +42,8 @@ public final class PeerEndpoint {
   }
 
   /** Creates the actor that reassembles chunked messages and passes them to {@code receiver}. */
-  public static Behavior<Chunk> createBulk(Consumer<Envelope> receiver, NodeClock clock) {
-    Chunks chunks = new Chunks(MAX_UNFINISHED_BYTES, MAX_UNFINISHED_AGE.toNanos());
+  public static Behavior<Chunk> createBulk(Consumer<Envelope> receiver, NodeClock clock, long maxUnfinishedBytes) {
+    Chunks chunks = new Chunks(maxUnfinishedBytes, MAX_UNFINISHED_AGE.toNanos());
     return Behaviors.receive(
         (context, chunk) -> {
           byte[] whole = chunks.add(chunk, clock.nanos());

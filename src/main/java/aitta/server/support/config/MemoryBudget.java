@@ -37,6 +37,9 @@ public record MemoryBudget(
   /** The least memory that the heap and the overhead must leave for RocksDB. */
   private static final long LEAST_STORAGE = 16 * MIB;
 
+  /** The part of the heap that is left to actors, the row cache and the garbage collector. */
+  private static final long BASE_HEAP = 96 * MIB;
+
   /** The size of the largest request body, which must fit even on a small heap. */
   private static final long LARGEST_BODY = 16 * MIB;
 
@@ -75,7 +78,7 @@ public record MemoryBudget(
                 ? Math.max(8 * MIB, storage - memtables)
                 : reader.size(BLOCK_CACHE, "1MiB", "1TiB"),
             reader.isAuto(BODIES)
-                ? within(heap / 4, LARGEST_BODY, 128 * MIB)
+                ? within(spareHeap(resources) / 3, LARGEST_BODY, 128 * MIB)
                 : reader.size(BODIES, Sizes.format(LARGEST_BODY), "64GiB"),
             reader.isAuto(QUEUE)
                 ? within(heap / 8, limits.maxSiblingsBytes(), 64 * MIB)
@@ -120,7 +123,9 @@ public record MemoryBudget(
             mebibytes(rowCacheBytes)));
   }
 
-  private static long overheadBytes(Resources resources) {
+  private static long spareHeap(Resources resources) { return resources.heapBytes() - BASE_HEAP; }
+
+ private static long overheadBytes(Resources resources) {
     return BASE_OVERHEAD + OVERHEAD_PER_CORE * Math.min(32, resources.cores());
   }
 
@@ -131,7 +136,11 @@ public record MemoryBudget(
 
   /** Returns the limit for the Raft entries that some owner has not received yet. */
   public long raftLogBytes() {
-    return resources.heapBytes() / 4;
+    return Math.max(4 * MIB, spareHeap(resources) / 4); }
+
+  /** Returns the limit for the messages that are queued for one peer, and separately for the large messages that have partly arrived. */
+  public long peerBytes() {
+    return within(spareHeap(resources) / 3, LARGEST_BODY + 4 * MIB, 128 * MIB);
   }
 
   /** Returns the limit for the changes that are buffered for the readers of change feeds. */
@@ -145,7 +154,7 @@ public record MemoryBudget(
         Locale.ROOT,
         "Memory budget for %s and %d cores: heap %s, JVM overhead and direct buffers %s, memtables"
             + " %s, block cache %s. Limits within the heap: bodies %s, reads %s, journal queue %s,"
-            + " row cache %s, Raft entries %s, feeds %s, %d connections per port",
+            + " row cache %s, Raft entries %s, feeds %s, queue per peer %s, %d connections per port",
         mebibytes(resources.memoryBytes()),
         resources.cores(),
         mebibytes(resources.heapBytes()),
@@ -157,7 +166,7 @@ public record MemoryBudget(
         mebibytes(journalQueueBytes),
         mebibytes(rowCacheBytes),
         mebibytes(raftLogBytes()),
-        mebibytes(feedBytes()),
+        mebibytes(feedBytes()), mebibytes(peerBytes()),
         maxConnections);
   }
 
