@@ -150,8 +150,9 @@ final class DataWiring {
     NodeId self = views.get().self();
     PeerRequests peerRequests = new PeerRequests();
     long peerBytes = settings.memory().peerBytes();
- ArteryTransport transport = new ArteryTransport(self, system, peerBytes, id -> address(views, id));
- Relays relays =
+    ArteryTransport transport =
+        new ArteryTransport(self, system, peerBytes, id -> address(views, id));
+    Relays relays =
         new Relays(
             self,
             clock,
@@ -218,10 +219,15 @@ final class DataWiring {
             (from, request, deadline, replyTo) ->
                 channels.answer(from, (ChannelMessage.PubSubRequest) request, replyTo)));
     // The endpoints start last, because peers can send requests as soon as they exist.
-    Consumer<Envelope> receiver = envelope -> { transport.heardFrom(envelope.from()); relays.received(envelope, peers::received); };
+    Consumer<Envelope> receiver =
+        envelope -> {
+          transport.heardFrom(envelope.from());
+          relays.received(envelope, peers::received);
+        };
     guardian.spawn(restarting(relays.prober()), "relay-prober");
     guardian.spawn(restarting(PeerEndpoint.create(receiver)), PeerEndpoint.NAME);
-    guardian.spawn(restarting(PeerEndpoint.createBulk(receiver, clock, peerBytes)), PeerEndpoint.BULK_NAME);
+    guardian.spawn(
+        restarting(PeerEndpoint.createBulk(receiver, clock, peerBytes)), PeerEndpoint.BULK_NAME);
   }
 
   private void detectStorageStalls() {

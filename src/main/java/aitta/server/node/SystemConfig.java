@@ -46,8 +46,11 @@ final class SystemConfig {
         Math.max(FRAME_BYTES, settings.ring().ranges() * RING_BYTES_PER_RANGE) + "b");
     own.put(
         "pekko.remote.artery.advanced.inbound-lanes", settings.memory().resources().inboundLanes());
-    own.put("pekko.remote.artery.advanced.outbound-large-message-queue-size", settings.memory().peerBytes() / Chunk.BYTES);
- own.put("pekko.cluster.roles",
+    own.put(
+        "pekko.remote.artery.advanced.outbound-large-message-queue-size",
+        settings.memory().peerBytes() / Chunk.BYTES);
+    own.put(
+        "pekko.cluster.roles",
         Stream.concat(roles.toRoles().stream(), RedisPorts.roles(settings)).toList());
     Config compat =
         ConfigCompatibility.of(

@@ -24,10 +24,11 @@ public final class ArteryTransport implements PeerTransport {
    */
   private static final int MAX_WHOLE_BYTES = 128 * 1024;
 
-  private record Route(Address address, SendWindow window, PeerOutbox outbox, ActorRef<Chunk> bulk) {}
+  private record Route(
+      Address address, SendWindow window, PeerOutbox outbox, ActorRef<Chunk> bulk) {}
 
   private final NodeId self;
- private final long windowBytes;
+  private final long windowBytes;
   private final ActorRefResolver resolver;
   private final Executor executor;
   private final Function<NodeId, Optional<Address>> addresses;
@@ -43,11 +44,14 @@ public final class ArteryTransport implements PeerTransport {
    * Creates a transport for the node {@code self}.
    *
    * @param windowBytes how much is sent to a silent peer; see {@link SendWindow}
- * @param addresses returns the current address of a node, or empty if it is unknown
+   * @param addresses returns the current address of a node, or empty if it is unknown
    */
   public ArteryTransport(
-      NodeId self, ActorSystem<?> system, long windowBytes, Function<NodeId, Optional<Address>> addresses) {
- this.windowBytes = windowBytes;
+      NodeId self,
+      ActorSystem<?> system,
+      long windowBytes,
+      Function<NodeId, Optional<Address>> addresses) {
+    this.windowBytes = windowBytes;
     this.self = self;
     this.resolver = ActorRefResolver.get(system);
     this.executor = system.executionContext();
@@ -61,8 +65,10 @@ public final class ArteryTransport implements PeerTransport {
       return false;
     }
     byte[] bytes = PeerFormat.encode(envelope);
-    if (!route.window().admit(bytes.length)) { return false; }
- if (bytes.length <= MAX_WHOLE_BYTES) {
+    if (!route.window().admit(bytes.length)) {
+      return false;
+    }
+    if (bytes.length <= MAX_WHOLE_BYTES) {
       return route.outbox().add(bytes);
     }
     Chunks.cut(self, transfers.incrementAndGet(), bytes).forEach(route.bulk()::tell);
@@ -72,7 +78,9 @@ public final class ArteryTransport implements PeerTransport {
   /** Records that a message has arrived directly from a peer. */
   public void heardFrom(NodeId peer) {
     Route route = routes.get(peer);
-    if (route != null) { route.window().reopen(); }
+    if (route != null) {
+      route.window().reopen();
+    }
   }
 
   private Route route(NodeId to) {
@@ -86,7 +94,8 @@ public final class ArteryTransport implements PeerTransport {
       route =
           new Route(
               address,
-              new SendWindow(windowBytes, System::nanoTime), new PeerOutbox(executor, endpoint::tell, MAX_WHOLE_BYTES),
+              new SendWindow(windowBytes, System::nanoTime),
+              new PeerOutbox(executor, endpoint::tell, MAX_WHOLE_BYTES),
               resolver.resolveActorRef(address + "/user/" + PeerEndpoint.BULK_NAME));
       routes.put(to, route);
     }

@@ -16,7 +16,6 @@ public final class PeerEndpoint {
   public static final String NAME = "gate";
   public static final String BULK_NAME = "bulk";
 
-  
   private static final Duration MAX_UNFINISHED_AGE = Duration.ofSeconds(60);
 
   private PeerEndpoint() {}
@@ -42,7 +41,8 @@ public final class PeerEndpoint {
   }
 
   /** Creates the actor that reassembles chunked messages and passes them to {@code receiver}. */
-  public static Behavior<Chunk> createBulk(Consumer<Envelope> receiver, NodeClock clock, long maxUnfinishedBytes) {
+  public static Behavior<Chunk> createBulk(
+      Consumer<Envelope> receiver, NodeClock clock, long maxUnfinishedBytes) {
     Chunks chunks = new Chunks(maxUnfinishedBytes, MAX_UNFINISHED_AGE.toNanos());
     return Behaviors.receive(
         (context, chunk) -> {

@@ -123,9 +123,11 @@ public record MemoryBudget(
             mebibytes(rowCacheBytes)));
   }
 
-  private static long spareHeap(Resources resources) { return resources.heapBytes() - BASE_HEAP; }
+  private static long spareHeap(Resources resources) {
+    return resources.heapBytes() - BASE_HEAP;
+  }
 
- private static long overheadBytes(Resources resources) {
+  private static long overheadBytes(Resources resources) {
     return BASE_OVERHEAD + OVERHEAD_PER_CORE * Math.min(32, resources.cores());
   }
 
@@ -136,9 +138,13 @@ public record MemoryBudget(
 
   /** Returns the limit for the Raft entries that some owner has not received yet. */
   public long raftLogBytes() {
-    return Math.max(4 * MIB, spareHeap(resources) / 4); }
+    return Math.max(4 * MIB, spareHeap(resources) / 4);
+  }
 
-  /** Returns the limit for the messages that are queued for one peer, and separately for the large messages that have partly arrived. */
+  /**
+   * Returns the limit for the messages that are queued for one peer, and separately for the large
+   * messages that have partly arrived.
+   */
   public long peerBytes() {
     return within(spareHeap(resources) / 3, LARGEST_BODY + 4 * MIB, 128 * MIB);
   }
@@ -166,7 +172,8 @@ public record MemoryBudget(
         mebibytes(journalQueueBytes),
         mebibytes(rowCacheBytes),
         mebibytes(raftLogBytes()),
-        mebibytes(feedBytes()), mebibytes(peerBytes()),
+        mebibytes(feedBytes()),
+        mebibytes(peerBytes()),
         maxConnections);
   }
 
