@@ -204,6 +204,7 @@ interface Connection extends AutoCloseable {
 
   void write(String key, byte[] value) throws Exception;
 
+  /** Closes the socket, if this client has its own. The next operation opens a new one. */
   @Override
   default void close() throws IOException {}
 }
@@ -240,7 +241,7 @@ abstract class Store {
   abstract void start() throws Exception;
 
   /** Opens the connection with the given number. Connections are spread evenly over the nodes. */
-  abstract Connection connect(Access access, int number) throws Exception;
+  abstract Connection connect(Access access, int number);
 
   /** Returns how long to warm up a workload. Only stores that run on a JVM need the time that was requested. */
   int warmUpSeconds(int requested) {
@@ -269,6 +270,7 @@ abstract class Store {
           latencies.recordValue(Math.max(0, System.nanoTime() - due));
         } else {
           failed.increment();
+          connection.close();
           Thread.sleep(10);
         }
       }
@@ -307,6 +309,7 @@ abstract class Store {
           if (attempt++ == 100) {
             throw new IllegalStateException(name + " does not accept writes; see " + Benchmark.WORK.resolve(name), e);
           }
+          connection.close();
           Thread.sleep(100);
         }
       }
@@ -415,20 +418,25 @@ abstract class Store {
 
 /** A socket for a protocol that consists of lines and of bodies with a known length. */
 class LineSocket {
-  private final Socket socket;
-  private final InputStream in;
-  private final OutputStream out;
+  private final int port;
   private final byte[] discarded = new byte[64 << 10];
+  private Socket socket;
+  private InputStream in;
+  private OutputStream out;
 
-  LineSocket(int port) throws IOException {
-    socket = new Socket("127.0.0.1", port);
-    socket.setTcpNoDelay(true);
-    socket.setSoTimeout(30_000);
-    in = new BufferedInputStream(socket.getInputStream());
-    out = new BufferedOutputStream(socket.getOutputStream());
+  LineSocket(int port) {
+    this.port = port;
   }
 
+  /** Sends a request, and connects first if necessary. */
   void send(String head, byte[] body, String tail) throws IOException {
+    if (socket == null) {
+      socket = new Socket("127.0.0.1", port);
+      socket.setTcpNoDelay(true);
+      socket.setSoTimeout(30_000);
+      in = new BufferedInputStream(socket.getInputStream());
+      out = new BufferedOutputStream(socket.getOutputStream());
+    }
     out.write(head.getBytes(StandardCharsets.US_ASCII));
     out.write(body);
     out.write(tail.getBytes(StandardCharsets.US_ASCII));
@@ -456,7 +464,10 @@ class LineSocket {
   }
 
   public void close() throws IOException {
-    socket.close();
+    if (socket != null) {
+      socket.close();
+      socket = null;
+    }
   }
 }
 
@@ -464,7 +475,7 @@ class LineSocket {
 class HttpConnection extends LineSocket implements Connection {
   private final String path;
 
-  HttpConnection(int port, String bucket) throws IOException {
+  HttpConnection(int port, String bucket) {
     super(port);
     this.path = "/v1/buckets/" + bucket;
   }
@@ -505,7 +516,7 @@ class HttpConnection extends LineSocket implements Connection {
 class RedisConnection extends LineSocket implements Connection {
   private final boolean waitsForReplica;
 
-  RedisConnection(int port, boolean waitsForReplica) throws IOException {
+  RedisConnection(int port, boolean waitsForReplica) {
     super(port);
     this.waitsForReplica = waitsForReplica;
   }
@@ -587,7 +598,7 @@ class Aitta extends Store {
   }
 
   @Override
-  Connection connect(Access access, int number) throws IOException {
+  Connection connect(Access access, int number) {
     int port = httpPort + number % Benchmark.NODES;
     return access == Access.REDIS ? new RedisConnection(port + 2000, false) : new HttpConnection(port, bucket(access));
   }
@@ -687,7 +698,7 @@ class Redis extends Store {
   }
 
   @Override
-  Connection connect(Access access, int number) throws IOException {
+  Connection connect(Access access, int number) {
     return new RedisConnection(PORT, true);
   }
 }
