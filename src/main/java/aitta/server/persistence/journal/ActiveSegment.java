@@ -65,7 +65,7 @@ final class ActiveSegment {
     return writer != null && writer.freeBytes() >= bytes;
   }
 
-  int append(RecordHeader header, byte[] body) throws IOException {
+  int append(RecordHeader header, List<byte[]> body) throws IOException {
     return writer.append(header, body);
   }
 
@@ -212,7 +212,7 @@ final class ActiveSegment {
       // use.
       return;
     }
-    writer.append(RecordHeader.control(RecordType.DROPPED, body, writer.durable()), body);
+    writer.append(RecordHeader.control(RecordType.DROPPED, body, writer.durable()), List.of(body));
     force();
     segments.drop(droppable);
     spares.recycle(droppable);

@@ -1,6 +1,5 @@
 package aitta.server.persistence.journal;
 
-import aitta.core.codec.Hashes;
 import aitta.server.persistence.journal.segment.RecordHeader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -37,24 +36,16 @@ final class EventCodec {
               + " bytes; the maximum is "
               + RecordHeader.MAX_ID_BYTES);
     }
-    List<byte[]> events = new ArrayList<>(write.size());
-    long size = 0;
+    List<byte[]> body = new ArrayList<>(2 * write.size());
     long now = System.currentTimeMillis();
     for (PersistentRepr repr : CollectionConverters.asJava(write.payload())) {
       byte[] event =
           serialization.serialize(repr.timestamp() == 0 ? repr.withTimestamp(now) : repr).get();
-      events.add(event);
-      size += Integer.BYTES + event.length;
+      body.add(ByteBuffer.allocate(Integer.BYTES).putInt(event.length).array());
+      body.add(event);
     }
-    ByteBuffer body = ByteBuffer.allocate(Math.toIntExact(size));
-    events.forEach(event -> body.putInt(event.length).put(event));
-    return new Submission.Events(
-        id,
-        events.size(),
-        write.lowestSequenceNr(),
-        write.highestSequenceNr(),
-        body.array(),
-        Hashes.crc32c(body.array()));
+    return Submission.Events.of(
+        id, write.size(), write.lowestSequenceNr(), write.highestSequenceNr(), body);
   }
 
   /**

@@ -102,7 +102,7 @@ final class GroupWriter implements Runnable {
 
   private void append(Submission.Events events) throws IOException {
     IdIndex id = index.of(events.id());
-    int bytes = RecordHeader.FIXED_BYTES + id.idBytes().length + events.body().length;
+    int bytes = RecordHeader.FIXED_BYTES + id.idBytes().length + events.bodyBytes();
     ensureCapacity(RecordHeader.align(bytes) + settings.reservedBytes(), false);
     if (events.firstSeqNr() <= id.stagedHighest()) {
       throw new JournalException(
@@ -120,7 +120,7 @@ final class GroupWriter implements Runnable {
             events.lastSeqNr(),
             id.stagedHighest(),
             id.stagedDeletedTo(),
-            events.body().length,
+            events.bodyBytes(),
             events.bodyCrc(),
             active.durable());
     group.append(id, header, active.append(header, events.body()));
@@ -149,7 +149,7 @@ final class GroupWriter implements Runnable {
             NO_BODY.length,
             Hashes.crc32c(NO_BODY),
             active.durable());
-    active.append(header, NO_BODY);
+    active.append(header, List.of());
     group.delete(id, to);
   }
 

@@ -149,12 +149,12 @@ public final class SegmentJournal extends AsyncWriteJournal {
     try {
       Submission.Events events = codec.encode(write);
       int limit = maxRecordBytes - RecordHeader.FIXED_BYTES - RecordHeader.MAX_ID_BYTES;
-      if (events.body().length > limit) {
+      if (events.bodyBytes() > limit) {
         throw new JournalException(
             String.format(
                 "an atomic write of %s has %s bytes, but a journal segment holds at most %s;"
                     + " raise segment-size",
-                events.id(), events.body().length, limit));
+                events.id(), events.bodyBytes(), limit));
       }
       records.add(events);
       return Optional.empty();

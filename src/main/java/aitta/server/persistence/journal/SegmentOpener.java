@@ -130,9 +130,9 @@ final class SegmentOpener {
             System.currentTimeMillis(),
             end);
     SegmentWriter writer = new SegmentWriter(header, file, buffer);
-    writer.append(first, segments);
+    writer.append(first, List.of(segments));
     for (int i = 0; i < marks.size(); i++) {
-      writer.append(others.get(i), marks.get(i));
+      writer.append(others.get(i), List.of(marks.get(i)));
     }
     writer.force();
     return writer;

@@ -2,6 +2,7 @@ package aitta.server.persistence.journal;
 
 import aitta.server.persistence.journal.segment.JournalException;
 import java.util.List;
+import java.util.zip.CRC32C;
 
 /** A request to the journal's writer thread. */
 sealed interface Submission {
@@ -21,8 +22,31 @@ sealed interface Submission {
     return 0;
   }
 
-  /** The events of one atomic write, encoded as the body of a journal record. */
-  record Events(String id, int count, long firstSeqNr, long lastSeqNr, byte[] body, int bodyCrc) {}
+  /**
+   * The events of one atomic write, encoded as the body of a journal record.
+   *
+   * @param body the parts of the body, which are written consecutively; joining them first would
+   *     copy every value once more
+   */
+  record Events(
+      String id,
+      int count,
+      long firstSeqNr,
+      long lastSeqNr,
+      List<byte[]> body,
+      int bodyBytes,
+      int bodyCrc) {
+    /** Creates the record, and computes the length and the checksum of its body. */
+    static Events of(String id, int count, long firstSeqNr, long lastSeqNr, List<byte[]> body) {
+      CRC32C crc = new CRC32C();
+      int bytes = 0;
+      for (byte[] part : body) {
+        crc.update(part);
+        bytes = Math.addExact(bytes, part.length);
+      }
+      return new Events(id, count, firstSeqNr, lastSeqNr, body, bytes, (int) crc.getValue());
+    }
+  }
 
   /**
    * A batch of atomic writes that share one acknowledgement. Each write is stored entirely or not
@@ -33,7 +57,7 @@ sealed interface Submission {
     public int bytes() {
       int bytes = 0;
       for (Events each : records) {
-        bytes += each.body().length;
+        bytes += each.bodyBytes();
       }
       return bytes;
     }

@@ -2,7 +2,6 @@ package aitta.server.persistence.journal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import aitta.core.codec.Hashes;
 import aitta.server.persistence.journal.segment.Disk;
 import aitta.server.persistence.journal.segment.FileDisk;
 import aitta.server.persistence.journal.segment.JournalException;
@@ -72,7 +71,7 @@ final class OpenJournal implements AutoCloseable {
   static Submission.Events events(String id, long first, long last, String text) {
     byte[] body = text.getBytes(UTF_8);
     int count = (int) (last - first + 1);
-    return new Submission.Events(id, count, first, last, body, Hashes.crc32c(body));
+    return Submission.Events.of(id, count, first, last, List.of(body));
   }
 
   CompletableFuture<Void> writeLater(Submission.Events... records) {

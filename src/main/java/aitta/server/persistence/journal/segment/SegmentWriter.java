@@ -2,6 +2,7 @@ package aitta.server.persistence.journal.segment;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * Appends records to the newest segment through a buffer. A writer must not be used again after
@@ -46,15 +47,20 @@ public final class SegmentWriter implements AutoCloseable {
     return header.segmentBytes() - position();
   }
 
-  /** Appends a record and returns its offset. The caller makes sure that it fits. */
-  public int append(RecordHeader record, byte[] body) throws IOException {
+  /**
+   * Appends a record whose body consists of the given parts, and returns its offset. The caller
+   * makes sure that the record fits.
+   */
+  public int append(RecordHeader record, List<byte[]> body) throws IOException {
     int offset = position();
     if (buffer.remaining() < record.headerBytes()) {
       flush();
     }
     codec.encode(record, buffer, offset);
-    copy(body, body.length);
-    copy(PADDING, record.totalBytes() - record.headerBytes() - body.length);
+    for (byte[] part : body) {
+      copy(part, part.length);
+    }
+    copy(PADDING, record.totalBytes() - record.headerBytes() - record.bodyBytes());
     return offset;
   }
 
