@@ -1,5 +1,6 @@
 package aitta.core.codec;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
@@ -19,6 +20,11 @@ public final class Input {
 
   public Input(byte[] bytes) {
     this(bytes, 0, bytes.length);
+  }
+
+  /** Creates an input that reads the remaining bytes of a heap buffer, without consuming them. */
+  public Input(ByteBuffer slice) {
+    this(slice.array(), slice.arrayOffset() + slice.position(), slice.remaining());
   }
 
   /**
@@ -125,6 +131,15 @@ public final class Input {
 
   public byte[] getBytes() {
     return getRaw(getCount(1));
+  }
+
+  /**
+   * Reads the same field as {@link #getBytes}, but returns a view of the input instead of a copy.
+   */
+  public ByteBuffer getSlice() {
+    int length = getCount(1);
+    position += length;
+    return ByteBuffer.wrap(bytes, position - length, length);
   }
 
   public byte[] getRaw(int length) {

@@ -1,28 +1,48 @@
 package aitta.core.codec;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /**
- * Encodes values into a byte array that grows as needed. Not thread-safe.
+ * Encodes values into a byte array. Not thread-safe.
  *
- * <p>To save allocations, each thread caches one buffer for reuse, and only {@link #toBytes}
- * allocates an array of the exact length.
+ * <p>Small fields are collected in a buffer that each thread reuses. A large array bypasses that
+ * buffer and is copied only once, into the result. The caller must therefore not modify an array
+ * between writing it and taking the result.
  */
 public final class Output {
+  /** The length from which an array counts as large. */
+  static final int LARGE_BYTES = 512;
+
   private static final int MAX_KEPT_BYTES = 64 << 10;
   private static final ThreadLocal<byte[]> KEPT = new ThreadLocal<>();
+  private static final byte[] NO_BUFFER = new byte[0];
+
+  /** A slice of a large array, which follows the first {@code offset} bytes of the buffer. */
+  private record Large(int offset, byte[] array, int from, int length) {}
 
   private byte[] bytes;
   private int size;
+  private List<Large> large = List.of();
+  private int largeBytes;
+  private byte[] result = NO_BUFFER; // The last result, which must never be reused as a buffer.
 
+  /**
+   * Creates an empty output.
+   *
+   * @param expectedBytes the initial size of the buffer, which need not include large arrays
+   */
   public Output(int expectedBytes) {
+    int wanted = Math.min(expectedBytes, MAX_KEPT_BYTES);
     byte[] kept = KEPT.get();
-    if (kept != null && kept.length >= expectedBytes) {
+    if (kept != null && kept.length >= wanted) {
       KEPT.set(null); // Take the buffer, so that a nested Output allocates its own.
       bytes = kept;
     } else {
-      bytes = new byte[Math.max(16, expectedBytes)];
+      bytes = new byte[Math.max(16, wanted)];
     }
   }
 
@@ -54,10 +74,26 @@ public final class Output {
   }
 
   public Output putRaw(byte[] value) {
-    ensure(value.length);
-    System.arraycopy(value, 0, bytes, size, value.length);
-    size += value.length;
+    return putRaw(value, 0, value.length);
+  }
+
+  private Output putRaw(byte[] array, int from, int length) {
+    if (length < LARGE_BYTES) {
+      ensure(length);
+      System.arraycopy(array, from, bytes, size, length);
+      size += length;
+    } else {
+      large = large.isEmpty() ? new ArrayList<>(2) : large;
+      large.add(new Large(size, array, from, length));
+      largeBytes = Math.addExact(largeBytes, length);
+    }
     return this;
+  }
+
+  /** Writes the remaining bytes of a heap buffer like {@link #putBytes}, without consuming them. */
+  public Output putSlice(ByteBuffer slice) {
+    int from = slice.arrayOffset() + slice.position();
+    return putVarint(slice.remaining()).putRaw(slice.array(), from, slice.remaining());
   }
 
   /** Writes the length as a varint, then the bytes. */
@@ -79,20 +115,51 @@ public final class Output {
   }
 
   public int size() {
-    return size;
+    return Math.addExact(size, largeBytes);
   }
 
-  /** Returns the bytes written so far. */
+  /** Returns the bytes written so far. The caller may continue to write afterwards. */
   public byte[] toBytes() {
-    if (size == bytes.length) {
-      return bytes;
+    byte[] written;
+    if (large.isEmpty()) {
+      written = Arrays.copyOf(bytes, size);
+    } else {
+      written = new byte[size()];
+      copyTo(ByteBuffer.wrap(written));
     }
-    byte[] written = Arrays.copyOf(bytes, size);
-    if (bytes.length <= MAX_KEPT_BYTES) {
+    continueIn(written);
+    return written;
+  }
+
+  /**
+   * Moves the bytes written so far into {@code target}, and leaves this output empty.
+   *
+   * @throws java.nio.BufferOverflowException if they do not fit
+   */
+  public void drainTo(ByteBuffer target) {
+    copyTo(target);
+    continueIn(NO_BUFFER);
+  }
+
+  private void copyTo(ByteBuffer target) {
+    int done = 0;
+    for (Large next : large) {
+      target.put(bytes, done, next.offset() - done).put(next.array(), next.from(), next.length());
+      done = next.offset();
+    }
+    target.put(bytes, done, size - done);
+  }
+
+  /** Returns the buffer to the thread. A further write continues in a copy of {@code content}. */
+  private void continueIn(byte[] content) {
+    if (bytes != result && bytes.length <= MAX_KEPT_BYTES) {
       KEPT.set(bytes);
     }
-    bytes = written;
-    return written;
+    bytes = content;
+    result = content;
+    size = content.length;
+    large = List.of();
+    largeBytes = 0;
   }
 
   private void ensure(int more) {

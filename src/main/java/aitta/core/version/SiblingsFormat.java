@@ -40,7 +40,7 @@ public final class SiblingsFormat {
   private SiblingsFormat() {}
 
   public static byte[] encode(Siblings siblings) {
-    Output out = new Output(sizeBound(siblings));
+    Output out = new Output(256);
     write(siblings, out);
     return out.toBytes();
   }

@@ -2,6 +2,8 @@ package aitta.core.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -26,6 +28,27 @@ class CodecTest {
       expected.add(content);
     }
     assertThat(written).usingElementComparator(Arrays::compare).isEqualTo(expected);
+  }
+
+  @Test
+  void largeArraysKeepTheirPositionAmongSmallFields() {
+    SplittableRandom random = new SplittableRandom(8);
+    for (int round = 0; round < 200; round++) {
+      Output out = new Output(0);
+      ByteArrayOutputStream expected = new ByteArrayOutputStream();
+      for (int field = random.nextInt(8); field > 0; field--) {
+        byte[] content = new byte[random.nextInt(2 * Output.LARGE_BYTES)];
+        random.nextBytes(content);
+        out.putRaw(content);
+        expected.writeBytes(content);
+        if (random.nextInt(4) == 0) {
+          assertThat(out.toBytes()).isEqualTo(expected.toByteArray());
+        }
+      }
+      ByteBuffer target = ByteBuffer.allocate(out.size());
+      out.drainTo(target);
+      assertThat(target.array()).isEqualTo(expected.toByteArray());
+    }
   }
 
   @Test

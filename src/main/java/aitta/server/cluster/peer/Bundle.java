@@ -3,6 +3,7 @@ package aitta.server.cluster.peer;
 import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,19 +14,19 @@ import java.util.List;
  * <p>In format 1, the encoding starts with a version byte and the number of messages. Each message
  * follows, prefixed with its length.
  *
- * @param messages the messages, encoded by {@link PeerFormat}
+ * @param messages the messages, encoded by {@link PeerFormat}; the buffers are shared and must not
+ *     be consumed
  */
-public record Bundle(List<byte[]> messages) {
+public record Bundle(List<ByteBuffer> messages) {
   private static final int FORMAT = 1;
 
   /** An upper bound on the framing bytes that a bundle adds to each message. */
   static final int OVERHEAD_BYTES = 16;
 
-  public byte[] encode() {
-    int size = messages.stream().mapToInt(message -> OVERHEAD_BYTES + message.length).sum();
-    Output out = new Output(size).putByte(FORMAT).putVarint(messages.size());
-    messages.forEach(out::putBytes);
-    return out.toBytes();
+  Output encode() {
+    Output out = new Output(256).putByte(FORMAT).putVarint(messages.size());
+    messages.forEach(out::putSlice);
+    return out;
   }
 
   /**
@@ -36,9 +37,9 @@ public record Bundle(List<byte[]> messages) {
   public static Bundle decode(byte[] bytes) {
     Input in = new Input(bytes).expectFormat(FORMAT, "a bundle of messages");
     int count = in.getCount(1);
-    List<byte[]> messages = new ArrayList<>(count);
+    List<ByteBuffer> messages = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      messages.add(in.getBytes());
+      messages.add(in.getSlice());
     }
     return new Bundle(messages);
   }

@@ -4,6 +4,7 @@ import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
 import aitta.core.model.NodeId;
+import java.nio.ByteBuffer;
 
 /**
  * A fragment of an {@link Envelope} that is too large to be sent whole.
@@ -13,8 +14,9 @@ import aitta.core.model.NodeId;
  * @param transfer the id that the sender assigned to the envelope
  * @param index the position of this chunk, starting at 0
  * @param count the total number of chunks
+ * @param bytes a view of the fragment, which is shared and must not be consumed
  */
-public record Chunk(NodeId from, long transfer, int index, int count, byte[] bytes) {
+public record Chunk(NodeId from, long transfer, int index, int count, ByteBuffer bytes) {
   private static final int FORMAT = 1;
 
   /**
@@ -29,15 +31,14 @@ public record Chunk(NodeId from, long transfer, int index, int count, byte[] byt
    */
   public static final int MAX_COUNT = 1024;
 
-  byte[] encode() {
-    return new Output(64 + bytes.length)
+  Output encode() {
+    return new Output(128)
         .putByte(FORMAT)
         .putString(from.value())
         .putVarint(transfer)
         .putVarint(index)
         .putVarint(count)
-        .putBytes(bytes)
-        .toBytes();
+        .putSlice(bytes);
   }
 
   /**
@@ -51,7 +52,7 @@ public record Chunk(NodeId from, long transfer, int index, int count, byte[] byt
     long transfer = in.getVarint();
     long index = in.getVarint();
     long count = in.getVarint();
-    byte[] bytes = in.getBytes();
+    ByteBuffer bytes = in.getSlice();
     boolean possible = index >= 0 && index < count && count <= MAX_COUNT;
     if (!possible || !NodeId.isLegal(from)) {
       throw new MalformedException(

@@ -1,8 +1,8 @@
 package aitta.server.cluster.peer;
 
 import aitta.core.model.NodeId;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,13 +16,13 @@ public final class Chunks {
   private record TransferId(String from, long transfer) {}
 
   private static final class Partial {
-    final byte[][] pieces;
+    final ByteBuffer[] pieces;
     final long startedNanos;
     int present;
     long bytes;
 
     Partial(int count, long startedNanos) {
-      this.pieces = new byte[count][];
+      this.pieces = new ByteBuffer[count];
       this.startedNanos = startedNanos;
     }
   }
@@ -49,9 +49,9 @@ public final class Chunks {
     int count = (message.length + Chunk.BYTES - 1) / Chunk.BYTES;
     List<Chunk> chunks = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      int end = Math.min(message.length, (i + 1) * Chunk.BYTES);
-      chunks.add(
-          new Chunk(from, transfer, i, count, Arrays.copyOfRange(message, i * Chunk.BYTES, end)));
+      int start = i * Chunk.BYTES;
+      int length = Math.min(message.length - start, Chunk.BYTES);
+      chunks.add(new Chunk(from, transfer, i, count, ByteBuffer.wrap(message, start, length)));
     }
     return chunks;
   }
@@ -74,8 +74,8 @@ public final class Chunks {
     }
     partial.pieces[chunk.index()] = chunk.bytes();
     partial.present++;
-    partial.bytes += chunk.bytes().length;
-    held += chunk.bytes().length;
+    partial.bytes += chunk.bytes().remaining();
+    held += chunk.bytes().remaining();
     if (partial.present < chunk.count()) {
       return null;
     }
@@ -85,13 +85,11 @@ public final class Chunks {
   }
 
   private static byte[] joined(Partial partial) {
-    byte[] whole = new byte[Math.toIntExact(partial.bytes)];
-    int at = 0;
-    for (byte[] piece : partial.pieces) {
-      System.arraycopy(piece, 0, whole, at, piece.length);
-      at += piece.length;
+    ByteBuffer whole = ByteBuffer.allocate(Math.toIntExact(partial.bytes));
+    for (ByteBuffer piece : partial.pieces) {
+      whole.put(piece.duplicate());
     }
-    return whole;
+    return whole.array();
   }
 
   private void dropOld(long nowNanos) {

@@ -2,6 +2,7 @@ package aitta.server.cluster.peer;
 
 import aitta.core.codec.MalformedException;
 import aitta.server.support.clock.NodeClock;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.Behavior;
@@ -32,7 +33,7 @@ public final class PeerEndpoint {
         });
   }
 
-  private static void take(Consumer<Envelope> receiver, byte[] message, Logger log) {
+  private static void take(Consumer<Envelope> receiver, ByteBuffer message, Logger log) {
     try {
       receiver.accept(PeerFormat.decode(message));
     } catch (MalformedException e) {

@@ -12,6 +12,7 @@ import aitta.core.version.Context;
 import aitta.core.version.Digest;
 import aitta.core.version.SiblingsFormat;
 import aitta.server.cluster.peer.message.PeerMessage;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -60,7 +61,7 @@ public final class PeerFormat {
   public static int sizeOf(PeerMessage message) {
     Output out = new Output(256);
     write(message, out);
-    return out.toBytes().length;
+    return out.size();
   }
 
   public static byte[] encode(Envelope envelope) {
@@ -157,6 +158,10 @@ public final class PeerFormat {
    * @throws MalformedException if the bytes do not start with a valid envelope header
    */
   public static Envelope decode(byte[] bytes) {
+    return decode(ByteBuffer.wrap(bytes));
+  }
+
+  static Envelope decode(ByteBuffer bytes) {
     Input in = new Input(bytes).expectFormat(FORMAT, "a message");
     try {
       NodeId from = new NodeId(in.getString());

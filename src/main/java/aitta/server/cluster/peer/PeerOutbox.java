@@ -1,5 +1,6 @@
 package aitta.server.cluster.peer;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -83,14 +84,14 @@ final class PeerOutbox implements Runnable {
   }
 
   private void send() {
-    List<byte[]> together = new ArrayList<>();
+    List<ByteBuffer> together = new ArrayList<>();
     int bytes = 0;
     for (byte[] next = waiting.peek(); next != null; next = waiting.peek()) {
       bytes += Bundle.OVERHEAD_BYTES + next.length;
       if (!together.isEmpty() && (bytes > maxBytes || together.size() == MAX_TOGETHER)) {
         break;
       }
-      together.add(waiting.poll());
+      together.add(ByteBuffer.wrap(waiting.poll()));
       count.decrementAndGet();
     }
     target.accept(new Bundle(together));

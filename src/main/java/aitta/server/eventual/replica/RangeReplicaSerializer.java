@@ -95,12 +95,7 @@ public final class RangeReplicaSerializer extends ManifestSerializer {
   }
 
   private static byte[] encodeVersions(VersionsStored event) {
-    long size = 16 + 96L * event.peerPositions().size();
-    for (KeySiblings key : event.keys()) {
-      size += 8 + key.key().bucket().length() + key.key().name().length;
-      size += SiblingsFormat.sizeBound(key.siblings());
-    }
-    Output out = output(size).putVarint(event.keys().size());
+    Output out = output(256).putVarint(event.keys().size());
     for (KeySiblings key : event.keys()) {
       key.key().writeTo(out);
       SiblingsFormat.write(key.siblings(), out);

@@ -3,6 +3,7 @@ package aitta.server.cluster.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.NodeId;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -61,7 +62,7 @@ class ChunksTest {
 
   @Test
   void chunksWithInvalidIndexOrCountAreIgnored() {
-    byte[] bytes = new byte[1];
+    ByteBuffer bytes = ByteBuffer.allocate(1);
     assertThat(chunks.add(new Chunk(A, 1, -1, 2, bytes), 0)).isNull();
     assertThat(chunks.add(new Chunk(A, 1, 2, 2, bytes), 0)).isNull();
     assertThat(chunks.add(new Chunk(A, 1, 0, 0, bytes), 0)).isNull();

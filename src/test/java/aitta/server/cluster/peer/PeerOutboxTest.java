@@ -56,7 +56,7 @@ class PeerOutboxTest {
     assertThat(messagesSent()).hasSize(300);
     assertThat(sent).hasSizeGreaterThan(8);
     for (Bundle bundle : sent) {
-      assertThat(bundle.encode().length).isLessThanOrEqualTo(MAX_BYTES);
+      assertThat(bundle.encode().size()).isLessThanOrEqualTo(MAX_BYTES);
     }
     assertThat(messagesSent().stream().map(message -> message.message().id()))
         .isSorted()

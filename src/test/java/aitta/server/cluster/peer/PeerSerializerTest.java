@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.core.codec.MalformedException;
 import aitta.core.model.NodeId;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -13,8 +14,10 @@ import org.junit.jupiter.api.Test;
 
 class PeerSerializerTest {
   private final PeerSerializer serializer = new PeerSerializer();
-  private final Chunk chunk = new Chunk(new NodeId("n"), 300, 1, 2, new byte[] {7, 8});
-  private final Bundle bundle = new Bundle(List.of(new byte[] {5, 6}, new byte[0]));
+  private final Chunk chunk =
+      new Chunk(new NodeId("n"), 300, 1, 2, ByteBuffer.wrap(new byte[] {7, 8}));
+  private final Bundle bundle =
+      new Bundle(List.of(ByteBuffer.wrap(new byte[] {5, 6}), ByteBuffer.allocate(0)));
 
   @Test
   void messagesAreReadAsTheyWereWritten() {
@@ -23,6 +26,17 @@ class PeerSerializerTest {
       assertThat(serializer.fromBinary(bytes, serializer.manifest(object)))
           .usingRecursiveComparison()
           .isEqualTo(object);
+    }
+  }
+
+  @Test
+  void decodedMessagesDoNotDependOnTheFrameBuffer() {
+    for (Object object : List.of(bundle, chunk)) {
+      ByteBuffer frame = ByteBuffer.allocate(64).position(3);
+      serializer.toBinary(object, frame);
+      Object decoded = serializer.fromBinary(frame.flip().position(3), serializer.manifest(object));
+      Arrays.fill(frame.array(), (byte) 0);
+      assertThat(decoded).isEqualTo(object);
     }
   }
 

@@ -15,7 +15,7 @@ public record StoredSiblings(Siblings siblings, long change) {
   static final StoredSiblings NONE = new StoredSiblings(Siblings.EMPTY, 0);
 
   byte[] encode() {
-    Output out = new Output(SiblingsFormat.sizeBound(siblings) + Long.BYTES + 2);
+    Output out = new Output(256);
     SiblingsFormat.write(siblings, out);
     return out.putVarint(change).toBytes();
   }

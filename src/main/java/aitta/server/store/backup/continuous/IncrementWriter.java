@@ -83,7 +83,7 @@ final class IncrementWriter implements AutoCloseable {
 
   /** Appends a key with its siblings to the current section. */
   void write(byte[] row, Siblings siblings) throws IOException {
-    Output block = new Output(row.length + 8 + SiblingsFormat.sizeBound(siblings));
+    Output block = new Output(256);
     block.putBytes(row);
     SiblingsFormat.write(siblings, block);
     write(block.toBytes());
