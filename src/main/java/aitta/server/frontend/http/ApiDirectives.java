@@ -104,6 +104,11 @@ abstract class ApiDirectives extends AllDirectives {
     return handleExceptions(exceptions, () -> withRejections);
   }
 
+  /** Builds {@code inner} only if a request reaches it. Pekko's {@code pass} builds it at once. */
+  final Route lazily(Supplier<Route> inner) {
+    return extractRequestContext(context -> inner.get());
+  }
+
   /** Matches GET and HEAD. Pekko omits the body of the response to a HEAD. */
   final Route getOrHead(Supplier<Route> inner) {
     return concat(get(inner), head(inner));

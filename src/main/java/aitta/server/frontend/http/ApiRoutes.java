@@ -56,7 +56,7 @@ import org.apache.pekko.http.javadsl.server.Route;
  *
  * <p>Pekko builds the inner routes of a directive for each request, and a response passes through
  * every alternative of a {@code concat}. For speed, the route to a single key therefore comes first
- * at each level. The other routes are grouped inside {@code pass}, which builds them only when
+ * at each level. The other routes are grouped inside {@link #lazily}, which builds them only when
  * needed.
  */
 final class ApiRoutes extends ApiDirectives {
@@ -117,7 +117,7 @@ final class ApiRoutes extends ApiDirectives {
 
   /** The routes below {@code /v1/buckets/{bucket}}. */
   private Route bucket(String bucket) {
-    return concat(pathPrefix(KEYS, key -> object(bucket, key)), pass(() -> wholeBucket(bucket)));
+    return concat(pathPrefix(KEYS, key -> object(bucket, key)), lazily(() -> wholeBucket(bucket)));
   }
 
   private Route wholeBucket(String bucket) {
@@ -153,7 +153,7 @@ final class ApiRoutes extends ApiDirectives {
   /** The routes below {@code /v1/buckets/{bucket}/keys/{key}}. */
   private Route object(String bucket, String name) {
     EncodedKey key = new EncodedKey.OfObject(bucket, name);
-    return concat(pathEnd(() -> value(key)), pass(() -> belowObject(key)));
+    return concat(pathEnd(() -> value(key)), lazily(() -> belowObject(key)));
   }
 
   private Route belowObject(EncodedKey key) {
@@ -181,7 +181,7 @@ final class ApiRoutes extends ApiDirectives {
   private Route value(EncodedKey key) {
     Handler read = call -> objects.read(call, key.decode());
     return concat(
-        getOrHead(() -> withRole(READER, key.bucket(), READ, read)), pass(() -> writes(key)));
+        getOrHead(() -> withRole(READER, key.bucket(), READ, read)), lazily(() -> writes(key)));
   }
 
   private Route writes(EncodedKey key) {
