@@ -24,6 +24,7 @@ import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.PreRestart;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
@@ -157,7 +158,7 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
                   + setup.admission().max()
                   + " requests in progress, which is its limit; retry later or use another node"));
     }
-    return this;
+    return Behaviors.same();
   }
 
   private void logHotKey(HotKeys.Hot hot) {
@@ -207,7 +208,7 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
     if (request != null) {
       advance(request, event);
     }
-    return this;
+    return Behaviors.same();
   }
 
   /** Runs one step of a request. If the step throws, only this request is aborted. */
@@ -272,7 +273,7 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
     }
     running.clear();
     respondToSettled();
-    return this;
+    return Behaviors.same();
   }
 
   // Request timers
@@ -291,7 +292,7 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
     if (!running.isEmpty()) {
       sweepAfter(settling.isEmpty() ? nanosToNextAlarm() : SWEEP_NANOS);
     }
-    return this;
+    return Behaviors.same();
   }
 
   private long nanosToNextAlarm() {
@@ -308,7 +309,7 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
   private Behavior<Command> onSettle(Settle message) {
     settling.put(message, new ArrayList<>(running));
     respondToSettled();
-    return this;
+    return Behaviors.same();
   }
 
   private void respondToSettled() {

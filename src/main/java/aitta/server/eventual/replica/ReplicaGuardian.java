@@ -149,7 +149,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     return newReceiveBuilder()
         .onMessage(HandleReplicaRequest.class, this::onPeerRequest)
         .onMessage(RangeReplica.Command.class, this::submit)
-        .onMessage(RangeReplica.Report.class, report -> isStopping(), stale -> this)
+        .onMessage(RangeReplica.Report.class, report -> isStopping(), stale -> Behaviors.same())
         .onMessage(RangeReplica.Ready.class, this::onReady)
         .onMessage(RangeReplica.Restarting.class, this::onRestarting)
         .onMessage(RangeReplica.Unusable.class, this::onUnusable)
@@ -171,7 +171,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     }
     if (request instanceof PeerMessage.ReplicaRequest read) {
       replyTo.tell(read(read, deadline));
-      return this;
+      return Behaviors.same();
     }
     if (request instanceof OwnerMessage.OwnershipRequest vote) {
       return submit(new RangeReplica.Vote(vote, deadline, replyTo));
@@ -259,11 +259,11 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
       Reason refusal = refusal(request, bytes);
       if (refusal != null) {
         request.refuse(refusal, "range " + range);
-        return this;
+        return Behaviors.same();
       }
     } else if (queue.toList().contains(command)) {
       // Notifications are idempotent, so dropping duplicates is safe and keeps their number small.
-      return this;
+      return Behaviors.same();
     }
     if (phase == Phase.IDLE) {
       replica.tell(command);
@@ -272,7 +272,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
       queue.add(command, bytes);
       scheduleQueueCheck();
     }
-    return this;
+    return Behaviors.same();
   }
 
   private @Nullable Reason refusal(RangeReplica.Refusable request, long bytes) {
@@ -320,7 +320,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     refuseQueued(request -> request.isLate(now), Reason.LATE);
     refuseQueued(this::shouldFailOver, Reason.STALLED);
     scheduleQueueCheck();
-    return this;
+    return Behaviors.same();
   }
 
   private void refuseQueued(Predicate<RangeReplica.Refusable> matches, Reason reason) {
@@ -351,7 +351,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
       queue.removeAll().forEach(replica::tell);
       flush();
     }
-    return this;
+    return Behaviors.same();
   }
 
   // Replica lifecycle
@@ -380,7 +380,9 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     phase = Phase.STARTING;
     // After a replay timeout, the journal may still deliver events from that replay. Start a new
     // actor, so that those events cannot mix with the next replay.
-    return unusable != null || report.hasReplayTimedOut() ? stopReplica(Phase.REPLACING) : this;
+    return unusable != null || report.hasReplayTimedOut()
+        ? stopReplica(Phase.REPLACING)
+        : Behaviors.same();
   }
 
   /**
@@ -391,14 +393,14 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     if (!(unusable instanceof RangeReplica.Outdated)) {
       unusable = report; // An outdated table must not be salvaged, even if it is also damaged.
     }
-    return phase == Phase.FLUSHING ? this : stopReplica(Phase.REPLACING);
+    return phase == Phase.FLUSHING ? Behaviors.same() : stopReplica(Phase.REPLACING);
   }
 
   private Behavior<Command> stopReplica(Phase next) {
     refuseQueued(request -> true, next == Phase.ENDING ? Reason.NOT_OWNER : Reason.STARTING);
     getContext().stop(replica);
     phase = next;
-    return this;
+    return Behaviors.same();
   }
 
   private Behavior<Command> onTerminated(Terminated signal) {
@@ -418,12 +420,12 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     }
     unusable = null;
     startReplica();
-    return this;
+    return Behaviors.same();
   }
 
   private Behavior<Command> onStop() {
     refuseQueued(request -> true, Reason.STARTING);
-    return this;
+    return Behaviors.same();
   }
 
   // Salvaging keys from a damaged table
@@ -433,7 +435,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     if (phase == Phase.IDLE) {
       flush();
     }
-    return this;
+    return Behaviors.same();
   }
 
   /**
