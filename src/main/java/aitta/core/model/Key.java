@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.Arrays;
 
 /**
@@ -33,6 +32,7 @@ public final class Key implements Comparable<Key> {
   private static final int MAX_BUCKET_LENGTH = 128;
   private static final byte[] NO_PART = new byte[0];
 
+  private static final byte[] SEPARATOR = {0};
   private static final char[] HEX = "0123456789ABCDEF".toCharArray();
 
   private final String bucket;
@@ -107,6 +107,9 @@ public final class Key implements Comparable<Key> {
    *     encode; replacing it would map different names to the same bytes
    */
   public static byte[] utf8(String name) {
+    if (!hasSurrogate(name)) {
+      return name.getBytes(StandardCharsets.UTF_8);
+    }
     try {
       ByteBuffer bytes = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(name));
       return Arrays.copyOf(bytes.array(), bytes.limit());
@@ -114,6 +117,15 @@ public final class Key implements Comparable<Key> {
       throw new IllegalArgumentException(
           "the key is not valid Unicode: it contains an unpaired surrogate", e);
     }
+  }
+
+  private static boolean hasSurrogate(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (Character.isSurrogate(text.charAt(i))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   public static boolean isLegalBucket(String bucket) {
@@ -194,10 +206,7 @@ public final class Key implements Comparable<Key> {
   public Token token() {
     Token known = token; // Racing threads compute the same value, so no lock is needed.
     if (known == null) {
-      MessageDigest md5 = Md5.start();
-      md5.update(bucket.getBytes(StandardCharsets.US_ASCII));
-      md5.update((byte) 0);
-      known = Token.of(md5.digest(name));
+      known = Token.of(Md5.of(bucket.getBytes(StandardCharsets.US_ASCII), SEPARATOR, name));
       token = known;
     }
     return known;

@@ -5,7 +5,19 @@ import java.security.NoSuchAlgorithmException;
 
 /** Creates MD5 digests, for hashing that must be fast but need not be cryptographically secure. */
 public final class Md5 {
+  private static final ThreadLocal<MessageDigest> REUSED = ThreadLocal.withInitial(Md5::start);
+
   private Md5() {}
+
+  /** Returns the hash of the concatenated parts. It reuses one digest per thread. */
+  public static byte[] of(byte[]... parts) {
+    MessageDigest digest = REUSED.get();
+    digest.reset();
+    for (byte[] part : parts) {
+      digest.update(part);
+    }
+    return digest.digest();
+  }
 
   /** Creates an empty digest. */
   public static MessageDigest start() {

@@ -10,6 +10,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * The state machine of one quorum read. It tracks which nodes were asked and what they returned,
@@ -195,9 +196,7 @@ public final class ReadRound {
     } else {
       askMore(answered, plan.r() + slow, asks);
     }
-    boolean hopeless =
-        asks.isEmpty()
-            && slots.values().stream().noneMatch(s -> s.waiting && !(s.away && slow > 0));
+    boolean hopeless = asks.isEmpty() && count(s -> s.waiting && !(s.away && slow > 0)) == 0;
     return late || hopeless ? new GiveUp(plan.r(), answered, catchingUp()) : new SendRequests(asks);
   }
 
@@ -209,8 +208,8 @@ public final class ReadRound {
     Candidate next = candidates.peek();
     boolean more = next != null && !next.fallback() && !next.away();
     return !late
-        && slots.values().stream().anyMatch(slot -> slot.hasReplied() && slot.catchingUp)
-        && (more || slots.values().stream().anyMatch(this::isDueSoon));
+        && count(slot -> slot.hasReplied() && slot.catchingUp) > 0
+        && (more || count(this::isDueSoon) > 0);
   }
 
   private boolean isDueSoon(Slot slot) {
@@ -239,11 +238,19 @@ public final class ReadRound {
    * @param all whether owners that are catching up count
    */
   private int answered(boolean all) {
-    return (int) slots.values().stream().filter(slot -> isHeard(slot, all)).count();
+    return count(slot -> isHeard(slot, all));
   }
 
-  private long ownersAnswered(boolean all) {
-    return slots.values().stream().filter(slot -> isHeard(slot, all) && !slot.fallback).count();
+  private int ownersAnswered(boolean all) {
+    return count(slot -> isHeard(slot, all) && !slot.fallback);
+  }
+
+  private int count(Predicate<Slot> matches) {
+    int count = 0;
+    for (Slot slot : slots.values()) {
+      count += matches.test(slot) ? 1 : 0;
+    }
+    return count;
   }
 
   private static boolean isHeard(Slot slot, boolean all) {
@@ -285,9 +292,7 @@ public final class ReadRound {
     Context known = merged.context();
     for (Map.Entry<NodeId, Slot> entry : slots.entrySet()) {
       Slot slot = entry.getValue();
-      if (slot.full == null
-          && isHeard(slot, all)
-          && !slot.digest.dots().stream().allMatch(known::covers)) {
+      if (slot.full == null && isHeard(slot, all) && !known.coversAll(slot.digest.dots())) {
         missing = true;
         known = slow > 0 ? known : known.join(slot.digest.context());
         if (!slot.waiting) {
@@ -300,10 +305,9 @@ public final class ReadRound {
   }
 
   private void askMore(int answered, int wanted, List<ReplicaRequest> asks) {
-    long outstanding = slots.values().stream().filter(s -> s.waiting && !s.hasReplied()).count();
+    int outstanding = count(s -> s.waiting && !s.hasReplied());
     boolean fullOnItsWay =
-        slots.values().stream()
-            .anyMatch(s -> s.full != null && !s.catchingUp || s.waiting && !s.fallback);
+        count(s -> s.full != null && !s.catchingUp || s.waiting && !s.fallback) > 0;
     while (answered + outstanding < wanted && !candidates.isEmpty()) {
       Candidate next = candidates.poll();
       boolean full = next.fallback() || !fullOnItsWay || slow > 0;
@@ -322,7 +326,7 @@ public final class ReadRound {
    * only such a replica has some version. Anti-entropy repairs the key instead.
    */
   private List<NodeId> repairs(Siblings merged) {
-    boolean allCaughtUp = slots.values().stream().noneMatch(slot -> slot.catchingUp);
+    boolean allCaughtUp = count(slot -> slot.catchingUp) == 0;
     if (!allCaughtUp && !merged(false).includes(merged)) {
       return List.of();
     }

@@ -409,7 +409,10 @@ public final class WriteRound {
 
   /** Returns the owners that have stored the version but do not count until they have caught up. */
   public Set<NodeId> catchingUp() {
-    Set<NodeId> others = new HashSet<>(lacksCaughtUp() ? replicas : Set.of());
+    if (!lacksCaughtUp()) {
+      return Set.of();
+    }
+    Set<NodeId> others = new HashSet<>(replicas);
     others.removeAll(caughtUp);
     return others;
   }
@@ -432,6 +435,9 @@ public final class WriteRound {
     if (storing.isEmpty() && storingHints.isEmpty()) {
       return !isMet();
     }
+    if (!slow) {
+      return false;
+    }
     Set<NodeId> possible = union(replicas, storing);
     if (!plan.strict()) {
       possible = union(possible, fallbacksAmong(union(storedHints.keySet(), storingHints)));
@@ -439,8 +445,7 @@ public final class WriteRound {
           .filter(owner -> hinted.getOrDefault(owner, Set.of()).contains(owner))
           .forEach(possible::add);
     }
-    return slow
-        && (possible.size() < plan.w() || union(caughtUp, storing).size() < plan.caughtUp());
+    return possible.size() < plan.w() || union(caughtUp, storing).size() < plan.caughtUp();
   }
 
   private static Set<NodeId> union(Set<NodeId> some, Set<NodeId> more) {
@@ -451,7 +456,12 @@ public final class WriteRound {
 
   /** Returns whether every owner either has the version or has a hint stored for it. */
   boolean isSettled() {
-    return plan.owners().stream().allMatch(owner -> deliveries.get(owner) == Delivery.DONE);
+    for (NodeId owner : plan.owners()) {
+      if (deliveries.get(owner) != Delivery.DONE) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /**

@@ -79,7 +79,7 @@ final class NodeTokens {
   }
 
   private static Token md5(NodeId id) {
-    return Token.of(Md5.start().digest(id.value().getBytes(StandardCharsets.US_ASCII)));
+    return Token.of(Md5.of(id.value().getBytes(StandardCharsets.US_ASCII)));
   }
 
   /** Applies the SplitMix64 finalizer, in which every output bit depends on every input bit. */

@@ -61,12 +61,12 @@ public sealed interface ClientView {
       }
       versions = List.of(winner);
     }
-    if (versions.stream().noneMatch(version -> version.isLive(nowMillis))) {
-      return Nothing.INSTANCE;
+    if (versions.size() == 1) {
+      return versions.get(0).isLive(nowMillis) ? new One(versions.get(0)) : Nothing.INSTANCE;
     }
-    return versions.size() == 1
-        ? new One(versions.get(0))
-        : new Several(versions.stream().map(version -> version.at(nowMillis)).toList());
+    return siblings.hasLive(nowMillis)
+        ? new Several(versions.stream().map(version -> version.at(nowMillis)).toList())
+        : Nothing.INSTANCE;
   }
 
   /** Returns the entity tag without quotes, or null if the key reads as absent. */

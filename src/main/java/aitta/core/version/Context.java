@@ -103,7 +103,11 @@ public final class Context {
         return false;
       }
     }
-    for (Dot dot : other.dots) {
+    return other.dots.isEmpty() || coversAll(other.dots);
+  }
+
+  public boolean coversAll(List<Dot> others) {
+    for (Dot dot : others) {
       if (!covers(dot)) {
         return false;
       }
@@ -172,6 +176,9 @@ public final class Context {
    * each writer.
    */
   Context withSingleDotsLimitedTo(int most) {
+    if (dots.size() <= most) {
+      return this;
+    }
     List<Dot> kept = new ArrayList<>(dots.size());
     for (int i = 0; i < dots.size(); i++) {
       int later = i + most;
@@ -247,7 +254,7 @@ public final class Context {
     }
     List<Dot> dots = Dot.readAscending(in);
     Context context = new Context(writers, counters, dots);
-    if (dots.stream().anyMatch(context::vectorCovers)) {
+    if (!dots.isEmpty() && dots.stream().anyMatch(context::vectorCovers)) {
       throw new MalformedException(
           "invalid context: a single dot is already covered by the version vector");
     }

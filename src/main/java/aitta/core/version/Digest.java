@@ -43,12 +43,7 @@ public record Digest(Context context, List<Dot> dots, Newest newest) {
    * #includes} checks for both.
    */
   public boolean lacksVersionOf(Digest other) {
-    for (Dot dot : other.dots) {
-      if (!context.covers(dot)) {
-        return true;
-      }
-    }
-    return false;
+    return !context.coversAll(other.dots);
   }
 
   public void writeTo(Output out) {
@@ -66,7 +61,7 @@ public record Digest(Context context, List<Dot> dots, Newest newest) {
     Context context = Context.readFrom(in);
     Newest newest = Newest.readFrom(in);
     List<Dot> dots = Dot.readAscending(in);
-    if (!dots.stream().allMatch(context::covers)) {
+    if (!context.coversAll(dots)) {
       throw new MalformedException(
           "invalid digest: the context does not cover the dot of a version");
     }

@@ -3,7 +3,6 @@ package aitta.core.version;
 import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -77,7 +76,9 @@ public record Dot(long writer, long counter) implements Comparable<Dot> {
   /** Writes the number of dots, then each of them. */
   static void writeAll(List<Dot> dots, Output out) {
     out.putVarint(dots.size());
-    dots.forEach(dot -> dot.writeTo(out));
+    for (int i = 0; i < dots.size(); i++) {
+      dots.get(i).writeTo(out);
+    }
   }
 
   /**
@@ -86,15 +87,15 @@ public record Dot(long writer, long counter) implements Comparable<Dot> {
    */
   static List<Dot> readAscending(Input in) {
     int count = in.getCount(9);
-    List<Dot> dots = new ArrayList<>(count);
+    Dot[] dots = new Dot[count];
     for (int i = 0; i < count; i++) {
       Dot dot = readFrom(in);
-      if (i > 0 && dots.get(i - 1).compareTo(dot) >= 0) {
+      if (i > 0 && dots[i - 1].compareTo(dot) >= 0) {
         throw new MalformedException("invalid list of dots: expected strictly ascending order");
       }
-      dots.add(dot);
+      dots[i] = dot;
     }
-    return List.copyOf(dots);
+    return List.of(dots);
   }
 
   @Override

@@ -145,7 +145,8 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
 
   /** Returns whether merging {@code other} into this state would change nothing. */
   public boolean includes(Siblings other) {
-    return digest().includes(other.digest());
+    // The first test is implied by the second, and rejects a new write without building digests.
+    return context.covers(other.context) && digest().includes(other.digest());
   }
 
   public Digest digest() {
@@ -190,7 +191,12 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
   }
 
   public boolean hasLive(long nowMillis) {
-    return versions.stream().anyMatch(version -> version.isLive(nowMillis));
+    for (Version version : versions) {
+      if (version.isLive(nowMillis)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**

@@ -126,7 +126,9 @@ public final class PeerHealth {
       ranked.add(new Ranked(node, rank + (avoided ? 1L << 32 : 0)));
     }
     ranked.sort(Comparator.comparingLong(Ranked::rank));
-    return ranked.stream().map(Ranked::node).toList();
+    List<NodeId> order = new ArrayList<>(ranked.size());
+    ranked.forEach(one -> order.add(one.node()));
+    return order;
   }
 
   /**

@@ -86,7 +86,11 @@ final class ReadCoordinator implements Coordinator {
     if (!route.isOwner(shared.self())) {
       fallbacks.add(shared.self());
     }
-    route.fallbacks().stream().filter(node -> !fallbacks.contains(node)).forEach(fallbacks::add);
+    for (NodeId node : route.fallbacks()) {
+      if (!fallbacks.contains(node)) {
+        fallbacks.add(node);
+      }
+    }
     return fallbacks;
   }
 

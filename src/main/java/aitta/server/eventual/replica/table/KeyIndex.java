@@ -122,6 +122,6 @@ public final class KeyIndex {
   private static long hash(byte[] keyRow, Digest digest) {
     Output out = new Output(keyRow.length + 128).putBytes(keyRow);
     digest.writeTo(out);
-    return ByteBuffer.wrap(Md5.start().digest(out.toBytes())).getLong();
+    return ByteBuffer.wrap(Md5.of(out.toBytes())).getLong();
   }
 }

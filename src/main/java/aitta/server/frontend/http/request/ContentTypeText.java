@@ -77,6 +77,6 @@ public final class ContentTypeText {
 
   /** Whether {@code text} is a media type with parameters. RFC 9110, section 8.3.1. */
   static boolean isMediaType(String text) {
-    return MEDIA_TYPE.matcher(text).matches();
+    return text.equals(Version.DEFAULT_TYPE) || MEDIA_TYPE.matcher(text).matches();
   }
 }

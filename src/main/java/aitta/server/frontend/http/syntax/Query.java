@@ -42,7 +42,10 @@ public final class Query {
    * Returns {@code otherwise} if it is absent or malformed.
    */
   public static Duration timeoutIn(String raw, Duration otherwise) {
-    Matcher asked = TIMEOUT.matcher(raw == null ? "" : raw);
+    if (raw == null) {
+      return otherwise;
+    }
+    Matcher asked = TIMEOUT.matcher(raw);
     Duration timeout = asked.find() ? DurationText.parse(asked.group(1)) : null;
     return timeout == null ? otherwise : timeout;
   }
