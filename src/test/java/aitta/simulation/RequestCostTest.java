@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 class RequestCostTest extends SimulationTestBase {
   private static final Key KEY = Key.of("plain", "key");
 
+  private static final Key STRONG_KEY = StrongScenarios.objects(KEY).get(0);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final long MILLI = 1_000_000;
 
@@ -43,17 +44,31 @@ class RequestCostTest extends SimulationTestBase {
   void overwriteNeedsAtMostFourMessagesIfTheCoordinatorIsAReplica() {
     // Each of the three owners needs three of these wake-ups for messages between its
     // ReplicaGuardian and its persistent actor.
-    costOf(write()).isAtMost(4, 39);
+    costOf(write(), 0).isAtMost(4, 39);
   }
 
   @Test
   void quorumReadNeedsAtMostTwoMessages() {
-    costOf(read(ConsistencyLevel.QUORUM)).isAtMost(2, 8);
+    costOf(read(ConsistencyLevel.QUORUM), 0).isAtMost(2, 8);
   }
 
   @Test
   void readFromOneReplicaNeedsNoMessagesIfTheCoordinatorIsAReplica() {
-    costOf(read(ConsistencyLevel.ONE)).isAtMost(0, 3);
+    costOf(read(ConsistencyLevel.ONE), 0).isAtMost(0, 3);
+  }
+
+  @Test
+  void strongReadAtTheLeaderNeedsOneRoundTripThatDoesNotWakeTheFollowersReplica() {
+    costOf(strongRead(), 0).isAtMost(2, 10);
+  }
+
+  @Test
+  void strongReadAtAFollowerNeedsOnlyTheRoundTripToTheLeader() {
+    costOf(strongRead(), 1).isAtMost(2, 9);
+  }
+
+  private static Request strongRead() {
+    return new Request.Read(STRONG_KEY, ConsistencyLevel.QUORUM, false, TIMEOUT);
   }
 
   private static Request write() {
@@ -75,8 +90,10 @@ class RequestCostTest extends SimulationTestBase {
   /**
    * Returns the lowest cost of several attempts, since some attempts coincide with the nodes'
    * background work.
+   *
+   * @param owner the index of the owner that receives the request; owner 0 is the Raft leader
    */
-  private static Cost costOf(Request request) {
+  private static Cost costOf(Request request, int owner) {
     Plan plan = new Plan(4, Set.of(), 3, 3, 3, List.of(KEY), List.of());
     SimulatedCluster cluster = new SimulatedCluster(world, plan, new BugHooks());
     cluster.setTrigger(new DecisionTrigger(cluster, new SimulatedFaults(cluster), action -> {}));
@@ -85,10 +102,13 @@ class RequestCostTest extends SimulationTestBase {
     Timeline timeline = world.timeline();
     try {
       timeline.runUntil(10_000 * MILLI);
-      run(cluster, write());
+      // The first request stores the key, or makes the range elect its Raft leader.
+      Request first = request.key().equals(STRONG_KEY) ? request : write();
+      cluster.ownersOf(KEY).get(owner).process().submit(first, () -> true, outcome -> {});
+      timeline.runUntil(timeline.now() + TIMEOUT.toNanos());
       List<Cost> costs = new ArrayList<>();
       for (int i = 0; i < ATTEMPTS; i++) {
-        costs.add(run(cluster, request));
+        costs.add(run(cluster, request, owner));
       }
       return new Cost(
           costs.stream().mapToLong(Cost::messages).min().getAsLong(),
@@ -99,12 +119,12 @@ class RequestCostTest extends SimulationTestBase {
     }
   }
 
-  private static Cost run(SimulatedCluster cluster, Request request) {
+  private static Cost run(SimulatedCluster cluster, Request request, int owner) {
     Timeline timeline = world.timeline();
     long sent = cluster.network().sent;
     long steps = timeline.steps();
     List<Outcome> outcomes = new ArrayList<>();
-    cluster.ownersOf(request.key()).get(0).process().submit(request, () -> true, outcomes::add);
+    cluster.ownersOf(KEY).get(owner).process().submit(request, () -> true, outcomes::add);
     timeline.runUntil(timeline.now() + WINDOW);
     assertThat(outcomes).hasSize(1).noneMatch(Outcome.QuorumNotMet.class::isInstance);
     return new Cost(cluster.network().sent - sent, timeline.steps() - steps);

@@ -154,7 +154,7 @@ final class SimulatedWiring {
             context.getSystem(),
             new Engines.Setup(SimulatedCluster::isStrong, bucket -> false, 1000, 1),
             coordination(),
-            new LeaderCache(SimulatedCluster.RANGES));
+            new LeaderCache(SimulatedCluster.RANGES, logs.states()::confirmation));
     startRepair(context);
     if (cluster.changesMembership()) {
       startMoving(context, shared);

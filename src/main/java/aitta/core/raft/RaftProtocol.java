@@ -122,6 +122,35 @@ public final class RaftProtocol {
   }
 
   /**
+   * Returns the confirmation that this replica gives its leader until the next input. The caller
+   * may use it on any thread, but must replace it after each input, before it carries out the
+   * effects.
+   *
+   * @return empty unless this replica is a follower on which a {@link Message.Confirm} would have
+   *     no effect other than the response. For example, a follower that has pinged its leader must
+   *     see the request, because the request stops its election timer
+   */
+  public Optional<Confirmation> confirmation() {
+    boolean isFollowing = role instanceof Follower follower && follower.leader() != null;
+    return isFollowing && isWhole() && wakeAt == NEVER
+        ? Optional.of(new Confirmation(state.epoch(), state.term()))
+        : Optional.empty();
+  }
+
+  /**
+   * Returns whether one follower's confirmation is enough to serve a read, in place of a {@link
+   * Fact.Read}.
+   *
+   * @param confirmation obtained from {@link #confirmation} on {@code follower} after the read
+   *     began
+   */
+  public boolean isConfirmedBy(NodeId follower, Confirmation confirmation) {
+    return nextProposalPosition().isPresent()
+        && confirmation.equals(new Confirmation(state.epoch(), state.term()))
+        && members.hasMajority(List.of(self, follower));
+  }
+
+  /**
    * Returns whether this replica may vote on the range's next set of owners, which requires an
    * entry of the current epoch on disk. Without this rule, two consecutive changes of owners could
    * lose entries that were committed before the first change.

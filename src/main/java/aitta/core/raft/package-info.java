@@ -26,6 +26,8 @@
  *       request.
  *   <li>Only one entry is in flight at a time, because the next entry is computed from the
  *       committed state.
+ *   <li>A follower may confirm the leadership for a read before the leader asks; see {@link
+ *       aitta.core.raft.Confirmation}.
  *   <li>A replica that knows a leader denies pre-votes (section 9.6) and pings that leader instead.
  *   <li>Leadership is transferred to the first owner in the range's preference list that is caught
  *       up, so that leaders are spread as evenly as ranges.

@@ -375,7 +375,7 @@ final class DataWiring {
             settings.request().fallbackAfter(),
             new CoordinatorStatistics(shared.clock()),
             ReadMemory.Budgets.of(settings.memory().readBytes())),
-        new LeaderCache(shared.owners().ranges()));
+        new LeaderCache(shared.owners().ranges(), logs.states()::confirmation));
   }
 
   /** Runs a request that originates on this node, such as one step of a deletion by prefix. */

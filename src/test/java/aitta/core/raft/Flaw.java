@@ -1,5 +1,7 @@
 package aitta.core.raft;
 
+import aitta.core.model.NodeId;
+
 /**
  * Hooks for injecting a deliberate bug into a Raft replica, its storage or a client. This base
  * class injects no bug.
@@ -35,6 +37,11 @@ class Flaw {
   /** Returns the position of the last entry that is visible to a read. */
   Position shown(RaftProtocol log) {
     return log.applied();
+  }
+
+  /** Returns whether a leader serves a forwarded read without asking for confirmations. */
+  boolean isConfirmedBy(RaftProtocol log, NodeId follower, Confirmation confirmation) {
+    return log.isConfirmedBy(follower, confirmation);
   }
 
   /** Returns whether a client retries its proposal after this notification. */

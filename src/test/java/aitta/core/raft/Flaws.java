@@ -1,5 +1,6 @@
 package aitta.core.raft;
 
+import aitta.core.model.NodeId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -16,6 +17,8 @@ final class Flaws {
     all.put("an owner acknowledges an entry after a gap", new AcknowledgesAfterGap());
     all.put("a read shows what is not decided", new ReadsUndecided());
     all.put("a leader answers reads from memory", new ReadsFromMemory());
+    all.put("a leader accepts a confirmation of another term", new AcceptsAnyTerm());
+
     all.put("an owner with a lost disk counts as a new one", new ForgetsLoss(false));
     all.put("an owner with a lost disk hears terms alone", new ForgetsLoss(true));
     all.put("an owner with an older disk counts as before", new ForgetsPromises());
@@ -80,6 +83,13 @@ final class Flaws {
     @Override
     Position shown(RaftProtocol log) {
       return log.entries.last();
+    }
+  }
+
+  private static final class AcceptsAnyTerm extends Flaw {
+    @Override
+    boolean isConfirmedBy(RaftProtocol log, NodeId follower, Confirmation confirmation) {
+      return log.isConfirmedBy(follower, new Confirmation(confirmation.epoch(), log.state.term()));
     }
   }
 

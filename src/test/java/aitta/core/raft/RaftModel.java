@@ -29,6 +29,12 @@ final class RaftModel {
    */
   record PendingRead(int node, long number, long seen) {}
 
+  /**
+   * A read that a follower has forwarded with its confirmation. It may reach any node at any later
+   * time.
+   */
+  private record ForwardedRead(Confirmation confirmation, PendingRead read) {}
+
   final RaftProtocol[] logs;
   final StoredLog[] disks;
   final Write[] writes;
@@ -47,6 +53,7 @@ final class RaftModel {
   private final boolean[][] cut;
   private final RaftSafetyChecker promises;
   private final List<PendingRead> reads;
+  private final ForwardedRead[] forwarded; // the latest read that each node could have forwarded
   private final RandomGenerator random;
   private final Flaw flaw;
   private final Members[] known; // each node's configuration; null if it has no replica
@@ -79,6 +86,7 @@ final class RaftModel {
     cut = new boolean[owners][owners];
     promises = new RaftSafetyChecker();
     reads = new ArrayList<>();
+    forwarded = new ForwardedRead[owners];
     Arrays.fill(disks, StoredLog.EMPTY);
     known = new Members[owners];
     newest = new Members(1, names(first), List.of());
@@ -104,6 +112,7 @@ final class RaftModel {
     cut = Arrays.stream(other.cut).map(boolean[]::clone).toArray(boolean[][]::new);
     promises = new RaftSafetyChecker(other.promises);
     reads = new ArrayList<>(other.reads);
+    forwarded = other.forwarded.clone();
     proposals = other.proposals;
     readNumber = other.readNumber;
     now = other.now;
@@ -339,6 +348,30 @@ final class RaftModel {
     effects.notifications().forEach(notification -> answered(node, notification));
     logs[node].nextProposalPosition().ifPresent(position -> proposalPositions[node] = position);
     promises.check(node, logs);
+    checkForwardedReads();
+  }
+
+  /**
+   * Lets every follower forward a read now, and checks that no leader would serve a forwarded read
+   * from a stale state.
+   */
+  private void checkForwardedReads() {
+    for (int node = 0; node < logs.length; node++) {
+      Confirmation confirmation =
+          logs[node] == null ? null : logs[node].confirmation().orElse(null);
+      if (confirmation != null) {
+        forwarded[node] = new ForwardedRead(confirmation, new PendingRead(node, 0, promises.seen));
+      }
+      ForwardedRead latest = forwarded[node];
+      for (RaftProtocol log : logs) {
+        if (latest != null
+            && log != null
+            && log.role instanceof Leader
+            && flaw.isConfirmedBy(log, name(node), latest.confirmation())) {
+          RaftSafetyChecker.checkFresh(latest.read(), log.applied());
+        }
+      }
+    }
   }
 
   private void answered(int node, Effects.Notification notification) {

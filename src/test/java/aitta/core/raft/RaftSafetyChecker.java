@@ -74,8 +74,12 @@ final class RaftSafetyChecker {
     seen = Math.max(seen, index);
   }
 
-  void read(RaftModel.PendingRead read, Position last) {
+  static void checkFresh(RaftModel.PendingRead read, Position last) {
     expect(last.index() >= read.seen(), "stale read: %s was served at %s", read, last);
+  }
+
+  void read(RaftModel.PendingRead read, Position last) {
+    checkFresh(read, last);
     answered(last.index());
     if (last.index() > chain.size()) {
       shown.put(last.index(), last);

@@ -99,6 +99,7 @@ public final class PeerFormat {
       out.putByte(fetch.full() ? 1 : 0);
     } else if (message instanceof PeerMessage.ForwardToLeader ask) {
       RequestFormat.write(ask.request(), start(out, 8, ask).putVarint(ask.range()));
+      RequestFormat.writeConfirmation(ask.confirmation(), out);
     } else if (message instanceof PeerMessage.RaftPayload raftPayload) {
       start(out, 9, raftPayload).putVarint(raftPayload.range()).putBytes(raftPayload.message());
     } else {
@@ -209,7 +210,8 @@ public final class PeerFormat {
       case 7:
         return new PeerMessage.FetchContext(id, readKey(in), intOf(in.optional()));
       case 8:
-        return new PeerMessage.ForwardToLeader(id, intOf(in), RequestFormat.read(in));
+        return new PeerMessage.ForwardToLeader(
+            id, intOf(in), RequestFormat.read(in), RequestFormat.readConfirmation(in));
       case 9:
         return new PeerMessage.RaftPayload(id, intOf(in), in.getBytes());
       default:

@@ -5,9 +5,11 @@ import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
 import aitta.core.model.Key;
 import aitta.core.quorum.Request;
+import aitta.core.raft.Confirmation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the requests that are forwarded to the leader of a range. The encoding is a kind byte
@@ -85,6 +87,21 @@ final class RequestFormat {
       throw new MalformedException("unknown kind of forwarded request: " + kind);
     }
     return ColdFormat.RECORDS.decode(in.getBytes(), KINDS.get(kind));
+  }
+
+  /** Writes a flag byte, followed by the confirmation if there is one. */
+  static void writeConfirmation(@Nullable Confirmation confirmation, Output out) {
+    if (confirmation == null) {
+      out.putByte(0);
+    } else {
+      out.putByte(1).putVarint(confirmation.epoch()).putVarint(confirmation.term());
+    }
+  }
+
+  /** Reads the optional confirmation that follows a request. */
+  static @Nullable Confirmation readConfirmation(Input in) {
+    boolean isPresent = in.remaining() > 0 && in.getByte() == 1;
+    return isPresent ? new Confirmation((int) in.getVarint(), in.getVarint()) : null;
   }
 
   private static void write(Request.Waiter waiter, Output out) {

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Executes client requests on the leader of a range. Queued requests run serially, and each sees
  * the changes of the earlier ones. The responses of a batch are sent together: after the entry with
- * its changes is committed or, if nothing changed, after a majority has confirmed the leadership.
+ * its changes is committed or, if nothing changed, after a majority has confirmed the leadership. A
+ * forwarded read may bring that confirmation with it.
  *
  * <p>A long-running request moves to its own thread. Later requests wait for it until their
  * deadlines.
@@ -69,6 +70,12 @@ public final class LeaderExecution {
   public interface Host {
     /** Returns whether the local disk is full. May be called on any thread. */
     boolean isDiskFull();
+
+    /**
+     * Returns whether the sender of a read has already confirmed this leader, and forms a majority
+     * with it.
+     */
+    boolean isConfirmed(LeaderRequest request);
 
     /**
      * Returns a new id for a Raft term in which this node leads. Change feed cursors contain this
@@ -377,11 +384,11 @@ public final class LeaderExecution {
     if (cleaning.isDue() && (answers.isEmpty() || !entry.isEmpty())) {
       cleaning.run(objects);
     }
-    if (entry.isEmpty() && answers.isEmpty()) {
-      return null;
-    }
     if (entry.isEmpty()) {
-      return new ConfirmLeadership(pending.holdUntilConfirmed(answers));
+      List<PendingResponse> unconfirmed = pending.sendIf(host::isConfirmed, answers);
+      return unconfirmed.isEmpty()
+          ? null
+          : new ConfirmLeadership(pending.holdUntilConfirmed(unconfirmed));
     }
     if (position.term() != termOfChanges) {
       termOfChanges = position.term();

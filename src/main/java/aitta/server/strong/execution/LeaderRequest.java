@@ -3,25 +3,40 @@ package aitta.server.strong.execution;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
+import aitta.core.raft.Confirmation;
 import aitta.core.strong.request.RequestExecutor;
 import aitta.core.version.ClientContext;
 import aitta.server.cluster.peer.message.PeerMessage;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request that only the leader of its range may execute.
  *
  * @param id correlates the response; {@code replyTo} is shared by many requests
  * @param from the requesting node; null for the replica's own reads
+ * @param confirmation given by the requesting node after the read began; null for a write, or if
+ *     that node does not follow the leader
  * @param deadlineNanos on this node's monotonic clock; the sender does not wait beyond it
  */
 public record LeaderRequest(
     long id,
     NodeId from,
     Request request,
+    @Nullable Confirmation confirmation,
     long deadlineNanos,
     ActorRef<PeerMessage.PeerResponse> replyTo) {
+  /** Creates a request without a confirmation. */
+  public LeaderRequest(
+      long id,
+      NodeId from,
+      Request request,
+      long deadlineNanos,
+      ActorRef<PeerMessage.PeerResponse> replyTo) {
+    this(id, from, request, null, deadlineNanos, replyTo);
+  }
+
   public boolean isLate(long nowNanos) {
     return nowNanos - deadlineNanos >= 0;
   }

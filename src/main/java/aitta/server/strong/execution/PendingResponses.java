@@ -6,9 +6,11 @@ import aitta.core.raft.Position;
 import aitta.core.strong.request.RequestExecutor;
 import aitta.core.strong.row.Notice;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 
 /**
  * Holds a leader's responses until they are safe to send: until their entry is committed or, for
@@ -65,6 +67,20 @@ public final class PendingResponses {
     return lastRead;
   }
 
+  /** Sends the responses whose requests are already confirmed, and returns the other responses. */
+  List<PendingResponse> sendIf(
+      Predicate<LeaderRequest> isConfirmed, List<PendingResponse> answers) {
+    List<PendingResponse> others = new ArrayList<>();
+    for (PendingResponse answer : answers) {
+      if (isConfirmed.test(answer.request())) {
+        send(answer);
+      } else {
+        others.add(answer);
+      }
+    }
+    return others;
+  }
+
   /**
    * Holds responses until the entry at {@code at} is committed.
    *
@@ -80,7 +96,7 @@ public final class PendingResponses {
   public void decided(Position at) {
     if (at.equals(proposedAt)) {
       proposedAt = null;
-      tell(decided);
+      decided.forEach(this::send);
       executor.publish(ended, () -> {});
       decided = List.of();
     }
@@ -92,14 +108,12 @@ public final class PendingResponses {
    */
   public void confirmed(long read) {
     while (!reading.isEmpty() && reading.peek().read() <= read) {
-      tell(reading.remove().answers());
+      reading.remove().answers().forEach(this::send);
     }
   }
 
-  private void tell(List<PendingResponse> answers) {
-    for (PendingResponse answer : answers) {
-      executor.publish(answer.notices(), () -> answer.request().respond(answer.outcome()));
-    }
+  private void send(PendingResponse answer) {
+    executor.publish(answer.notices(), () -> answer.request().respond(answer.outcome()));
   }
 
   /**

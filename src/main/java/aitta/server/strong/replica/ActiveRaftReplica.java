@@ -325,6 +325,8 @@ final class ActiveRaftReplica {
   private void step(Fact fact) {
     boolean wasWhole = raft.isWhole();
     Effects effects = raft.on(fact, nowMillis());
+    // An outdated confirmation must be withdrawn before any node can learn of a newer term.
+    setup.states().noteConfirmation(range, raft.confirmation().orElse(null));
     if (!wasWhole && raft.isWhole()) {
       // The table is complete again, possibly because an operator accepted data loss. Cancel the
       // transfer, so that no late snapshot chunk overwrites the table.
@@ -548,6 +550,7 @@ final class ActiveRaftReplica {
    * still commit an entry that this replica has proposed.
    */
   void close() {
+    setup.states().noteConfirmation(range, null);
     pending.fail();
     execution.fail();
     awaitingLeadership.values().forEach(RaftReplica::refuse);
@@ -563,6 +566,12 @@ final class ActiveRaftReplica {
     @Override
     public boolean isDiskFull() {
       return setup.capacity().isDiskFull();
+    }
+
+    @Override
+    public boolean isConfirmed(LeaderRequest request) {
+      return request.confirmation() != null
+          && raft.isConfirmedBy(request.from(), request.confirmation());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package aitta.server.strong.replica;
 
 import aitta.core.model.NodeId;
+import aitta.core.raft.Confirmation;
 import aitta.core.raft.Message;
 import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
@@ -189,14 +190,11 @@ public record RaftRouter(
       ActorRef<PeerMessage.PeerResponse> replyTo) {
     if (peerRequest instanceof PeerMessage.ForwardToLeader ask) {
       LeaderRequest request =
-          new LeaderRequest(ask.id(), from, ask.request(), deadlineNanos, replyTo);
+          new LeaderRequest(
+              ask.id(), from, ask.request(), ask.confirmation(), deadlineNanos, replyTo);
       tell(ask.range(), new RaftReplica.Execute(request));
     } else if (peerRequest instanceof PeerMessage.RaftPayload raft) {
-      Message message = RaftFormat.decodeMessage(raft.message());
-      if (message.body() == Message.Signal.NEWER_TERM) {
-        states().noteDecided(raft.range(), message.epoch());
-      }
-      tell(raft.range(), new RaftReplica.RaftMessage(from, message));
+      deliver(from, raft.range(), RaftFormat.decodeMessage(raft.message()));
     } else if (peerRequest instanceof PeerMessage.FetchObjects fetch) {
       tell(fetch.range(), new RaftReplica.FetchSnapshotChunk(from, fetch, replyTo));
     } else if (peerRequest instanceof PeerMessage.LeaderSuspected suspicion) {
@@ -207,6 +205,23 @@ public record RaftRouter(
       return false;
     }
     return true;
+  }
+
+  /**
+   * Passes a Raft message to its replica. A request to confirm the current leader is answered here
+   * instead, because waking the replica would cost more than the rest of the confirmation.
+   */
+  private void deliver(NodeId from, int range, Message message) {
+    Confirmation confirmation = states().confirmation(range);
+    if (confirmation != null && confirmation.isRequestedBy(message)) {
+      byte[] response = RaftFormat.encode(confirmation.responseTo(message));
+      setup.peers().ask(from, new PeerMessage.RaftPayload(0, range, response), 0);
+      return;
+    }
+    if (message.body() == Message.Signal.NEWER_TERM) {
+      states().noteDecided(range, message.epoch());
+    }
+    tell(range, new RaftReplica.RaftMessage(from, message));
   }
 
   /** Sends a command to the replica of a range, and starts the replica if necessary. */

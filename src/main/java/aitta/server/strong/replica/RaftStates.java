@@ -1,12 +1,14 @@
 package aitta.server.strong.replica;
 
 import aitta.core.model.NodeId;
+import aitta.core.raft.Confirmation;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Status that a node shares with its Raft replicas without actor messages: the replicas publish
@@ -22,6 +24,7 @@ public final class RaftStates {
   private final Set<Integer> waiting = ConcurrentHashMap.newKeySet();
   private final Set<Integer> damaged = ConcurrentHashMap.newKeySet();
   private final Set<Integer> opened = ConcurrentHashMap.newKeySet();
+  private final Map<Integer, Confirmation> confirmations = new ConcurrentHashMap<>();
   private volatile Set<NodeId> reachable = Set.of();
 
   void reach(Set<NodeId> nodes) {
@@ -54,6 +57,20 @@ public final class RaftStates {
     } else {
       waiting.remove(range);
     }
+  }
+
+  /** Publishes the confirmation that a replica gives its leader, or withdraws it with null. */
+  void noteConfirmation(int range, @Nullable Confirmation confirmation) {
+    if (confirmation == null) {
+      confirmations.remove(range);
+    } else {
+      confirmations.put(range, confirmation);
+    }
+  }
+
+  /** Returns the confirmation that this node's replica of a range gives its leader now, or null. */
+  public @Nullable Confirmation confirmation(int range) {
+    return confirmations.get(range);
   }
 
   /** Records whether this node holds the only copy of a range and that copy is damaged. */

@@ -2,10 +2,13 @@ package aitta.server.strong.routing;
 
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Request.DedupId;
+import aitta.core.raft.Confirmation;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Caches the last known Raft leader of each range, and allocates the {@link DedupId} ids that
@@ -13,13 +16,28 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
  */
 public final class LeaderCache {
   private final AtomicReferenceArray<NodeId> leaders;
+  private final IntFunction<@Nullable Confirmation> confirmations;
   private final long node = ThreadLocalRandom.current().nextLong();
   private final AtomicInteger slotCount = new AtomicInteger();
   private final ConcurrentLinkedDeque<DedupId> free =
       new ConcurrentLinkedDeque<>(); // most recently used first
 
-  public LeaderCache(int ranges) {
-    leaders = new AtomicReferenceArray<>(ranges);
+  /**
+   * Creates an empty cache.
+   *
+   * @param confirmations returns the confirmation that this node's replica of a range gives its
+   *     leader now, or null
+   */
+  public LeaderCache(int ranges, IntFunction<@Nullable Confirmation> confirmations) {
+    this.leaders = new AtomicReferenceArray<>(ranges);
+    this.confirmations = confirmations;
+  }
+
+  /**
+   * Returns this node's current confirmation of a range's leader, or null. It must not be cached.
+   */
+  @Nullable Confirmation confirmation(int range) {
+    return confirmations.apply(range);
   }
 
   /** Returns the cached leader of a range, or null if it is unknown. */

@@ -3,6 +3,7 @@ package aitta.server.strong.routing;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
+import aitta.core.raft.Confirmation;
 import aitta.core.ring.Route;
 import aitta.core.strong.request.RequestExecutor;
 import aitta.server.cluster.peer.message.PeerMessage;
@@ -110,7 +111,10 @@ final class LeaderCoordinator implements Coordinator {
     int budget = running.millisUntil(deadlineNanos);
     Request sent =
         isRepeatedChange() ? ((Request.RunCommands) request).at(dedupId().repeated()) : request;
-    PeerMessage.ForwardToLeader message = new PeerMessage.ForwardToLeader(id, route.range(), sent);
+    Confirmation confirmation =
+        request.isRead() ? shared.leaders().confirmation(route.range()) : null;
+    PeerMessage.ForwardToLeader message =
+        new PeerMessage.ForwardToLeader(id, route.range(), sent, confirmation);
     if (request instanceof Request.RunCommands commands && commands.waiter() != null) {
       // The leader later wakes a blocked client by sending a second response to the same replyTo,
       // under an id that BlockingCommandTracker has registered with Peers. So the request must go

@@ -12,6 +12,7 @@ import aitta.core.quorum.PartOrder;
 import aitta.core.quorum.PartPage;
 import aitta.core.quorum.PartRange;
 import aitta.core.quorum.Request;
+import aitta.core.raft.Confirmation;
 import aitta.core.ring.Acceptor;
 import aitta.core.ring.AcceptorState;
 import aitta.core.ring.AcceptorState.AcceptedReplicaSet;
@@ -171,6 +172,13 @@ final class MessageSamples {
         "ask-leader-read",
         new PeerMessage.ForwardToLeader(
             37, 17, new Request.Read(KEY, ConsistencyLevel.ONE, true, time)));
+    all.put(
+        "ask-leader-confirmed",
+        new PeerMessage.ForwardToLeader(
+            37,
+            17,
+            new Request.RunCommands(KEY, new byte[] {6, 7}, true, time),
+            new Confirmation(2, 300)));
     PartRange range = new PartRange(PartOrder.HIGHEST, new byte[] {7}, new byte[0], 10);
     all.put(
         "ask-leader-parts",

@@ -159,7 +159,7 @@ final class FakeReplicas implements AutoCloseable {
               fallbackAfter,
               new CoordinatorStatistics(clock),
               reads);
-      leaders = new LeaderCache(1);
+      leaders = new LeaderCache(1, range -> null);
       admission = new Admission(maxRunning);
       RequestActor.Setup setup =
           new RequestActor.Setup(peers, clock, shared.statistics(), admission, bucket -> isOpen);

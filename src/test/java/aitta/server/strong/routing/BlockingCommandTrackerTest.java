@@ -44,7 +44,7 @@ class BlockingCommandTrackerTest {
           (from, peerRequest, deadline, reply) -> {},
           (to, envelope) -> true,
           DirectRef::of);
-  private final LeaderCache leaders = new LeaderCache(1);
+  private final LeaderCache leaders = new LeaderCache(1, range -> null);
   private final TestProbe<RequestActor.Command> router = kit.createTestProbe();
   private final BlockingQueue<Outcome> answers = new LinkedBlockingQueue<>();
   private volatile Set<NodeId> reachable = Set.of(SELF, LEADER);

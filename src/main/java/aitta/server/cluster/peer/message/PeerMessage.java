@@ -4,11 +4,13 @@ import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
+import aitta.core.raft.Confirmation;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Digest;
 import aitta.core.version.Siblings;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request or response between nodes. The requesting node assigns the {@code id}; an id of 0 means
@@ -284,8 +286,17 @@ public sealed interface PeerMessage {
    */
   record RaftPayload(long id, int range, byte[] message) implements PeerRequest {}
 
-  /** Forwards a client's request to the leader of a range. The response is {@link Forwarded}. */
-  record ForwardToLeader(long id, int range, Request request) implements PeerRequest {}
+  /**
+   * Forwards a client's request to the leader of a range. The response is {@link Forwarded}.
+   *
+   * @param confirmation accompanies a read if the sender follows the leader; otherwise null
+   */
+  record ForwardToLeader(long id, int range, Request request, @Nullable Confirmation confirmation)
+      implements PeerRequest {
+    public ForwardToLeader(long id, int range, Request request) {
+      this(id, range, request, null);
+    }
+  }
 
   /**
    * Reports that the leader of a range did not respond to the sender's request in time. There is no
