@@ -112,6 +112,9 @@ record Leader(
     raft.add(content);
     // The append that carries the new entry also announces the commit index.
     with(raft, raft.lastApplied, null);
+    if (!isAwaiting(raft)) {
+      raft.wakeAt = RaftProtocol.NEVER; // The timer was set only for that announcement.
+    }
   }
 
   void read(RaftProtocol raft, long number) {
@@ -299,11 +302,16 @@ record Leader(
     return !raft.isUnreachable(id) && (peers.get(id).isAwaitingResponse() || reads.lacks(id));
   }
 
-  private void setTimer(RaftProtocol raft) {
+  private boolean isAwaiting(RaftProtocol raft) {
     boolean isAwaiting = transferTarget != null;
     for (NodeId id : peers.keySet()) {
       isAwaiting |= awaits(raft, id);
     }
+    return isAwaiting;
+  }
+
+  private void setTimer(RaftProtocol raft) {
+    boolean isAwaiting = isAwaiting(raft);
     if (!isAwaiting && announcedCommitIndex == raft.lastApplied) {
       raft.wakeAt = RaftProtocol.NEVER;
     } else if (raft.wakeAt == RaftProtocol.NEVER) {

@@ -2,6 +2,7 @@ package aitta.core.strong.request;
 
 import aitta.core.strong.ChangeIndex;
 import aitta.core.strong.ObjectStore;
+import aitta.core.strong.row.EntryEffects;
 import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Rows.Row;
 import aitta.core.strong.row.Scan;
@@ -18,6 +19,23 @@ public final class Cleaner {
   public Cleaner(ObjectStore store) {
     this.store = store;
     this.rows = store.rows();
+  }
+
+  /**
+   * Returns whether a log entry adds work for a cleaner: an expiry time, a deletion or orphaned
+   * fields.
+   */
+  public static boolean isNeededAfter(EntryEffects effects) {
+    for (Row row : effects.rows()) {
+      boolean isWork =
+          row.startsWith(Layout.TIMES)
+              || row.startsWith(Layout.DELETED_LAST)
+              || row.startsWith(Layout.ORPHANED);
+      if (isWork && row.value() != null) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**

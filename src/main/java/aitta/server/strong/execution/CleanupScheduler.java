@@ -2,15 +2,18 @@ package aitta.server.strong.execution;
 
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.request.Cleaner;
+import aitta.core.strong.row.EntryEffects;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Schedules the leader's cleanup work: deleting expired objects, the leftover fields of deleted
  * objects, and old records of deletes. The work is done in bounded batches, one per Raft entry,
  * with a pause between batches.
  *
- * <p>A range is checked shortly after a change and when its next object expires; an idle range
- * costs nothing. Followers run the same timers, so that a new leader starts with any overdue work.
+ * <p>A range is checked shortly after a change that leaves something to delete, and when its next
+ * object expires. Other ranges cost nothing. Followers run the same timers, so that a new leader
+ * starts with any overdue work.
  */
 public final class CleanupScheduler {
   /**
@@ -28,6 +31,7 @@ public final class CleanupScheduler {
 
   private final long graceMillis;
   private final LongConsumer startTimer;
+  private long nextMillis = ObjectStore.NEVER; // when work is due, according to the last check
   private boolean isDue;
   private boolean isSoon; // whether the timer is set to fire within CHECK_DELAY_MILLIS
 
@@ -44,14 +48,22 @@ public final class CleanupScheduler {
   }
 
   /**
-   * Schedules a check after an entry was committed, because the entry may have left something to
-   * delete.
+   * Schedules a check if a committed entry may have left something to delete. A check is also
+   * scheduled if the entry's timestamp shows that the timer is late, as it is after the wall clock
+   * has jumped forward.
+   *
+   * @param effects null for the no-op entry of a new leader, which does not know what is due
    */
-  void changed() {
-    if (!isSoon) {
+  void committed(@Nullable EntryEffects effects) {
+    if (!isSoon
+        && (effects == null || isOverdue(effects.millis()) || Cleaner.isNeededAfter(effects))) {
       isSoon = true;
       startTimer.accept(CHECK_DELAY_MILLIS);
     }
+  }
+
+  private boolean isOverdue(long logMillis) {
+    return nextMillis != ObjectStore.NEVER && nextMillis <= logMillis;
   }
 
   void wake() {
@@ -70,12 +82,12 @@ public final class CleanupScheduler {
     boolean hasMore = cleaner.expire(MAX_ROWS);
     hasMore |= cleaner.clear(MAX_ROWS);
     hasMore |= cleaner.forget(graceMillis, MAX_ROWS);
-    long next = cleaner.nextCleanupMillis(graceMillis);
+    nextMillis = cleaner.nextCleanupMillis(graceMillis);
     if (hasMore) {
       isSoon = true;
       startTimer.accept(PAUSE_MILLIS);
-    } else if (next != ObjectStore.NEVER && !isSoon) {
-      long sleep = Math.max(PAUSE_MILLIS, next - objects.millis());
+    } else if (nextMillis != ObjectStore.NEVER && !isSoon) {
+      long sleep = Math.max(PAUSE_MILLIS, nextMillis - objects.millis());
       startTimer.accept(Math.min(MAX_SLEEP_MILLIS, sleep));
     }
   }

@@ -455,9 +455,9 @@ public final class LeaderExecution {
     cleaning.wake();
   }
 
-  /** Schedules a cleanup check after an entry has been committed. */
-  public void onCommitted() {
-    cleaning.changed();
+  /** See {@link CleanupScheduler#committed}. */
+  public void onCommitted(@Nullable EntryEffects effects) {
+    cleaning.committed(effects);
   }
 
   /**

@@ -89,6 +89,12 @@ final class ActiveRaftReplica {
 
   private static final long HAND_OVER_MILLIS = 2_000;
 
+  /**
+   * How early the protocol's timer may fire. Moving the timer is cheaper than waking the actor, but
+   * not if it is moved for every entry of a busy range.
+   */
+  private static final long TICK_SLACK_MILLIS = 20;
+
   /** A dummy read that only serves to have a majority confirm the leadership. */
   private static final Request ANY_READ =
       new Request.Read(Key.of("any", "any"), ConsistencyLevel.ONE, false, Duration.ZERO);
@@ -341,9 +347,18 @@ final class ActiveRaftReplica {
     setup.statistics().committed(effects.committed().size());
     effects.committed().forEach(this::onCommitted);
     effects.notifications().forEach(this::onAnswer);
-    // The timer is only ever moved earlier, because an early tick is harmless.
-    if (effects.wakeAtMillis() < tickAtMillis) {
-      tickAtMillis = effects.wakeAtMillis();
+    setTick(effects.wakeAtMillis());
+  }
+
+  /**
+   * Sets the protocol's timer. An early tick is harmless, so the timer is never cancelled, and is
+   * moved later only in large steps.
+   */
+  private void setTick(long atMillis) {
+    boolean isMuchLater =
+        atMillis != RaftProtocol.NEVER && atMillis - TICK_SLACK_MILLIS > tickAtMillis;
+    if (atMillis < tickAtMillis || isMuchLater) {
+      tickAtMillis = atMillis;
       startTimer(Timeout.RAFT_TICK, Math.max(0, tickAtMillis - nowMillis()));
     }
   }
@@ -372,7 +387,7 @@ final class ActiveRaftReplica {
         }
       }
     }
-    execution.onCommitted();
+    execution.onCommitted(changes);
     pending.decided(entry.at());
   }
 
