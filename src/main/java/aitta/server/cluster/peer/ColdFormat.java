@@ -168,10 +168,10 @@ public final class ColdFormat {
   private ColdFormat() {}
 
   static boolean has(PeerMessage message) {
-    boolean ofCommands =
+    boolean isCompact =
         message instanceof PeerMessage.Forwarded forwarded
-            && forwarded.outcome() instanceof Outcome.CommandsDone;
-    return !ofCommands && TYPES.contains(message.getClass());
+            && PeerFormat.isCompact(forwarded.outcome());
+    return !isCompact && TYPES.contains(message.getClass());
   }
 
   static byte[] encode(PeerMessage message) {

@@ -10,6 +10,7 @@ import aitta.core.quorum.Outcome;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Context;
 import aitta.core.version.Digest;
+import aitta.core.version.Dot;
 import aitta.core.version.SiblingsFormat;
 import aitta.server.cluster.peer.message.PeerMessage;
 import java.nio.ByteBuffer;
@@ -111,8 +112,7 @@ public final class PeerFormat {
 
   private static void writeReply(PeerMessage.PeerResponse message, Output out) {
     if (message instanceof PeerMessage.Forwarded forwarded) {
-      Outcome.CommandsDone done = (Outcome.CommandsDone) forwarded.outcome();
-      start(out, 74, forwarded).putBytes(done.reply());
+      writeForwarded(forwarded, out);
     } else if (message instanceof PeerMessage.DataReply data) {
       SiblingsFormat.write(data.siblings(), start(out, 65, data));
       out.putByte(data.caughtUp() ? 1 : 0);
@@ -134,6 +134,26 @@ public final class PeerFormat {
       writeContext(inProgress.made(), start(out, 72, inProgress).putVarint(inProgress.proceedId()));
     } else {
       start(out, 71, message); // PeerMessage.Proceed, which has only an id
+    }
+  }
+
+  /** Returns whether a forwarded outcome is frequent enough to have a compact format. */
+  static boolean isCompact(Outcome outcome) {
+    return outcome instanceof Outcome.CommandsDone
+        || outcome instanceof Outcome.ReadDone
+        || outcome instanceof Outcome.WriteDone done && !done.seen().abbreviated();
+  }
+
+  private static void writeForwarded(PeerMessage.Forwarded forwarded, Output out) {
+    if (forwarded.outcome() instanceof Outcome.ReadDone done) {
+      SiblingsFormat.write(done.siblings(), start(out, 75, forwarded));
+      out.putVarint(done.answered()).putVarint(done.n()).putByte(done.hasFields() ? 1 : 0);
+    } else if (forwarded.outcome() instanceof Outcome.WriteDone done) {
+      SiblingsFormat.write(done.siblings(), start(out, 76, forwarded));
+      done.dot().writeTo(out);
+      writeContext(done.seen(), out).putVarint(done.answered()).putVarint(done.n());
+    } else {
+      start(out, 74, forwarded).putBytes(((Outcome.CommandsDone) forwarded.outcome()).reply());
     }
   }
 
@@ -244,6 +264,15 @@ public final class PeerFormat {
         return new PeerMessage.InProgress(id, in.getVarint(), readContext(in));
       case 74:
         return new PeerMessage.Forwarded(id, new Outcome.CommandsDone(in.getBytes()));
+      case 75:
+        return new PeerMessage.Forwarded(
+            id,
+            new Outcome.ReadDone(SiblingsFormat.read(in), intOf(in), intOf(in), in.getByte() == 1));
+      case 76:
+        return new PeerMessage.Forwarded(
+            id,
+            new Outcome.WriteDone(
+                SiblingsFormat.read(in), Dot.readFrom(in), readContext(in), intOf(in), intOf(in)));
       default:
         throw new MalformedException("unknown response kind " + kind);
     }

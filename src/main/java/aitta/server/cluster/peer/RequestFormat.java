@@ -4,6 +4,7 @@ import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
 import aitta.core.model.Key;
+import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Request;
 import aitta.core.raft.Confirmation;
 import java.time.Duration;
@@ -13,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the requests that are forwarded to the leader of a range. The encoding is a kind byte
- * followed by the request in {@link ColdFormat}. Redis commands, which are frequent, and batches of
- * requests use a compact field-by-field encoding instead.
+ * followed by the request in {@link ColdFormat}. The frequent requests (Redis commands, reads and
+ * unconditional overwrites) and batches of requests use a cheaper field-by-field encoding instead.
  */
 final class RequestFormat {
   private static final List<Class<? extends Request>> KINDS =
@@ -25,6 +26,8 @@ final class RequestFormat {
   private static final int BLOCKING = 18; // Redis commands that may block, such as BLPOP
   // The request kind for Redis commands that carry a deduplication id, so that they can be retried.
   private static final int RETRIABLE = 19;
+  private static final int VALUE_READ = 20;
+  private static final int OVERWRITE = 21;
 
   // Whether the commands write, only read, or are a retry of a write.
   private static final int CHANGE = 0;
@@ -47,6 +50,10 @@ final class RequestFormat {
         out.putLong(run.dedupId().node()).putVarint(run.dedupId().number());
         out.putVarint(run.dedupId().sequence());
       }
+    } else if (request instanceof Request.Read read) {
+      writeValueRead(read, out.putByte(VALUE_READ));
+    } else if (request instanceof Request.Write write && isOverwrite(write)) {
+      writeOverwrite(write, out.putByte(OVERWRITE));
     } else if (request instanceof Request.Batch several) {
       out.putByte(BATCH).putVarint(several.timeout().toMillis());
       out.putVarint(several.requests().size());
@@ -72,6 +79,12 @@ final class RequestFormat {
               : null;
       return new Request.RunCommands(key, commands, what == READ, timeout, waiter, dedupId);
     }
+    if (kind == VALUE_READ) {
+      return readValueRead(in);
+    }
+    if (kind == OVERWRITE) {
+      return readOverwrite(in);
+    }
     if (kind == BATCH) {
       Duration timeout = Duration.ofMillis(in.getVarint());
       List<Request> requests = new ArrayList<>();
@@ -87,6 +100,68 @@ final class RequestFormat {
       throw new MalformedException("unknown kind of forwarded request: " + kind);
     }
     return ColdFormat.RECORDS.decode(in.getBytes(), KINDS.get(kind));
+  }
+
+  private static void writeValueRead(Request.Read read, Output out) {
+    PeerFormat.writeKey(read.key(), out).putByte(read.r().number()).putByte(read.strict() ? 1 : 0);
+    out.putVarint(read.timeout().toMillis()).endRecord();
+  }
+
+  private static Request.Read readValueRead(Input in) {
+    Request.Read read =
+        new Request.Read(
+            PeerFormat.readKey(in),
+            readLevel(in),
+            in.getByte() == 1,
+            Duration.ofMillis(in.getVarint()));
+    in.endRecord();
+    return read;
+  }
+
+  private static boolean isOverwrite(Request.Write write) {
+    return write.replacesAll()
+        && write.precondition() == null
+        && write.content() != null
+        && !write.content().isPresent();
+  }
+
+  private static void writeOverwrite(Request.Write write, Output out) {
+    Request.Content content = write.content();
+    out.putBytes(content.value())
+        .putString(content.contentType())
+        .putString(content.contentEncoding());
+    out.putVarint(content.expiresAtMillis()).putVarint(content.ttlMillis());
+    PeerFormat.writeKey(write.key(), out).putByte(write.w().number());
+    out.putByte(write.strict() ? 1 : 0).putByte(write.latest() ? 1 : 0);
+    out.putVarint(write.timeout().toMillis()).putString(write.id()).endRecord();
+  }
+
+  private static Request.Write readOverwrite(Input in) {
+    Request.Content content =
+        new Request.Content(
+            in.getBytes(),
+            in.getString(),
+            in.getString(),
+            in.getVarint(),
+            Request.Content.Use.GIVEN,
+            in.getVarint());
+    Request.Write write =
+        new Request.Write(
+            PeerFormat.readKey(in),
+            content,
+            Request.Supersedes.AllKnown.INSTANCE,
+            null,
+            readLevel(in),
+            in.getByte() == 1,
+            in.getByte() == 1,
+            Duration.ofMillis(in.getVarint()),
+            in.getString());
+    in.endRecord();
+    return write;
+  }
+
+  private static ConsistencyLevel readLevel(Input in) {
+    return new ConsistencyLevel((byte) in.getByte());
   }
 
   /** Writes a flag byte, followed by the confirmation if there is one. */

@@ -207,6 +207,23 @@ final class MessageSamples {
             37,
             17,
             new Request.RunCommands(KEY, new byte[] {6, 7}, false, time).at(place.repeated())));
+    Request.Content content =
+        new Request.Content(new byte[] {6, 7}, "text/plain", "gzip", 0).withTtl(time, 9_000);
+    all.put(
+        "ask-leader-overwrite",
+        new PeerMessage.ForwardToLeader(
+            37,
+            17,
+            new Request.Write(
+                KEY,
+                content,
+                Request.Supersedes.AllKnown.INSTANCE,
+                null,
+                ConsistencyLevel.QUORUM,
+                true,
+                false,
+                time,
+                "id-1")));
     Request.Supersedes restored = new Request.Supersedes.Restored(new Dot(-5, 7), 9);
     all.put(
         "ask-leader-restored",
