@@ -143,7 +143,7 @@ enum PlantedBug implements Supplier<BugHooks> {
   SIGNALS_OF_FIRST_OWNER_ONLY(
       FeedBugs::signalsOfFirstOwnerOnly, Check.FEED_KEEPS_UP, "strong-feeds:398"),
   /** A job that arrives just as a worker starts to wait does not wake it. */
-  LOST_WAKEUP(JobBugs::lostWakeup, Check.JOB_WAKEUP, "jobs:7000016704"),
+  LOST_WAKEUP(JobBugs::lostWakeup, Check.JOB_WAKEUP, "jobs:7000026352"),
   /** A follower acknowledges an entry although it lacks the previous one. */
   ENTRY_AFTER_GAP(LostEntryBugs::entryAfterGap, Check.ONE_WRITE_ORDER, "raft-gap:5500000000"),
   /** A leader commits an entry of an earlier term by counting its copies. */
@@ -351,7 +351,7 @@ enum PlantedBug implements Supplier<BugHooks> {
   /** A leader serves reads without confirming that it still leads. */
   UNCONFIRMED_READ(StrongBugs::unconfirmedRead, Check.ONE_WRITE_ORDER, "strong:3177"),
   /** A write is acknowledged before a majority has stored its Raft entry. */
-  RESPONSE_BEFORE_COMMIT(StrongBugs::responseBeforeCommit, Check.ONE_WRITE_ORDER, "strong:3971"),
+  RESPONSE_BEFORE_COMMIT(StrongBugs::responseBeforeCommit, Check.ONE_WRITE_ORDER, "strong:3574"),
   /** A follower applies entries before they are committed. */
   APPLY_BEFORE_COMMIT(StrongBugs::applyBeforeCommit, Check.NO_ACTOR_FAILURE, "strong:5000000331"),
   /** A write is sent to another leader after its response was lost. */
@@ -363,7 +363,7 @@ enum PlantedBug implements Supplier<BugHooks> {
    * before those writes are committed.
    */
   REFUSAL_BEFORE_COMMIT(
-      StrongBugs::refusalBeforeCommit, Check.ONE_WRITE_ORDER, "strong:5000003210"),
+      StrongBugs::refusalBeforeCommit, Check.ONE_WRITE_ORDER, "strong:5000007940"),
   /** Objects expire by the leader's wall clock instead of by the timestamps in the Raft log. */
   EXPIRY_BY_LEADER_CLOCK(StrongBugs::expiryByLeaderClock, Check.LOG_TIME, "strong:795"),
   /**
