@@ -372,6 +372,25 @@ class AittaClientTest {
     assertThat(none.mayHaveTakenEffect()).isFalse();
   }
 
+  /** The server never answers the TLS handshake, so each attempt ends with a connect timeout. */
+  @Test
+  void firstCallIsRetriedAfterAConnectTimeout() throws IOException {
+    try (ServerSocket slow = new ServerSocket(0, 16, InetAddress.getLoopbackAddress())) {
+      slow.setSoTimeout(30_000);
+      client =
+          plain()
+              .node("https://127.0.0.1:" + slow.getLocalPort())
+              .connectTimeout(Duration.ofMillis(250))
+              .deadline(Duration.ofSeconds(30))
+              .build();
+      client.async().put(KEY, Value.text("x"), WriteOptions.DEFAULT.ifAbsent());
+      try (Socket first = slow.accept();
+          Socket second = slow.accept()) {
+        assertThat(second.getPort()).isNotEqualTo(first.getPort());
+      }
+    }
+  }
+
   /** The deadline is nine hours, so the test would hang if the client waited for it. */
   @Test
   void callFailsImmediatelyIfOnlyOneOfClientAndServerUsesTls() throws IOException {

@@ -305,19 +305,9 @@ class ContainersIT {
                     .isZero());
   }
 
-  /**
-   * Runs a subcommand in a container and returns its output. The command line allows two seconds
-   * for its first connection, which is too short for a TLS handshake on an overloaded machine.
-   * Nothing has been sent in that case, so the subcommand is repeated.
-   */
+  /** Runs a subcommand in a container and returns its output. */
   private static String exec(Container container, String command) throws Exception {
-    for (int attempt = 1; ; attempt++) {
-      Running running = image.start(container, List.of(command.split(" ")));
-      running.process().waitFor();
-      if (attempt == 5 || !Files.readString(running.log()).contains("HTTP connect timed out")) {
-        return running.succeed();
-      }
-    }
+    return image.start(container, List.of(command.split(" "))).succeed();
   }
 
   private static String shell(String script) throws IOException {

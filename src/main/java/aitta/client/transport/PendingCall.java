@@ -6,6 +6,7 @@ import aitta.client.transport.RetryPolicy.Verdict;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
+import java.net.http.HttpConnectTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
@@ -136,7 +137,7 @@ final class PendingCall {
     Throwable failure = wrapped == null ? null : HttpTransport.unwrapped(wrapped);
     Verdict verdict = failure == null ? RetryPolicy.classify(reply) : RetryPolicy.classify(failure);
     dispatcher.recordOutcome(node, verdict);
-    onlyConnectionErrors &= failure != null && !(failure instanceof TimeoutException);
+    onlyConnectionErrors &= failure != null && !isTimeout(failure);
     mayHaveTakenEffect |= verdict.isIndeterminate() && !call.isRead();
     internalErrors += verdict == Verdict.INTERNAL_ERROR ? 1 : 0;
     last = new Attempt(node, reply, failure);
@@ -148,6 +149,11 @@ final class PendingCall {
     } else {
       giveUp();
     }
+  }
+
+  /** A timeout, even while connecting, may mean that the address is right and the node is slow. */
+  private static boolean isTimeout(Throwable failure) {
+    return failure instanceof TimeoutException || failure instanceof HttpConnectTimeoutException;
   }
 
   private static boolean isAnswer(HttpReply reply) {
