@@ -47,7 +47,10 @@ final class StrongWiring {
     RaftStates states = new RaftStates();
     long maxLogBytes = node.settings().memory().raftLogBytes();
     RedisCommandExecutor commands =
-        new RedisCommandExecutor(shared.random(), new LuaScripts(), RequestExecutor.MAX_RUN_TIME);
+        new RedisCommandExecutor(
+            shared.random(),
+            new LuaScripts(node.settings().memory().scriptBytes()),
+            RequestExecutor.MAX_RUN_TIME);
     RaftSetup setup =
         new RaftSetup(
             shared.self(),

@@ -43,6 +43,9 @@ public record MemoryBudget(
   /** The size of the largest request body, which must fit even on a small heap. */
   private static final long LARGEST_BODY = 16 * MIB;
 
+  /** The most that a Lua script may allocate, however large the heap is. */
+  public static final long LARGEST_SCRIPT = 64 * MIB;
+
   private static final long CONNECTION_BYTES = 30 << 10;
 
   private static final String MEMTABLES = "aitta.storage.memtable-size";
@@ -152,6 +155,11 @@ public record MemoryBudget(
   /** Returns the limit for the changes that are buffered for the readers of change feeds. */
   public long feedBytes() {
     return resources.heapBytes() / 16;
+  }
+
+  /** Returns how much one Lua script may allocate. Several scripts can run concurrently. */
+  public long scriptBytes() {
+    return within(spareHeap(resources) / 4, 16 * MIB, LARGEST_SCRIPT);
   }
 
   /** Describes the budget in one line, for the log. */

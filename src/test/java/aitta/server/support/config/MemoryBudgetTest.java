@@ -46,6 +46,12 @@ class MemoryBudgetTest {
     assertThat(budget.maxConnections()).isEqualTo(connections);
   }
 
+  @ParameterizedTest
+  @CsvSource({"64, 16", "174, 19", "352, 64", "4096, 64"})
+  void scriptsMayAllocateLessOnASmallHeap(long heap, long script) throws IOException {
+    assertThat(budget(65536, heap, "").scriptBytes() / MIB).isEqualTo(script);
+  }
+
   @Test
   void explicitSettingsReplaceDerivedLimits() throws IOException {
     MemoryBudget budget =

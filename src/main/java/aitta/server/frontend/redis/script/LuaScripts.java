@@ -3,6 +3,7 @@ package aitta.server.frontend.redis.script;
 import aitta.server.frontend.redis.command.ScriptRunner;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
+import aitta.server.support.config.MemoryBudget;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import java.io.ByteArrayInputStream;
@@ -25,7 +26,6 @@ import org.luaj.vm2.lib.MathLib;
  */
 public final class LuaScripts implements ScriptRunner {
   static final String NAME = "user_script";
-  private static final int MAX_CACHE_BYTES = 32 << 20;
   private static final int COMPILED_BYTES_PER_SOURCE_BYTE =
       16; // estimated bytes of compiled code per source byte
 
@@ -48,17 +48,34 @@ public final class LuaScripts implements ScriptRunner {
   private record CompiledScript(Prototype script, int size) {}
 
   /** Compiled scripts, keyed by the SHA-1 of their source. */
-  private final Cache<String, CompiledScript> known =
-      Caffeine.newBuilder()
-          .maximumWeight(MAX_CACHE_BYTES)
-          .weigher((String hash, CompiledScript one) -> one.size())
-          .build();
+  private final Cache<String, CompiledScript> known;
+
+  private final long maxBytes;
+
+  /** Creates a runner with the limits of a node that has a large heap. */
+  public LuaScripts() {
+    this(MemoryBudget.LARGEST_SCRIPT);
+  }
+
+  /**
+   * Creates a runner.
+   *
+   * @param maxBytes how much each script may allocate; the cache may use half as much
+   */
+  public LuaScripts(long maxBytes) {
+    this.maxBytes = maxBytes;
+    this.known =
+        Caffeine.newBuilder()
+            .maximumWeight(maxBytes / 2)
+            .weigher((String hash, CompiledScript one) -> one.size())
+            .build();
+  }
 
   @Override
   public Reply run(
       byte[] text, List<byte[]> keys, List<byte[]> arguments, Host host, Runnable check) {
     String hash = ScriptHash.of(text);
-    ScriptExecution run = new ScriptExecution(host, check);
+    ScriptExecution run = new ScriptExecution(host, check, maxBytes);
     run.begin();
     try {
       CompiledScript script = known.getIfPresent(hash);
@@ -91,7 +108,7 @@ public final class LuaScripts implements ScriptRunner {
    * @throws RedisError with the compiler's message if it does not
    */
   public static void check(byte[] text) {
-    ScriptExecution run = new ScriptExecution(null, () -> {});
+    ScriptExecution run = new ScriptExecution(null, () -> {}, MemoryBudget.LARGEST_SCRIPT);
     run.begin();
     try {
       compile(text);

@@ -19,9 +19,6 @@ import org.luaj.vm2.lib.DebugLib;
  * thread-safe.
  */
 final class ScriptExecution extends DebugLib {
-  /** The limit on a script's total allocations. Memory that has become garbage still counts. */
-  static final long MAX_BYTES = 64L << 20;
-
   /** The maximum call depth, which equals Redis's limit on nested C calls. */
   private static final int MAX_DEPTH = 200;
 
@@ -37,6 +34,7 @@ final class ScriptExecution extends DebugLib {
 
   private final Host host;
   private final Runnable check;
+  private final long maxBytes;
   private final LuaClosure[] functions = new LuaClosure[MAX_DEPTH];
   private final LuaValue[][] stacks = new LuaValue[MAX_DEPTH][];
   private final int[] programCounters = new int[MAX_DEPTH];
@@ -52,8 +50,11 @@ final class ScriptExecution extends DebugLib {
    * Creates the state for one execution of a script.
    *
    * @param check called frequently; aborts the script by throwing an exception
+   * @param maxBytes the limit on the script's total allocations, including those that have become
+   *     garbage
    */
-  ScriptExecution(Host host, Runnable check) {
+  ScriptExecution(Host host, Runnable check, long maxBytes) {
+    this.maxBytes = maxBytes;
     this.host = host;
     this.check = check;
   }
@@ -139,9 +140,9 @@ final class ScriptExecution extends DebugLib {
    */
   void chargeMemory(long more) {
     bytes += more;
-    if (bytes > MAX_BYTES || more < 0) {
+    if (bytes > maxBytes || more < 0) {
       throw new ScriptAbortedError(
-          "the script needs more than " + (MAX_BYTES >> 20) + " MiB; nothing was done");
+          "the script needs more than " + (maxBytes >> 20) + " MiB; nothing was done");
     }
   }
 

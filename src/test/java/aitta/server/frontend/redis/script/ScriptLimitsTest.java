@@ -90,6 +90,14 @@ class ScriptLimitsTest {
         .hasMessage("ERR the script needs more than 64 MiB; nothing was done");
   }
 
+  @Test
+  void smallNodeAbortsAScriptAtItsLowerLimit() {
+    byte[] script = "return #('x'):rep(2e7)".getBytes(US_ASCII);
+    assertThatThrownBy(
+            () -> new LuaScripts(16 << 20).run(script, List.of(), List.of(), null, () -> {}))
+        .hasMessage("ERR the script needs more than 16 MiB; nothing was done");
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
