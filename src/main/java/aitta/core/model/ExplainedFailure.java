@@ -1,6 +1,7 @@
 package aitta.core.model;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.util.Locale;
@@ -27,6 +28,17 @@ public interface ExplainedFailure {
     return failure.getClass() == IOException.class || failure instanceof FileSystemException
         ? failure.getMessage()
         : failure.getClass().getSimpleName().replace("Exception", "") + ": " + failure.getMessage();
+  }
+
+  /** Describes any failure for users. The description of a bug includes its exception's name. */
+  static String explain(Throwable failure) {
+    if (failure instanceof ExplainedFailure) {
+      return failure.getMessage();
+    }
+    if (failure instanceof UncheckedIOException unchecked) {
+      return explain(unchecked.getCause());
+    }
+    return failure instanceof IOException io ? describe(io) : failure.toString();
   }
 
   /**

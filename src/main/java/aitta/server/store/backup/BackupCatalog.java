@@ -6,6 +6,7 @@ import aitta.api.BackupReport;
 import aitta.api.BackupReport.State;
 import aitta.api.BackupSchedule;
 import aitta.api.Json;
+import aitta.core.model.ExplainedFailure;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.control.ControlRequests;
 import aitta.server.store.backup.continuous.ContinuousBackup;
@@ -124,7 +125,8 @@ final class BackupCatalog {
                     folder.getFileName().toString(),
                     Instant.ofEpochMilli(folder.toFile().lastModified())));
       } catch (IOException | UncheckedIOException e) {
-        return new Listing(null, "the backup directory cannot be read: " + e);
+        return new Listing(
+            null, "the backup directory cannot be read: " + ExplainedFailure.explain(e));
       }
     }
     BackupSchedule schedule = schedules.get();
@@ -161,7 +163,7 @@ final class BackupCatalog {
         }
       }
     } catch (IOException | UncheckedIOException e) {
-      report = withoutFiles(node, State.FAILED, e.getMessage());
+      report = withoutFiles(node, State.FAILED, ExplainedFailure.explain(e));
     }
     return report == null ? null : new Share(name, millis, report, List.of(), List.of());
   }

@@ -3,6 +3,7 @@ package aitta.server.store.backup.continuous;
 import aitta.api.BackupReport;
 import aitta.api.BackupReport.State;
 import aitta.api.BackupSchedule;
+import aitta.core.model.ExplainedFailure;
 import aitta.server.cluster.engine.SavedPosition;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
@@ -174,7 +175,7 @@ public final class ContinuousBackup implements AutoCloseable {
     try {
       save(schedule.name());
     } catch (IOException | RuntimeException | LinkageError e) {
-      failure = e instanceof BackupDamagedException ? e.getMessage() : e.toString();
+      failure = ExplainedFailure.explain(e);
       if (!backupThread.isShutdown()) {
         LOG.error(
             "incremental backup failed for '{}' and will be retried at the next interval: {}",
@@ -249,7 +250,9 @@ public final class ContinuousBackup implements AutoCloseable {
         compacted = now.number() + 1;
       } catch (IOException | RuntimeException | LinkageError e) {
         LOG.error(
-            "compaction of backup '{}' failed and will be retried: {}", now.name(), e.toString());
+            "compaction of backup '{}' failed and will be retried: {}",
+            now.name(),
+            ExplainedFailure.explain(e));
       }
     }
   }

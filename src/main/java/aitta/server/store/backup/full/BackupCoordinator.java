@@ -144,7 +144,16 @@ public final class BackupCoordinator {
   static BackupReport merge(String name, Set<NodeId> members, Map<NodeId, StepResponse> result) {
     List<BackupReport.Node> shares = new ArrayList<>();
     boolean known = false;
+    List<String> recorded =
+        result.values().stream()
+            .map(StepResponse::members)
+            .filter(Objects::nonNull)
+            .flatMap(List::stream)
+            .toList();
     for (NodeId node : members) {
+      if (!recorded.isEmpty() && !recorded.contains(node.value())) {
+        continue; // The node joined after the backup was taken.
+      }
       StepResponse answer = result.get(node);
       if (answer == null) {
         shares.add(share(node, State.UNREACHABLE, null));

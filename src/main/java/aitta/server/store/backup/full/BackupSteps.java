@@ -40,10 +40,13 @@ public final class BackupSteps {
    * @param conflict the reason why another backup prevents this backup
    * @param report the node's progress, in response to a report request; null if the node does not
    *     know the backup
+   * @param members the members of the ring at the time of the backup; set only with the report of a
+   *     finished full backup
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
-  record StepResponse(String conflict, String failure, BackupReport.Node report) {
-    static final StepResponse DONE = new StepResponse(null, null, null);
+  record StepResponse(
+      String conflict, String failure, BackupReport.Node report, List<String> members) {
+    static final StepResponse DONE = new StepResponse(null, null, null, null);
   }
 
   private BackupSteps() {}
@@ -80,7 +83,7 @@ public final class BackupSteps {
       throws IOException {
     switch (topic) {
       case PREPARE -> {
-        return new StepResponse(backup.prepare(step.name()), null, null);
+        return new StepResponse(backup.prepare(step.name()), null, null, null);
       }
       case FIRST_CHECKPOINT -> backup.firstCheckpoint(step.name());
       case SECOND_CHECKPOINT ->
@@ -88,7 +91,9 @@ public final class BackupSteps {
       case STILL_RUNNING -> backup.keepWaiting(step.name());
       case ABORT -> backup.abort(step.name(), "the coordinating node aborted the backup");
       default -> {
-        return new StepResponse(null, null, reports.of(step.name()));
+        BackupReport.Node report = reports.of(step.name());
+        boolean isDone = report != null && report.state() == BackupReport.State.DONE;
+        return new StepResponse(null, null, report, isDone ? backup.members(step.name()) : null);
       }
     }
     return StepResponse.DONE;
@@ -100,7 +105,7 @@ public final class BackupSteps {
   }
 
   static StepResponse failed(String why) {
-    return new StepResponse(null, String.valueOf(why), null);
+    return new StepResponse(null, String.valueOf(why), null, null);
   }
 
   public static <T> T read(String document, Class<T> type) throws IOException {

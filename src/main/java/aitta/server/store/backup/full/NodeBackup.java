@@ -4,6 +4,7 @@ import aitta.api.BackupReport;
 import aitta.api.BackupReport.State;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.BoundedMap;
+import aitta.core.model.ExplainedFailure;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.store.backup.format.ClusterSecrets;
 import aitta.server.store.backup.format.Manifest;
@@ -11,7 +12,7 @@ import aitta.server.store.backup.format.ShareFolder;
 import aitta.server.support.io.Folders;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
@@ -274,6 +275,17 @@ public final class NodeBackup {
   }
 
   /**
+   * Returns the members of the ring at the time of a full backup, or null if this node has no
+   * finished share of that backup.
+   */
+  List<String> members(String name) throws IOException {
+    ShareFolder folder = folder(name);
+    return Files.isRegularFile(folder.finished().resolve(Manifest.FILE))
+        ? Manifest.read(folder.finished()).members()
+        : null;
+  }
+
+  /**
    * Returns the start times of the running backup and of the recent failed ones, by name. These
    * backups may have no folder. Never blocks.
    */
@@ -360,7 +372,7 @@ public final class NodeBackup {
     try {
       work.run();
     } catch (IOException | RuntimeException e) {
-      String why = e instanceof FileSystemException ? e.toString() : e.getMessage();
+      String why = ExplainedFailure.explain(e);
       abortIfStalled();
       markFailed(mine, why);
       discard(mine);
@@ -404,7 +416,7 @@ public final class NodeBackup {
       LOG.error(
           "cannot delete the unfinished backup {}; delete it manually: {}",
           mine.folder.unfinished(),
-          e.toString());
+          ExplainedFailure.explain(e));
     } finally {
       synchronized (this) {
         busy.remove(mine.name);

@@ -116,7 +116,7 @@ class ContinuousBackupTest {
     node.put(KEY, siblings(1));
     passes(Duration.ZERO);
     assertThat(backup.report("shop").state()).isEqualTo(State.FAILED);
-    assertThat(backup.report("shop").detail()).contains("shop");
+    assertThat(backup.report("shop").detail()).contains("shop").doesNotContain("Exception");
     Files.delete(folder);
     passes(Duration.ofMinutes(1));
     assertThat(backup.report("shop").state()).isEqualTo(State.RUNNING);

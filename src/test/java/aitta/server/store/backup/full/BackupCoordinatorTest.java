@@ -60,10 +60,12 @@ class BackupCoordinatorTest {
 
   private final Clock clock = ((InstantSource) () -> now).withZone(ZoneOffset.UTC);
 
+  private Set<NodeId> members = Set.of(N1, N2, N3);
+
   private final class Network implements ControlRequests {
     @Override
     public Set<NodeId> members() {
-      return Set.of(N1, N2, N3);
+      return members;
     }
 
     @Override
@@ -203,6 +205,16 @@ class BackupCoordinatorTest {
     passMinutes(20);
     assertThat(report().state()).isEqualTo(State.RUNNING);
     passMinutes(40);
+    assertThat(report().state()).isEqualTo(State.DONE);
+  }
+
+  @Test
+  void completeBackupStaysCompleteAfterANodeJoins() {
+    members = Set.of(N1, N2);
+    coordinator.begin("monday");
+    passMinutes(1);
+    members = Set.of(N1, N2, N3);
+    assertThat(states(report())).containsExactly(State.DONE, State.DONE);
     assertThat(report().state()).isEqualTo(State.DONE);
   }
 
