@@ -1,7 +1,9 @@
 package aitta.cli.local;
 
+import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.support.config.SecuritySettings;
 import aitta.server.support.config.Settings;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -90,6 +92,11 @@ public record ClusterPlan(
         .mapToObj(i -> data.resolve("n" + i))
         .filter(Files::isDirectory)
         .toList();
+  }
+
+  /** Lets a node join again even if it has left the cluster, because the user has asked for it. */
+  void allowRejoin(NodePlan node) throws IOException {
+    Files.deleteIfExists(node.data().resolve(DataDirectory.LEFT));
   }
 
   /**

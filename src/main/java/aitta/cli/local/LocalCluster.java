@@ -1,7 +1,6 @@
 package aitta.cli.local;
 
 import aitta.core.model.ExplainedFailure;
-import aitta.server.cluster.membership.directory.DataDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -95,8 +94,7 @@ public final class LocalCluster {
     status.starting(node);
     try {
       Files.createDirectories(node.data());
-      // The user has asked for this node, so it joins again even if it has left the cluster.
-      Files.deleteIfExists(node.data().resolve(DataDirectory.LEFT));
+      plan.allowRejoin(node);
       List<String> words = new ArrayList<>(command.apply(node));
       ProcessBuilder builder = new ProcessBuilder(words);
       builder.environment().putAll(plan.environment(node));

@@ -355,7 +355,6 @@ final class DataWiring {
   }
 
   private Engines startEngines(ActorContext<?> guardian) {
-
     return new Engines(
         Spawner.restarting(guardian),
         system,

@@ -63,8 +63,7 @@ public final class Engines {
     this.isStrong = setup.isStrong();
     this.scheduler = system.scheduler();
     // A blocking Redis command may have no timeout, so its ask timeout is close to the longest
-    // delay
-    // that the scheduler accepts (8 months by default).
+    // delay that the scheduler accepts (8 months by default).
     this.blockingTimeout =
         system
             .settings()
