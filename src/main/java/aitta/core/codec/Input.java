@@ -1,6 +1,5 @@
 package aitta.core.codec;
 
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
@@ -22,9 +21,12 @@ public final class Input {
     this(bytes, 0, bytes.length);
   }
 
-  /** Creates an input that reads the remaining bytes of a heap buffer, without consuming them. */
-  public Input(ByteBuffer slice) {
-    this(slice.array(), slice.arrayOffset() + slice.position(), slice.remaining());
+  /** Creates an input that reads a rope. A rope of several slices is copied first. */
+  public Input(Rope rope) {
+    Rope.Slice all = rope.toSlice();
+    this.bytes = all.array();
+    this.position = all.from();
+    this.end = all.from() + all.length();
   }
 
   /**
@@ -136,10 +138,10 @@ public final class Input {
   /**
    * Reads the same field as {@link #getBytes}, but returns a view of the input instead of a copy.
    */
-  public ByteBuffer getSlice() {
+  public Rope getRope() {
     int length = getCount(1);
     position += length;
-    return ByteBuffer.wrap(bytes, position - length, length);
+    return Rope.of(bytes, position - length, length);
   }
 
   public byte[] getRaw(int length) {

@@ -10,8 +10,8 @@ import java.util.List;
  * Encodes values into a byte array. Not thread-safe.
  *
  * <p>Small fields are collected in a buffer that each thread reuses. A large array bypasses that
- * buffer and is copied only once, into the result. The caller must therefore not modify an array
- * between writing it and taking the result.
+ * buffer. It is copied only once, into the result, and not at all if the result is a {@link Rope}.
+ * The caller must therefore not modify an array after writing it.
  */
 public final class Output {
   /** The length from which an array counts as large. */
@@ -22,7 +22,7 @@ public final class Output {
   private static final byte[] NO_BUFFER = new byte[0];
 
   /** A slice of a large array, which follows the first {@code offset} bytes of the buffer. */
-  private record Large(int offset, byte[] array, int from, int length) {}
+  private record Large(int offset, Rope.Slice slice) {}
 
   private byte[] bytes;
   private int size;
@@ -84,16 +84,19 @@ public final class Output {
       size += length;
     } else {
       large = large.isEmpty() ? new ArrayList<>(2) : large;
-      large.add(new Large(size, array, from, length));
+      large.add(new Large(size, new Rope.Slice(array, from, length)));
       largeBytes = Math.addExact(largeBytes, length);
     }
     return this;
   }
 
-  /** Writes the remaining bytes of a heap buffer like {@link #putBytes}, without consuming them. */
-  public Output putSlice(ByteBuffer slice) {
-    int from = slice.arrayOffset() + slice.position();
-    return putVarint(slice.remaining()).putRaw(slice.array(), from, slice.remaining());
+  /** Writes the same field as {@link #putBytes}. */
+  public Output putRope(Rope value) {
+    putVarint(value.size());
+    for (Rope.Slice slice : value.slices()) {
+      putRaw(slice.array(), slice.from(), slice.length());
+    }
+    return this;
   }
 
   /** Writes the length as a varint, then the bytes. */
@@ -132,6 +135,25 @@ public final class Output {
   }
 
   /**
+   * Returns the bytes written so far without copying the large arrays, and leaves this output
+   * empty.
+   */
+  public Rope toRope() {
+    byte[] small = Arrays.copyOf(bytes, size);
+    Rope.Slice[] slices = new Rope.Slice[2 * large.size() + 1];
+    int count = 0;
+    int done = 0;
+    for (Large next : large) {
+      slices[count++] = new Rope.Slice(small, done, next.offset() - done);
+      slices[count++] = next.slice();
+      done = next.offset();
+    }
+    slices[count] = new Rope.Slice(small, done, size - done);
+    continueIn(NO_BUFFER);
+    return new Rope(List.of(slices));
+  }
+
+  /**
    * Moves the bytes written so far into {@code target}, and leaves this output empty.
    *
    * @throws java.nio.BufferOverflowException if they do not fit
@@ -144,7 +166,9 @@ public final class Output {
   private void copyTo(ByteBuffer target) {
     int done = 0;
     for (Large next : large) {
-      target.put(bytes, done, next.offset() - done).put(next.array(), next.from(), next.length());
+      Rope.Slice slice = next.slice();
+      target.put(bytes, done, next.offset() - done);
+      target.put(slice.array(), slice.from(), slice.length());
       done = next.offset();
     }
     target.put(bytes, done, size - done);

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +49,24 @@ class CodecTest {
       ByteBuffer target = ByteBuffer.allocate(out.size());
       out.drainTo(target);
       assertThat(target.array()).isEqualTo(expected.toByteArray());
+    }
+  }
+
+  @Test
+  void ropeSharesLargeArraysAndOutlivesTheReusedBuffer() {
+    byte[] value = new byte[Output.LARGE_BYTES];
+    new Random(1).nextBytes(value);
+    byte[] expected = new Output(16).putByte(1).putBytes(value).putByte(2).toBytes();
+    Rope rope = new Output(16).putByte(1).putBytes(value).putByte(2).toRope();
+    new Output(16).putLong(-1).toBytes();
+
+    assertThat(rope.slices()).anyMatch(slice -> slice.array() == value);
+    assertThat(rope.toBytes()).isEqualTo(expected);
+    for (int cut = 0; cut <= rope.size(); cut++) {
+      Rope head = rope.subRope(0, cut);
+      Rope tail = rope.subRope(cut, rope.size());
+      assertThat(head.size()).isEqualTo(cut);
+      assertThat(Rope.concat(List.of(head, tail)).toBytes()).isEqualTo(expected);
     }
   }
 

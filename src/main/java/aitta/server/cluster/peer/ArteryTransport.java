@@ -1,5 +1,6 @@
 package aitta.server.cluster.peer;
 
+import aitta.core.codec.Rope;
 import aitta.core.model.NodeId;
 import java.security.SecureRandom;
 import java.util.Map;
@@ -64,11 +65,11 @@ public final class ArteryTransport implements PeerTransport {
     if (route == null) {
       return false;
     }
-    byte[] bytes = PeerFormat.encode(envelope);
-    if (!route.window().admit(bytes.length)) {
+    Rope bytes = PeerFormat.encodeAsRope(envelope);
+    if (!route.window().admit(bytes.size())) {
       return false;
     }
-    if (bytes.length <= MAX_WHOLE_BYTES) {
+    if (bytes.size() <= MAX_WHOLE_BYTES) {
       return route.outbox().add(bytes);
     }
     Chunks.cut(self, transfers.incrementAndGet(), bytes).forEach(route.bulk()::tell);

@@ -3,7 +3,7 @@ package aitta.server.cluster.peer;
 import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
-import java.nio.ByteBuffer;
+import aitta.core.codec.Rope;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,10 +14,9 @@ import java.util.List;
  * <p>In format 1, the encoding starts with a version byte and the number of messages. Each message
  * follows, prefixed with its length.
  *
- * @param messages the messages, encoded by {@link PeerFormat}; the buffers are shared and must not
- *     be consumed
+ * @param messages the messages, encoded by {@link PeerFormat}
  */
-public record Bundle(List<ByteBuffer> messages) {
+public record Bundle(List<Rope> messages) {
   private static final int FORMAT = 1;
 
   /** An upper bound on the framing bytes that a bundle adds to each message. */
@@ -25,7 +24,7 @@ public record Bundle(List<ByteBuffer> messages) {
 
   Output encode() {
     Output out = new Output(256).putByte(FORMAT).putVarint(messages.size());
-    messages.forEach(out::putSlice);
+    messages.forEach(out::putRope);
     return out;
   }
 
@@ -37,9 +36,9 @@ public record Bundle(List<ByteBuffer> messages) {
   public static Bundle decode(byte[] bytes) {
     Input in = new Input(bytes).expectFormat(FORMAT, "a bundle of messages");
     int count = in.getCount(1);
-    List<ByteBuffer> messages = new ArrayList<>(count);
+    List<Rope> messages = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      messages.add(in.getSlice());
+      messages.add(in.getRope());
     }
     return new Bundle(messages);
   }

@@ -3,8 +3,8 @@ package aitta.server.cluster.peer;
 import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
+import aitta.core.codec.Rope;
 import aitta.core.model.NodeId;
-import java.nio.ByteBuffer;
 
 /**
  * A fragment of an {@link Envelope} that is too large to be sent whole.
@@ -14,9 +14,8 @@ import java.nio.ByteBuffer;
  * @param transfer the id that the sender assigned to the envelope
  * @param index the position of this chunk, starting at 0
  * @param count the total number of chunks
- * @param bytes a view of the fragment, which is shared and must not be consumed
  */
-public record Chunk(NodeId from, long transfer, int index, int count, ByteBuffer bytes) {
+public record Chunk(NodeId from, long transfer, int index, int count, Rope bytes) {
   private static final int FORMAT = 1;
 
   /**
@@ -38,7 +37,7 @@ public record Chunk(NodeId from, long transfer, int index, int count, ByteBuffer
         .putVarint(transfer)
         .putVarint(index)
         .putVarint(count)
-        .putSlice(bytes);
+        .putRope(bytes);
   }
 
   /**
@@ -52,7 +51,7 @@ public record Chunk(NodeId from, long transfer, int index, int count, ByteBuffer
     long transfer = in.getVarint();
     long index = in.getVarint();
     long count = in.getVarint();
-    ByteBuffer bytes = in.getSlice();
+    Rope bytes = in.getRope();
     boolean possible = index >= 0 && index < count && count <= MAX_COUNT;
     if (!possible || !NodeId.isLegal(from)) {
       throw new MalformedException(

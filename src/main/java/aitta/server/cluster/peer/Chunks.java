@@ -1,7 +1,7 @@
 package aitta.server.cluster.peer;
 
+import aitta.core.codec.Rope;
 import aitta.core.model.NodeId;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -16,13 +16,13 @@ public final class Chunks {
   private record TransferId(String from, long transfer) {}
 
   private static final class Partial {
-    final ByteBuffer[] pieces;
+    final Rope[] pieces;
     final long startedNanos;
     int present;
     long bytes;
 
     Partial(int count, long startedNanos) {
-      this.pieces = new ByteBuffer[count];
+      this.pieces = new Rope[count];
       this.startedNanos = startedNanos;
     }
   }
@@ -45,13 +45,13 @@ public final class Chunks {
   }
 
   /** Splits an encoded message into chunks of at most {@link Chunk#BYTES} bytes. */
-  public static List<Chunk> cut(NodeId from, long transfer, byte[] message) {
-    int count = (message.length + Chunk.BYTES - 1) / Chunk.BYTES;
+  public static List<Chunk> cut(NodeId from, long transfer, Rope message) {
+    int count = (message.size() + Chunk.BYTES - 1) / Chunk.BYTES;
     List<Chunk> chunks = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       int start = i * Chunk.BYTES;
-      int length = Math.min(message.length - start, Chunk.BYTES);
-      chunks.add(new Chunk(from, transfer, i, count, ByteBuffer.wrap(message, start, length)));
+      int end = Math.min(message.size(), start + Chunk.BYTES);
+      chunks.add(new Chunk(from, transfer, i, count, message.subRope(start, end)));
     }
     return chunks;
   }
@@ -74,22 +74,14 @@ public final class Chunks {
     }
     partial.pieces[chunk.index()] = chunk.bytes();
     partial.present++;
-    partial.bytes += chunk.bytes().remaining();
-    held += chunk.bytes().remaining();
+    partial.bytes += chunk.bytes().size();
+    held += chunk.bytes().size();
     if (partial.present < chunk.count()) {
       return null;
     }
     partials.remove(id);
     held -= partial.bytes;
-    return joined(partial);
-  }
-
-  private static byte[] joined(Partial partial) {
-    ByteBuffer whole = ByteBuffer.allocate(Math.toIntExact(partial.bytes));
-    for (ByteBuffer piece : partial.pieces) {
-      whole.put(piece.duplicate());
-    }
-    return whole.array();
+    return Rope.concat(List.of(partial.pieces)).toBytes();
   }
 
   private void dropOld(long nowNanos) {

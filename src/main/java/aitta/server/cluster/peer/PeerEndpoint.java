@@ -1,8 +1,8 @@
 package aitta.server.cluster.peer;
 
 import aitta.core.codec.MalformedException;
+import aitta.core.codec.Rope;
 import aitta.server.support.clock.NodeClock;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.Behavior;
@@ -33,7 +33,7 @@ public final class PeerEndpoint {
         });
   }
 
-  private static void take(Consumer<Envelope> receiver, ByteBuffer message, Logger log) {
+  private static void take(Consumer<Envelope> receiver, Rope message, Logger log) {
     try {
       receiver.accept(PeerFormat.decode(message));
     } catch (MalformedException e) {

@@ -4,6 +4,7 @@ import aitta.core.codec.FeatureLevel;
 import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
+import aitta.core.codec.Rope;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
@@ -13,7 +14,6 @@ import aitta.core.version.Digest;
 import aitta.core.version.Dot;
 import aitta.core.version.SiblingsFormat;
 import aitta.server.cluster.peer.message.PeerMessage;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -66,13 +66,22 @@ public final class PeerFormat {
   }
 
   public static byte[] encode(Envelope envelope) {
+    return output(envelope).toBytes();
+  }
+
+  /** Returns the same bytes as {@link #encode}, without copying the values in the message. */
+  static Rope encodeAsRope(Envelope envelope) {
+    return output(envelope).toRope();
+  }
+
+  private static Output output(Envelope envelope) {
     Output out = new Output(256);
     out.putByte(FORMAT).putString(envelope.from().value());
     out.putVarint(envelope.startMillis())
         .putVarint(envelope.sentMillis())
         .putVarint(envelope.budgetMillis());
     write(envelope.message(), out);
-    return out.toBytes();
+    return out;
   }
 
   private static void write(PeerMessage message, Output out) {
@@ -179,10 +188,10 @@ public final class PeerFormat {
    * @throws MalformedException if the bytes do not start with a valid envelope header
    */
   public static Envelope decode(byte[] bytes) {
-    return decode(ByteBuffer.wrap(bytes));
+    return decode(Rope.of(bytes));
   }
 
-  static Envelope decode(ByteBuffer bytes) {
+  static Envelope decode(Rope bytes) {
     Input in = new Input(bytes).expectFormat(FORMAT, "a message");
     try {
       NodeId from = new NodeId(in.getString());

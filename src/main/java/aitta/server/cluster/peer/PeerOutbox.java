@@ -1,6 +1,6 @@
 package aitta.server.cluster.peer;
 
-import java.nio.ByteBuffer;
+import aitta.core.codec.Rope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -27,7 +27,7 @@ final class PeerOutbox implements Runnable {
   private final Executor executor;
   private final Consumer<Bundle> target;
   private final int maxBytes;
-  private final Queue<byte[]> waiting = new ConcurrentLinkedQueue<>();
+  private final Queue<Rope> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicInteger count = new AtomicInteger();
   private final AtomicBoolean scheduled = new AtomicBoolean();
 
@@ -49,7 +49,7 @@ final class PeerOutbox implements Runnable {
    *
    * @return false if the queue is full
    */
-  boolean add(byte[] message) {
+  boolean add(Rope message) {
     if (count.incrementAndGet() > MAX_WAITING) {
       count.decrementAndGet();
       return false;
@@ -84,14 +84,14 @@ final class PeerOutbox implements Runnable {
   }
 
   private void send() {
-    List<ByteBuffer> together = new ArrayList<>();
+    List<Rope> together = new ArrayList<>();
     int bytes = 0;
-    for (byte[] next = waiting.peek(); next != null; next = waiting.peek()) {
-      bytes += Bundle.OVERHEAD_BYTES + next.length;
+    for (Rope next = waiting.peek(); next != null; next = waiting.peek()) {
+      bytes += Bundle.OVERHEAD_BYTES + next.size();
       if (!together.isEmpty() && (bytes > maxBytes || together.size() == MAX_TOGETHER)) {
         break;
       }
-      together.add(ByteBuffer.wrap(waiting.poll()));
+      together.add(waiting.poll());
       count.decrementAndGet();
     }
     target.accept(new Bundle(together));

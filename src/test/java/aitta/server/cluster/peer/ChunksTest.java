@@ -2,8 +2,8 @@ package aitta.server.cluster.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.core.codec.Rope;
 import aitta.core.model.NodeId;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -19,15 +19,19 @@ class ChunksTest {
     return message;
   }
 
+  private static List<Chunk> cut(NodeId from, long transfer, byte[] message) {
+    return Chunks.cut(from, transfer, Rope.of(message));
+  }
+
   @Test
   void messagesOfAnyLengthAreReassembled() {
     for (int length : new int[] {1, Chunk.BYTES - 1, Chunk.BYTES, Chunk.BYTES + 1}) {
       byte[] message = message(length, length);
-      List<Chunk> cut = Chunks.cut(A, length, message);
-      for (Chunk chunk : cut.subList(0, cut.size() - 1)) {
+      List<Chunk> all = cut(A, length, message);
+      for (Chunk chunk : all.subList(0, all.size() - 1)) {
         assertThat(chunks.add(chunk, 0)).isNull();
       }
-      assertThat(chunks.add(cut.get(cut.size() - 1), 0)).isEqualTo(message);
+      assertThat(chunks.add(all.get(all.size() - 1), 0)).isEqualTo(message);
     }
   }
 
@@ -35,8 +39,8 @@ class ChunksTest {
   void chunksFromDifferentSendersAreNotMixed() {
     byte[] one = message(2 * Chunk.BYTES, 1);
     byte[] two = message(2 * Chunk.BYTES, 2);
-    List<Chunk> ofA = Chunks.cut(A, 7, one);
-    List<Chunk> ofB = Chunks.cut(B, 7, two);
+    List<Chunk> ofA = cut(A, 7, one);
+    List<Chunk> ofB = cut(B, 7, two);
     assertThat(chunks.add(ofA.get(0), 0)).isNull();
     assertThat(chunks.add(ofB.get(0), 0)).isNull();
     assertThat(chunks.add(ofA.get(0), 0)).as("duplicate chunk").isNull();
@@ -46,23 +50,23 @@ class ChunksTest {
 
   @Test
   void incompleteMessagesAreEvictedWhenTooOldOrOverTheMemoryLimit() {
-    List<Chunk> old = Chunks.cut(A, 1, message(2 * Chunk.BYTES, 1));
+    List<Chunk> old = cut(A, 1, message(2 * Chunk.BYTES, 1));
     chunks.add(old.get(0), 0);
     assertThat(chunks.add(old.get(1), 1000)).as("too old").isNull();
     for (int transfer = 10; transfer < 15; transfer++) {
-      chunks.add(Chunks.cut(A, transfer, message(2 * Chunk.BYTES, transfer)).get(0), 3000);
+      chunks.add(cut(A, transfer, message(2 * Chunk.BYTES, transfer)).get(0), 3000);
     }
     byte[] newest = message(2 * Chunk.BYTES, 14);
-    assertThat(chunks.add(Chunks.cut(A, 14, newest).get(1), 3000)).isEqualTo(newest);
+    assertThat(chunks.add(cut(A, 14, newest).get(1), 3000)).isEqualTo(newest);
     byte[] oldest = message(2 * Chunk.BYTES, 10);
-    assertThat(chunks.add(Chunks.cut(A, 10, oldest).get(1), 3000))
+    assertThat(chunks.add(cut(A, 10, oldest).get(1), 3000))
         .as("evicted by newer messages")
         .isNull();
   }
 
   @Test
   void chunksWithInvalidIndexOrCountAreIgnored() {
-    ByteBuffer bytes = ByteBuffer.allocate(1);
+    Rope bytes = Rope.of(new byte[1]);
     assertThat(chunks.add(new Chunk(A, 1, -1, 2, bytes), 0)).isNull();
     assertThat(chunks.add(new Chunk(A, 1, 2, 2, bytes), 0)).isNull();
     assertThat(chunks.add(new Chunk(A, 1, 0, 0, bytes), 0)).isNull();

@@ -76,7 +76,7 @@ class PeerOutboxTest {
   }
 
   private boolean add(Envelope message) {
-    return outbox.add(PeerFormat.encode(message));
+    return outbox.add(PeerFormat.encodeAsRope(message));
   }
 
   private void runAll() {

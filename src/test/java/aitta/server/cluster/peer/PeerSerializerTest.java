@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.core.codec.MalformedException;
+import aitta.core.codec.Rope;
 import aitta.core.model.NodeId;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -14,18 +15,14 @@ import org.junit.jupiter.api.Test;
 
 class PeerSerializerTest {
   private final PeerSerializer serializer = new PeerSerializer();
-  private final Chunk chunk =
-      new Chunk(new NodeId("n"), 300, 1, 2, ByteBuffer.wrap(new byte[] {7, 8}));
-  private final Bundle bundle =
-      new Bundle(List.of(ByteBuffer.wrap(new byte[] {5, 6}), ByteBuffer.allocate(0)));
+  private final Chunk chunk = new Chunk(new NodeId("n"), 300, 1, 2, Rope.of(new byte[] {7, 8}));
+  private final Bundle bundle = new Bundle(List.of(Rope.of(new byte[] {5, 6}), Rope.EMPTY));
 
   @Test
   void messagesAreReadAsTheyWereWritten() {
     for (Object object : List.of(bundle, chunk)) {
       byte[] bytes = serializer.toBinary(object);
-      assertThat(serializer.fromBinary(bytes, serializer.manifest(object)))
-          .usingRecursiveComparison()
-          .isEqualTo(object);
+      assertThat(serializer.fromBinary(bytes, serializer.manifest(object))).isEqualTo(object);
     }
   }
 
@@ -44,12 +41,8 @@ class PeerSerializerTest {
   @Test
   void messageChunksAndBatchesInFormatVersion1CanStillBeDecoded() {
     HexFormat hex = HexFormat.of();
-    assertThat(serializer.fromBinary(hex.parseHex("01016eac020102020708"), "c"))
-        .usingRecursiveComparison()
-        .isEqualTo(chunk);
-    assertThat(serializer.fromBinary(hex.parseHex("010202050600"), "b"))
-        .usingRecursiveComparison()
-        .isEqualTo(bundle);
+    assertThat(serializer.fromBinary(hex.parseHex("01016eac020102020708"), "c")).isEqualTo(chunk);
+    assertThat(serializer.fromBinary(hex.parseHex("010202050600"), "b")).isEqualTo(bundle);
   }
 
   @Test
