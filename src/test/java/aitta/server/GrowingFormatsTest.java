@@ -90,6 +90,9 @@ class GrowingFormatsTest {
           Map.entry("server.support.serialization.Cbor", "GrowingMessagesTest"),
           Map.entry("server.cluster.peer.PeerFormat", "GrowingMessagesTest"),
           Map.entry(
+              "server.persistence.journal.EventCodec",
+              "each event ends with endRecord: GoldenSegmentTest"),
+          Map.entry(
               "server.eventual.replica.table.RecoverySources",
               "needs a directory id: KeptFormatsTest"));
 

@@ -3,6 +3,7 @@ package aitta.server.eventual.replica;
 import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
+import aitta.core.codec.Rope;
 import aitta.core.feed.KnownFeedPositions;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
@@ -25,6 +26,7 @@ import aitta.server.eventual.replica.table.RangeStatistics;
 import aitta.server.eventual.replica.table.RecoverySources;
 import aitta.server.eventual.replica.table.TombstoneCollection;
 import aitta.server.support.serialization.ManifestSerializer;
+import aitta.server.support.serialization.RopeSerializer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -37,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * Manifests and formats are stable. Decoding ignores trailing bytes, so that later releases can
  * append fields.
  */
-public final class RangeReplicaSerializer extends ManifestSerializer {
+public final class RangeReplicaSerializer extends ManifestSerializer implements RopeSerializer {
   private static final int FORMAT = 1;
 
   public RangeReplicaSerializer() {
@@ -47,7 +49,7 @@ public final class RangeReplicaSerializer extends ManifestSerializer {
             new Format<>(
                 "versions-stored",
                 VersionsStored.class,
-                RangeReplicaSerializer::encodeVersions,
+                event -> writeVersions(event).toBytes(),
                 RangeReplicaSerializer::decodeVersions),
             new Format<>(
                 "tombstones-collected",
@@ -86,6 +88,13 @@ public final class RangeReplicaSerializer extends ManifestSerializer {
                 bytes -> new FeedPositionsRecorded(KnownFeedPositions.decode(bytes)))));
   }
 
+  @Override
+  public Rope toRope(Object event) {
+    return event instanceof VersionsStored stored
+        ? writeVersions(stored).toRope()
+        : Rope.of(toBinary(event));
+  }
+
   private static Output output(long expectedBytes) {
     return new Output(Math.toIntExact(expectedBytes)).putByte(FORMAT);
   }
@@ -94,13 +103,13 @@ public final class RangeReplicaSerializer extends ManifestSerializer {
     return new Input(bytes).expectFormat(FORMAT, "a replica's event");
   }
 
-  private static byte[] encodeVersions(VersionsStored event) {
+  private static Output writeVersions(VersionsStored event) {
     Output out = output(256).putVarint(event.keys().size());
     for (KeySiblings key : event.keys()) {
       key.key().writeTo(out);
       SiblingsFormat.write(key.siblings(), out);
     }
-    return writePositions(event.peerPositions(), out).toBytes();
+    return writePositions(event.peerPositions(), out);
   }
 
   private static VersionsStored decodeVersions(byte[] bytes) {

@@ -1,5 +1,6 @@
 package aitta.server.persistence.journal;
 
+import aitta.core.codec.Rope;
 import aitta.server.persistence.journal.index.Recovery;
 import aitta.server.persistence.journal.index.SegmentHead;
 import aitta.server.persistence.journal.index.Segments;
@@ -65,7 +66,7 @@ final class ActiveSegment {
     return writer != null && writer.freeBytes() >= bytes;
   }
 
-  int append(RecordHeader header, List<byte[]> body) throws IOException {
+  int append(RecordHeader header, Rope body) throws IOException {
     return writer.append(header, body);
   }
 
@@ -212,7 +213,7 @@ final class ActiveSegment {
       // use.
       return;
     }
-    writer.append(RecordHeader.control(RecordType.DROPPED, body, writer.durable()), List.of(body));
+    writer.append(RecordHeader.control(RecordType.DROPPED, body, writer.durable()), Rope.of(body));
     force();
     segments.drop(droppable);
     spares.recycle(droppable);

@@ -1,6 +1,7 @@
 package aitta.server.persistence.journal;
 
 import aitta.core.codec.Hashes;
+import aitta.core.codec.Rope;
 import aitta.server.persistence.journal.index.IdIndex;
 import aitta.server.persistence.journal.index.JournalIndex;
 import aitta.server.persistence.journal.segment.JournalException;
@@ -149,7 +150,7 @@ final class GroupWriter implements Runnable {
             NO_BODY.length,
             Hashes.crc32c(NO_BODY),
             active.durable());
-    active.append(header, List.of());
+    active.append(header, Rope.EMPTY);
     group.delete(id, to);
   }
 

@@ -1,5 +1,6 @@
 package aitta.server.persistence.journal;
 
+import aitta.core.codec.Rope;
 import aitta.server.persistence.journal.index.JournalIndex;
 import aitta.server.persistence.journal.index.SegmentHead;
 import aitta.server.persistence.journal.index.Segments;
@@ -130,9 +131,9 @@ final class SegmentOpener {
             System.currentTimeMillis(),
             end);
     SegmentWriter writer = new SegmentWriter(header, file, buffer);
-    writer.append(first, List.of(segments));
+    writer.append(first, Rope.of(segments));
     for (int i = 0; i < marks.size(); i++) {
-      writer.append(others.get(i), List.of(marks.get(i)));
+      writer.append(others.get(i), Rope.of(marks.get(i)));
     }
     writer.force();
     return writer;

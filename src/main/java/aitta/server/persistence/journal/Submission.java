@@ -1,5 +1,6 @@
 package aitta.server.persistence.journal;
 
+import aitta.core.codec.Rope;
 import aitta.server.persistence.journal.segment.JournalException;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -22,29 +23,19 @@ sealed interface Submission {
     return 0;
   }
 
-  /**
-   * The events of one atomic write, encoded as the body of a journal record.
-   *
-   * @param body the parts of the body, which are written consecutively; joining them first would
-   *     copy every value once more
-   */
-  record Events(
-      String id,
-      int count,
-      long firstSeqNr,
-      long lastSeqNr,
-      List<byte[]> body,
-      int bodyBytes,
-      int bodyCrc) {
-    /** Creates the record, and computes the length and the checksum of its body. */
-    static Events of(String id, int count, long firstSeqNr, long lastSeqNr, List<byte[]> body) {
+  /** The events of one atomic write, encoded as the body of a journal record. */
+  record Events(String id, int count, long firstSeqNr, long lastSeqNr, Rope body, int bodyCrc) {
+    /** Creates the record, and computes the checksum of its body. */
+    static Events of(String id, int count, long firstSeqNr, long lastSeqNr, Rope body) {
       CRC32C crc = new CRC32C();
-      int bytes = 0;
-      for (byte[] part : body) {
-        crc.update(part);
-        bytes = Math.addExact(bytes, part.length);
+      for (Rope.Slice slice : body.slices()) {
+        crc.update(slice.array(), slice.from(), slice.length());
       }
-      return new Events(id, count, firstSeqNr, lastSeqNr, body, bytes, (int) crc.getValue());
+      return new Events(id, count, firstSeqNr, lastSeqNr, body, (int) crc.getValue());
+    }
+
+    int bodyBytes() {
+      return body.size();
     }
   }
 

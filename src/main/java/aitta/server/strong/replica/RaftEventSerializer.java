@@ -3,7 +3,7 @@ package aitta.server.strong.replica;
 import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
-import aitta.core.raft.Entry;
+import aitta.core.codec.Rope;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.strong.replica.RaftReplica.EntriesAppended;
 import aitta.server.strong.replica.RaftReplica.EntriesApplied;
@@ -22,6 +22,7 @@ import aitta.server.strong.replica.RaftReplica.SnapshotCompleted;
 import aitta.server.strong.replica.RaftReplica.TermAndVoteRecorded;
 import aitta.server.strong.table.RaftFormat;
 import aitta.server.support.serialization.ManifestSerializer;
+import aitta.server.support.serialization.RopeSerializer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -38,7 +39,7 @@ import java.util.function.Function;
  *   <li>the length of any components that later versions append, so that this version can skip them
  * </ol>
  */
-public final class RaftEventSerializer extends ManifestSerializer {
+public final class RaftEventSerializer extends ManifestSerializer implements RopeSerializer {
   private static final int FORMAT = 1;
 
   private static final int TERM_AND_VOTE_RECORDED = 1;
@@ -62,22 +63,19 @@ public final class RaftEventSerializer extends ManifestSerializer {
             new Format<>(
                 "raft-events",
                 EventBatch.class,
-                RaftEventSerializer::encode,
+                batch -> output(batch).toBytes(),
                 RaftEventSerializer::decode)));
   }
 
-  private static byte[] encode(EventBatch batch) {
-    int expectedBytes = 128;
-    for (Event event : batch.events()) {
-      if (event instanceof EntriesAppended appended) {
-        for (Entry entry : appended.entries()) {
-          expectedBytes += 32 + entry.content().sizeBytes();
-        }
-      }
-    }
-    Output out = new Output(expectedBytes).putByte(FORMAT);
+  @Override
+  public Rope toRope(Object batch) {
+    return output((EventBatch) batch).toRope();
+  }
+
+  private static Output output(EventBatch batch) {
+    Output out = new Output(256).putByte(FORMAT);
     writeList(batch.events(), event -> write(event, out), out);
-    return out.toBytes();
+    return out;
   }
 
   private static void write(Event event, Output out) {

@@ -44,9 +44,9 @@ class GoldenSegmentTest {
   }
 
   @Test
-  void readsSegmentsWrittenInFormat1() throws IOException {
-    copy("format-1", 1);
-    copy("format-1", 2);
+  void readsSegmentsWrittenInFormat2() throws IOException {
+    copy("format-2", 1);
+    copy("format-2", 2);
     try (OpenJournal journal = OpenJournal.in(dir)) {
       assertThat(journal.store.damages()).isEmpty();
       assertThat(journal.replay("range-1"))

@@ -2,6 +2,7 @@ package aitta.server.persistence.journal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import aitta.core.codec.Rope;
 import aitta.server.persistence.journal.segment.Disk;
 import aitta.server.persistence.journal.segment.FileDisk;
 import aitta.server.persistence.journal.segment.JournalException;
@@ -71,7 +72,7 @@ final class OpenJournal implements AutoCloseable {
   static Submission.Events events(String id, long first, long last, String text) {
     byte[] body = text.getBytes(UTF_8);
     int count = (int) (last - first + 1);
-    return Submission.Events.of(id, count, first, last, List.of(body));
+    return Submission.Events.of(id, count, first, last, Rope.of(body));
   }
 
   CompletableFuture<Void> writeLater(Submission.Events... records) {

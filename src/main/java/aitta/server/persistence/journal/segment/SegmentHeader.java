@@ -21,7 +21,7 @@ public record SegmentHeader(
     long generation, long salt, int segmentBytes, long createdAtMillis, int headEnd) {
   public static final int BYTES = 64;
   public static final int FIRST_RECORD = 128;
-  static final int FORMAT = 1;
+  static final int FORMAT = 2;
   // The ASCII bytes of "AITTAJNL".
   private static final long MAGIC = 0x41495454414a4e4cL;
 
@@ -36,7 +36,7 @@ public record SegmentHeader(
   /**
    * Reads the header of a segment file. Returns empty if the header is corrupt.
    *
-   * @throws JournalException if the header is intact but has a newer format
+   * @throws JournalException if the header is intact but has another format
    */
   public static Optional<SegmentHeader> read(Disk.Handle file, Path path) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(BYTES);

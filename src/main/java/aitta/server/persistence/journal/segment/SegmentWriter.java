@@ -1,8 +1,8 @@
 package aitta.server.persistence.journal.segment;
 
+import aitta.core.codec.Rope;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
 
 /**
  * Appends records to the newest segment through a buffer. A writer must not be used again after
@@ -47,31 +47,28 @@ public final class SegmentWriter implements AutoCloseable {
     return header.segmentBytes() - position();
   }
 
-  /**
-   * Appends a record whose body consists of the given parts, and returns its offset. The caller
-   * makes sure that the record fits.
-   */
-  public int append(RecordHeader record, List<byte[]> body) throws IOException {
+  /** Appends a record and returns its offset. The caller makes sure that the record fits. */
+  public int append(RecordHeader record, Rope body) throws IOException {
     int offset = position();
     if (buffer.remaining() < record.headerBytes()) {
       flush();
     }
     codec.encode(record, buffer, offset);
-    for (byte[] part : body) {
-      copy(part, part.length);
+    for (Rope.Slice slice : body.slices()) {
+      copy(slice.array(), slice.from(), slice.length());
     }
-    copy(PADDING, record.totalBytes() - record.headerBytes() - record.bodyBytes());
+    copy(PADDING, 0, record.totalBytes() - record.headerBytes() - record.bodyBytes());
     return offset;
   }
 
-  private void copy(byte[] bytes, int length) throws IOException {
+  private void copy(byte[] bytes, int from, int length) throws IOException {
     int done = 0;
     while (done < length) {
       if (!buffer.hasRemaining()) {
         flush();
       }
       int part = Math.min(length - done, buffer.remaining());
-      buffer.put(bytes, done, part);
+      buffer.put(bytes, from + done, part);
       done += part;
     }
   }
