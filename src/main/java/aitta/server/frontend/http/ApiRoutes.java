@@ -43,6 +43,7 @@ import aitta.server.frontend.http.syntax.PercentText;
 import aitta.server.store.Store;
 import java.util.function.LongSupplier;
 import org.apache.pekko.http.javadsl.server.PathMatcher1;
+import org.apache.pekko.http.javadsl.server.PathMatcher2;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /**
@@ -55,12 +56,10 @@ import org.apache.pekko.http.javadsl.server.Route;
  * in the order in which they appear here.
  *
  * <p>Pekko builds the inner routes of a directive for each request, and a response passes through
- * every alternative of a {@code concat}. For speed, the route to a single key therefore comes first
- * at each level. The other routes are grouped inside {@link #lazily}, which builds them only when
- * needed.
+ * every alternative of a {@code concat}. For speed, the route to a single key therefore comes
+ * first, and one prebuilt matcher checks its whole path.
  */
 final class ApiRoutes extends ApiDirectives {
-  private static final PathMatcher1<String> KEYS = segment("keys").slash(NAME);
 
   private final ObjectHandlers objects;
   private final FieldHandlers fields;
@@ -105,22 +104,23 @@ final class ApiRoutes extends ApiDirectives {
    * #CALL}.
    */
   Route route() {
-    Route data = pathPrefix(segment("v1").slash("buckets").slash(NAME), this::bucket);
+    PathMatcher1<String> bucketPath = segment("v1").slash("buckets").slash(NAME);
+    PathMatcher2<String, String> keyPath = bucketPath.slash("keys").slash(NAME);
+    Route object = path(keyPath, (bucket, name) -> value(new EncodedKey.OfObject(bucket, name)));
     Route others =
         concat(
+            pathPrefix(
+                keyPath, (bucket, name) -> belowObject(new EncodedKey.OfObject(bucket, name))),
+            pathPrefix(bucketPath, this::bucket),
             pathPrefix(segment("v1").slash("cluster"), this::cluster),
             pathPrefix("v1", this::allBuckets),
             monitoring(),
             console());
-    return withProblemDocuments(withRawPath(concat(data, others)));
+    return withProblemDocuments(withRawPath(concat(object, others)));
   }
 
-  /** The routes below {@code /v1/buckets/{bucket}}. */
+  /** The routes below {@code /v1/buckets/{bucket}} that concern the whole bucket. */
   private Route bucket(String bucket) {
-    return concat(pathPrefix(KEYS, key -> object(bucket, key)), lazily(() -> wholeBucket(bucket)));
-  }
-
-  private Route wholeBucket(String bucket) {
     return concat(
         path("keys", () -> keys(bucket)),
         path("changes", () -> changes(bucket)),
@@ -151,11 +151,6 @@ final class ApiRoutes extends ApiDirectives {
   }
 
   /** The routes below {@code /v1/buckets/{bucket}/keys/{key}}. */
-  private Route object(String bucket, String name) {
-    EncodedKey key = new EncodedKey.OfObject(bucket, name);
-    return concat(pathEnd(() -> value(key)), lazily(() -> belowObject(key)));
-  }
-
   private Route belowObject(EncodedKey key) {
     return concat(
         path("touch", () -> touch(key)),
