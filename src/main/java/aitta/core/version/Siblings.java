@@ -149,6 +149,11 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
     return context.covers(other.context) && digest().includes(other.digest());
   }
 
+  /** Returns whether no version of {@code other} survives a {@link #join} with this state. */
+  public boolean replacesAllOf(Siblings other) {
+    return other.join(this).versions.stream().noneMatch(version -> other.has(version.dot()));
+  }
+
   public Digest digest() {
     if (versions.size() == 1) { // Fast path for the common case.
       return new Digest(context, List.of(versions.get(0).dot()), newest);

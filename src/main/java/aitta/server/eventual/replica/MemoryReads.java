@@ -23,11 +23,15 @@ public record MemoryReads(RowCache cache, NodeClock clock) {
       return null;
     }
     if (request instanceof PeerMessage.Fetch fetch) {
-      Siblings stored = cache.published(range, fetch.epoch(), fetch.key());
+      boolean isDigestOnly = fetch.maxBytes() == 0;
+      Siblings stored =
+          isDigestOnly
+              ? cache.publishedMetadata(range, fetch.epoch(), fetch.key())
+              : cache.published(range, fetch.epoch(), fetch.key());
       return stored == null ? null : fetch.toResponse(stored, true);
     }
     if (request instanceof PeerMessage.FetchContext fetch) {
-      Siblings stored = cache.published(range, fetch.epoch(), fetch.key());
+      Siblings stored = cache.publishedMetadata(range, fetch.epoch(), fetch.key());
       return stored == null ? null : fetch.toResponse(stored, true);
     }
     return null;

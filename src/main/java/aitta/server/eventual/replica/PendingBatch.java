@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,6 +73,17 @@ final class PendingBatch {
     return siblings != null ? siblings : table.readBeforeWrite(key);
   }
 
+  /**
+   * Like {@link #newest}, but avoids loading large values that a write is about to discard.
+   *
+   * @param replacesAll tests whether the write replaces every version of the given siblings,
+   *     without looking at their values; only then may the values in the result be missing
+   */
+  Siblings newestBeforeWrite(Key key, Predicate<Siblings> replacesAll) {
+    Siblings bare = contains(key) ? null : table.cachedWithoutValues(key);
+    return bare != null && replacesAll.test(bare) ? bare : newest(key);
+  }
+
   /** Returns whether the batch changes a key. */
   boolean contains(Key key) {
     return newest.containsKey(key);
@@ -83,7 +95,7 @@ final class PendingBatch {
    * @return the merged siblings, or null if they would exceed the limits
    */
   @Nullable Siblings merge(Key key, Siblings incoming, SiblingLimits limits) {
-    Siblings current = newest(key);
+    Siblings current = newestBeforeWrite(key, incoming::replacesAllOf);
     if (!limits.canJoin(current, incoming)) {
       return null;
     }

@@ -678,7 +678,8 @@ public final class RangeReplica
       return;
     }
     Request.Write write = command.write();
-    Siblings current = pending.newest(write.key());
+    boolean replacesAll = write.replacesAll() && !(command.mode() instanceof Mode.StorePrepared);
+    Siblings current = pending.newestBeforeWrite(write.key(), held -> replacesAll);
     Siblings base = tracker.isCaughtUp() ? current : writer.sent(write.key());
     NextVersion outcome;
     boolean isStored;

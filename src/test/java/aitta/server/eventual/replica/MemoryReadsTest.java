@@ -71,6 +71,15 @@ class MemoryReadsTest extends ReplicaFixture {
   }
 
   @Test
+  void cacheServesTheDigestButNotTheValueOfALargeRow() {
+    Siblings large = Writes.set(WRITER, 1, "x".repeat(100_000));
+    get(replica.store(KEY, large));
+    assertThat(read(1)).isNull();
+    assertThat(read(new PeerMessage.Fetch(4, KEY, false, 1), TimeUnit.MINUTES.toNanos(1)))
+        .isEqualTo(new PeerMessage.DigestReply(4, large.digest(), true));
+  }
+
+  @Test
   void cacheServesNeitherWritesNorReadsOfUncachedKeys() {
     assertThat(read(1)).isNull();
     PeerMessage.Store store = new PeerMessage.Store(3, KEY, write(1), 1);

@@ -46,7 +46,7 @@ final class BucketSizes {
     Map<String, RangeStatistics> growth = new HashMap<>();
     for (KeyChange change : changes) {
       String bucket = change.key().bucket();
-      KeyChange.Previous before = change.before();
+      KeyMetadata before = change.before();
       Siblings after = change.after().siblings();
       count(bucket, before.siblings(), new RangeStatistics(-1, -before.valueBytes()), growth);
       count(bucket, after, new RangeStatistics(1, after.valueBytes()), growth);

@@ -10,7 +10,6 @@ import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.ColdFormat;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.cluster.peer.message.RangeMessage.KeySiblings;
-import aitta.server.eventual.replica.table.KeyChange.Previous;
 import aitta.server.persistence.Damage;
 import aitta.server.persistence.EventSourcedTable;
 import aitta.server.persistence.state.table.CorruptionException;
@@ -37,7 +36,7 @@ public final class ReplicaTable {
   private final EventSourcedTable<?> rows;
   private final int ranges;
   private final RowCache.OfReplica cache;
-  private final Map<Key, Previous> remembered = new HashMap<>();
+  private final Map<Key, KeyMetadata> remembered = new HashMap<>();
   private List<KeyChange> uncommitted = List.of();
   private BucketSizes sizes;
   private @Nullable KeyIndex keyIndex; // This field and the next are loaded on first use.
@@ -122,7 +121,7 @@ public final class ReplicaTable {
   private RangeStatistics stageCollection(TombstoneCollection collection) {
     Map<Key, KeyChange> changes = new LinkedHashMap<>();
     for (DeadKey dead : collection.keys()) {
-      Previous before = previous(dead.key());
+      KeyMetadata before = previous(dead.key());
       if (!before.siblings().isEmpty() && before.siblings().digest().equals(dead.digest())) {
         changes.put(dead.key(), change(dead.key(), before, Siblings.EMPTY, changes.size()));
       }
@@ -154,7 +153,7 @@ public final class ReplicaTable {
     rows.stage(RowChange.put(RowNames.PLACES, next.encode()));
   }
 
-  private KeyChange change(Key key, Previous before, Siblings after, int position) {
+  private KeyChange change(Key key, KeyMetadata before, Siblings after, int position) {
     long number = FeedPosition.numberOf(rows.currentSeqNr(), position);
     return new KeyChange(key, RowNames.of(key), before, new StoredSiblings(after, number));
   }
@@ -236,23 +235,32 @@ public final class ReplicaTable {
     if (stored == null) {
       stored = load(key);
       if (remembered.size() < MAX_REMEMBERED_READS) {
-        remembered.put(key, Previous.of(stored));
+        remembered.put(key, KeyMetadata.of(stored));
       }
     }
     return stored.siblings();
+  }
+
+  /**
+   * Returns the committed siblings of a key with empty values, or null unless the values are large
+   * and their metadata is cached.
+   */
+  public @Nullable Siblings cachedWithoutValues(Key key) {
+    KeyMetadata metadata = cache.metadata(key);
+    return metadata == null ? null : metadata.siblings();
   }
 
   public void forgetReads() {
     remembered.clear();
   }
 
-  private Previous previous(Key key) {
-    Previous known = remembered.get(key);
+  private KeyMetadata previous(Key key) {
+    KeyMetadata known = remembered.containsKey(key) ? remembered.get(key) : cache.metadata(key);
     if (known != null) {
       return known;
     }
     StoredSiblings cached = cache.get(key);
-    return Previous.of(cached != null ? cached : load(key));
+    return KeyMetadata.of(cached != null ? cached : load(key));
   }
 
   private StoredSiblings load(Key key) {

@@ -8,11 +8,17 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cache of decoded siblings, shared by all replicas of a node. Reading from RocksDB costs ten
  * times as much as a cache hit, and every write begins with a read. Caffeine evicts by frequency
  * and recency (Einziger et al., TinyLFU, 2017).
+ *
+ * <p>A digest read or an overwrite does not need the stored values. For keys with large values, a
+ * second cache therefore holds the {@link KeyMetadata}, which stays in memory long after the values
+ * have been evicted.
  *
  * <p>Each entry is a committed row of one table, so a replacement table never sees the entries of
  * the old one.
@@ -20,6 +26,9 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class RowCache {
   /** The estimated heap overhead of one entry, in addition to its data. */
   private static final int OVERHEAD_BYTES = 400;
+
+  /** The metadata of keys with large values gets one part in this many of the heap limit. */
+  private static final int METADATA_SHARE = 8;
 
   private record EntryKey(long start, Key key) {
     // Written by hand, because the generated equals method of a record is slower.
@@ -50,6 +59,7 @@ public final class RowCache {
 
   private final long maxBytes;
   private final Cache<EntryKey, StoredSiblings> entries;
+  private final Cache<EntryKey, KeyMetadata> metadata;
   private final AtomicLong replicas = new AtomicLong();
   private final Map<Integer, Published> published = new ConcurrentHashMap<>();
 
@@ -61,17 +71,21 @@ public final class RowCache {
    */
   public RowCache(long maxBytes) {
     this.maxBytes = maxBytes;
-    this.entries =
-        Caffeine.newBuilder()
-            .maximumWeight(maxBytes)
-            .weigher(RowCache::bytes)
-            .executor(Runnable::run)
-            .recordStats()
-            .build();
+    this.entries = newCache(maxBytes - maxBytes / METADATA_SHARE, StoredSiblings::siblings);
+    this.metadata = newCache(maxBytes / METADATA_SHARE, KeyMetadata::siblings);
   }
 
-  private static int bytes(EntryKey id, StoredSiblings stored) {
-    return OVERHEAD_BYTES + id.key().name().length + SiblingsFormat.sizeBound(stored.siblings());
+  private static <V> Cache<EntryKey, V> newCache(long maxBytes, Function<V, Siblings> siblingsOf) {
+    return Caffeine.newBuilder()
+        .maximumWeight(maxBytes)
+        .weigher((EntryKey id, V value) -> bytes(id, siblingsOf.apply(value)))
+        .executor(Runnable::run)
+        .recordStats()
+        .build();
+  }
+
+  private static int bytes(EntryKey id, Siblings siblings) {
+    return OVERHEAD_BYTES + id.key().name().length + SiblingsFormat.sizeBound(siblings);
   }
 
   /**
@@ -93,8 +107,13 @@ public final class RowCache {
       return entries.getIfPresent(new EntryKey(start, key));
     }
 
+    /** Returns the metadata of a key with large values, or null if it is not cached. */
+    @Nullable KeyMetadata metadata(Key key) {
+      return metadata.getIfPresent(new EntryKey(start, key));
+    }
+
     void remove(Key key) {
-      entries.invalidate(new EntryKey(start, key));
+      put(key, StoredSiblings.NONE);
     }
 
     /**
@@ -103,10 +122,16 @@ public final class RowCache {
      */
     public void put(Key key, StoredSiblings stored) {
       EntryKey id = new EntryKey(start, key);
-      if (!stored.siblings().isEmpty() && bytes(id, stored) <= maxBytes / 16) {
+      if (!stored.siblings().isEmpty() && bytes(id, stored.siblings()) <= maxBytes / 16) {
         entries.put(id, stored);
       } else {
         entries.invalidate(id);
+      }
+      // The metadata comes second, so that a read that sees the new digest finds the new values.
+      if (KeyMetadata.hasLargeValues(stored.siblings())) {
+        metadata.put(id, KeyMetadata.of(stored));
+      } else {
+        metadata.invalidate(id);
       }
     }
 
@@ -136,15 +161,32 @@ public final class RowCache {
    * range has enabled reads for this epoch. This method is thread-safe.
    */
   public Siblings published(int range, int epoch, Key key) {
-    Published now = published.get(range);
-    StoredSiblings stored = now == null || now.epoch() != epoch ? null : now.replica().get(key);
+    OfReplica replica = publisher(range, epoch);
+    StoredSiblings stored = replica == null ? null : replica.get(key);
     return stored == null ? null : stored.siblings();
   }
 
+  /** Like {@link #published}, but the values in the result may have been replaced by empty ones. */
+  public @Nullable Siblings publishedMetadata(int range, int epoch, Key key) {
+    OfReplica replica = publisher(range, epoch);
+    KeyMetadata cached = replica == null ? null : replica.metadata(key);
+    return cached != null ? cached.siblings() : published(range, epoch, key);
+  }
+
+  private @Nullable OfReplica publisher(int range, int epoch) {
+    Published now = published.get(range);
+    return now == null || now.epoch() != epoch ? null : now.replica();
+  }
+
   public Statistics statistics() {
+    // A metadata miss is not counted, because a lookup of the whole row follows it.
     return new Statistics(
-        entries.stats().hitCount(),
+        entries.stats().hitCount() + metadata.stats().hitCount(),
         entries.stats().missCount(),
-        entries.policy().eviction().orElseThrow().weightedSize().orElse(0));
+        usedBytes(entries) + usedBytes(metadata));
+  }
+
+  private static long usedBytes(Cache<?, ?> cache) {
+    return cache.policy().eviction().orElseThrow().weightedSize().orElse(0);
   }
 }

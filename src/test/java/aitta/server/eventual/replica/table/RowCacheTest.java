@@ -94,6 +94,26 @@ class RowCacheTest {
   }
 
   @Test
+  void metadataOfALargeValueIsCachedUntilTheKeyChanges() {
+    RowCache.OfReplica copy = cache.ofReplica(RANGE);
+    copy.publish(2);
+    StoredSiblings large = set(1 << 17);
+    copy.put(KEY, large);
+    assertThat(cache.published(RANGE, 2, KEY)).isNull();
+    assertThat(cache.publishedMetadata(RANGE, 2, KEY).digest())
+        .isEqualTo(large.siblings().digest());
+    assertThat(cache.publishedMetadata(RANGE, 1, KEY)).isNull();
+
+    StoredSiblings small = set(10);
+    copy.put(KEY, small);
+    assertThat(cache.publishedMetadata(RANGE, 2, KEY)).isSameAs(small.siblings());
+
+    copy.put(KEY, large);
+    copy.remove(KEY);
+    assertThat(cache.publishedMetadata(RANGE, 2, KEY)).isNull();
+  }
+
+  @Test
   void cacheSizeIsBounded() {
     RowCache.OfReplica copy = cache.ofReplica(RANGE);
     for (int i = 0; i < 5000; i++) {
