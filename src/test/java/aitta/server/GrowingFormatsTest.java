@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
+import aitta.core.codec.Rope;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -129,7 +130,10 @@ class GrowingFormatsTest {
     byte[] bytes = HexFormat.of().parseHex(SAMPLES.get(decoder));
     assertThat(decode(decoder, bytes)).as("the sample").isNotInstanceOf(MalformedException.class);
     byte[] grown = new Output(0).putRaw(bytes).putRaw(new byte[] {1, 9}).toBytes();
-    assertThat(decode(decoder, grown)).usingRecursiveComparison().isEqualTo(decode(decoder, bytes));
+    assertThat(decode(decoder, grown))
+        .usingRecursiveComparison()
+        .withEqualsForType(Rope::equals, Rope.class)
+        .isEqualTo(decode(decoder, bytes));
   }
 
   /**
