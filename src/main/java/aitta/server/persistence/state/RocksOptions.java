@@ -113,7 +113,9 @@ final class RocksOptions implements AutoCloseable {
         .setBlobCompressionType(CompressionType.LZ4_COMPRESSION)
         .setEnableBlobGarbageCollection(true)
         .setBlobGarbageCollectionAgeCutoff(0.25)
-        .setBlobGarbageCollectionForceThreshold(0.5);
+        // Compact only for the sake of the oldest blob files once they are 80 % garbage. At 50 %,
+        // overwrites made RocksDB move five times as many live values.
+        .setBlobGarbageCollectionForceThreshold(0.8);
   }
 
   /**
