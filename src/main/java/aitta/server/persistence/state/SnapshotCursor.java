@@ -73,6 +73,7 @@ final class SnapshotCursor {
       if (compareUnsigned(start, to) >= 0) {
         return null;
       }
+      resume();
       if (wasForward && isMainAtRow && isSuccessor(row, start)) {
         main.rows.next();
       } else {
@@ -102,6 +103,7 @@ final class SnapshotCursor {
       if (compareUnsigned(from, end) >= 0) {
         return null;
       }
+      resume();
       if (!wasForward && isMainAtRow && Arrays.equals(row, end)) {
         main.rows.prev();
       } else {
@@ -134,6 +136,36 @@ final class SnapshotCursor {
     return rocks.get(main.options, key(name));
   }
 
+  /**
+   * Closes the long-lived iterator until the next search. An iterator keeps its current value and
+   * the memtables that it was opened on in memory, even after a flush. A snapshot keeps neither.
+   */
+  void suspend() {
+    forgetSearch();
+    main.rows.close();
+  }
+
+  private void resume() {
+    if (!main.rows.isOwningHandle()) {
+      main.rows = rocks.newIterator(main.options);
+      requireTable();
+    }
+  }
+
+  /** Dropping a table deletes its files even if a RocksDB snapshot still refers to them. */
+  private void requireTable() {
+    if (tombstones.isTableDropped()) {
+      throw new StorageException(table + " was dropped during a scan; restart the scan", null);
+    }
+  }
+
+  private void forgetSearch() {
+    row = null;
+    searchedFrom = START;
+    searchedTo = START;
+    isMainAtRow = false;
+  }
+
   /** Frees the native memory. */
   void free() {
     tombstones.close();
@@ -148,10 +180,7 @@ final class SnapshotCursor {
    */
   private boolean readMain() throws RocksDBException {
     // Reset the cached result first, so that it is not reused if this search fails.
-    row = null;
-    searchedFrom = START;
-    searchedTo = START;
-    isMainAtRow = false;
+    forgetSearch();
     try {
       row = main.row();
       isMainAtRow = row != null;
@@ -188,10 +217,7 @@ final class SnapshotCursor {
 
   private byte[] search(byte[] from, byte[] to, boolean forward) throws RocksDBException {
     try (BoundedIterator unlimited = new BoundedIterator(from, to, 0)) {
-      // Dropping a table deletes its files even if a RocksDB snapshot still refers to them.
-      if (tombstones.isTableDropped()) {
-        throw new StorageException(table + " was dropped during a scan; restart the scan", null);
-      }
+      requireTable();
       if (forward) {
         unlimited.rows.seekToFirst();
       } else {
@@ -216,7 +242,7 @@ final class SnapshotCursor {
     private final Slice lower;
     private final Slice upper;
     private final ReadOptions options;
-    private final RocksIterator rows;
+    private RocksIterator rows;
 
     /** Opens the iterator. A {@code maxSkipped} of 0 lets it skip any number of entries. */
     BoundedIterator(byte[] from, byte[] to, int maxSkipped) {

@@ -80,6 +80,18 @@ public final class TableScan implements RowScan {
   }
 
   @Override
+  public void suspend() {
+    long stamp = guard.enter();
+    try {
+      checkOpen();
+      isAtRow = false;
+      stored.suspend();
+    } finally {
+      guard.leave(stamp);
+    }
+  }
+
+  @Override
   public boolean seekFirst(byte[] from, byte[] to) {
     return move(from, to, true);
   }

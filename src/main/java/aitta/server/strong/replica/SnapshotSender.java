@@ -80,6 +80,9 @@ final class SnapshotSender {
     SnapshotChunk part = SnapshotChunk.read(copy.scan(), copy.at(), request.from());
     if (part.next().length == 0) {
       end(to);
+    } else {
+      // A slow follower may have transfers open for all ranges at once.
+      copy.scan().suspend();
     }
     return new PeerMessage.ObjectsPage(request.id(), part.encode());
   }

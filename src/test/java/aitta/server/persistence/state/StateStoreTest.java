@@ -83,6 +83,21 @@ class StateStoreTest {
   }
 
   @Test
+  void suspendedScanResumesOnItsOriginalRows() {
+    store.apply(TABLE, 1, List.of(put("a", "1"), put("b", "2"), put("c", "3")), NO_NOTE);
+    store.flush();
+    var scan = store.scan(TABLE, new byte[0], null);
+    scan.next();
+    scan.next();
+    byte[] next = scan.row();
+    scan.suspend();
+    store.apply(TABLE, 2, List.of(put("b", "new"), delete("c"), put("d", "new")), NO_NOTE);
+    store.flush();
+    scan.seek(next);
+    assertThat(rows(scan)).containsExactly("b=2", "c=3");
+  }
+
+  @Test
   void tablesDoNotSeeEachOthersRows() {
     store.apply(TABLE, 1, List.of(put("a", "1")), NO_NOTE);
     store.apply(NEXT, 9, List.of(put("a", "2")), NO_NOTE);

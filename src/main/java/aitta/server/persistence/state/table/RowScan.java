@@ -55,6 +55,12 @@ public interface RowScan extends AutoCloseable {
     return next() && Arrays.equals(row(), row) ? value() : null;
   }
 
+  /**
+   * Releases the scan's memory until its next use. The scan still shows the rows as they were when
+   * it was opened. Call {@link #seek} before iterating further.
+   */
+  default void suspend() {}
+
   /** Returns the key of the current row. */
   byte[] row();
 
