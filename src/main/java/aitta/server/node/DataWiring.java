@@ -16,6 +16,7 @@ import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.Peer;
 import aitta.server.cluster.membership.view.RouteTable;
 import aitta.server.cluster.peer.ArteryTransport;
+import aitta.server.cluster.peer.BulkShedder;
 import aitta.server.cluster.peer.Envelope;
 import aitta.server.cluster.peer.PeerEndpoint;
 import aitta.server.cluster.peer.Peers;
@@ -75,6 +76,7 @@ import aitta.server.support.concurrent.Spawner;
 import aitta.server.support.concurrent.StallDetector;
 import aitta.server.support.concurrent.Supervision;
 import aitta.server.support.config.Settings;
+import aitta.server.support.throttle.HeapPressure;
 import java.security.SecureRandom;
 import java.util.Collection;
 import java.util.Optional;
@@ -226,8 +228,16 @@ final class DataWiring {
         };
     guardian.spawn(restarting(relays.prober()), "relay-prober");
     guardian.spawn(restarting(PeerEndpoint.create(receiver)), PeerEndpoint.NAME);
+    BulkShedder shedder = new BulkShedder(HeapPressure.ofThisJvm(clock::nanos), peers::tell);
+    Consumer<Envelope> bulkReceiver =
+        envelope -> {
+          if (!shedder.shed(envelope)) {
+            receiver.accept(envelope);
+          }
+        };
     guardian.spawn(
-        restarting(PeerEndpoint.createBulk(receiver, clock, peerBytes)), PeerEndpoint.BULK_NAME);
+        restarting(PeerEndpoint.createBulk(bulkReceiver, clock, peerBytes)),
+        PeerEndpoint.BULK_NAME);
   }
 
   private void detectStorageStalls() {

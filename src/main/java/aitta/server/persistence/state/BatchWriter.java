@@ -18,13 +18,15 @@ import org.rocksdb.WriteOptions;
  *
  * @param heldWeight the total size of the rows that all tables buffer in memory; see {@link
  *     BufferedRows}
+ * @param maxHeldWeight the total size above which Raft logs get no larger buffers than other tables
  */
 record BatchWriter(
     RocksDB rocks,
     ColumnFamilyHandle family,
     WriteOptions withoutLog,
     WriteErrors errors,
-    AtomicLong heldWeight) {
+    AtomicLong heldWeight,
+    long maxHeldWeight) {
   private static final int BATCH_OVERHEAD_BYTES = 256;
   private static final int ROW_OVERHEAD_BYTES = 32;
 
@@ -52,7 +54,7 @@ record BatchWriter(
   private boolean mayHold(TableId table, TableState state, BufferedRows rows, int tables) {
     return !rows.exceedsLimit(tables)
         || table.kind() == TableId.RAFT_LOG
-            && rows.fitsRaftLogLimit(heldWeight.get() - state.buffered().weight());
+            && rows.fitsRaftLogLimit(heldWeight.get() - state.buffered().weight(), maxHeldWeight);
   }
 
   private void hold(TableState state, TableMark mark, BufferedRows rows) {

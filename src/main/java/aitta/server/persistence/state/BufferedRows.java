@@ -88,11 +88,12 @@ final class BufferedRows {
    * would slow down every scan.
    *
    * @param others the total size of the buffers of all other tables
+   * @param maxTotal a further limit for all buffers together, which is lower on a small node
    */
-  boolean fitsRaftLogLimit(long others) {
+  boolean fitsRaftLogLimit(long others, long maxTotal) {
     return rows <= MAX_LOG_ROWS
         && weight >= 2L * ROW_WEIGHT * rows
-        && weight <= Math.min(MAX_LOG_WEIGHT, MAX_STORE_WEIGHT - others);
+        && weight <= Math.min(MAX_LOG_WEIGHT, Math.min(MAX_STORE_WEIGHT, maxTotal) - others);
   }
 
   long weight() {

@@ -67,7 +67,9 @@ public final class StateStore implements RowStore, AutoCloseable {
     family = rocks.getDefaultColumnFamily();
     reader = new RowReader(rocks, family);
     errors = new WriteErrors(rocks);
-    writer = new BatchWriter(rocks, family, withoutWal, errors, new AtomicLong());
+    writer =
+        new BatchWriter(
+            rocks, family, withoutWal, errors, new AtomicLong(), settings.memtableBytes() / 3);
     guard = new NativeGuard("the state in " + directory);
   }
 

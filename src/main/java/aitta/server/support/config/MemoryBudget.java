@@ -29,7 +29,7 @@ public record MemoryBudget(
    * The memory outside the heap and RocksDB's caches: classes and the class archive, compiled code,
    * the JIT compiler, native libraries, direct buffers and the allocator's free lists.
    */
-  private static final long BASE_OVERHEAD = 240 * MIB;
+  private static final long BASE_OVERHEAD = 264 * MIB;
 
   /** The stacks and buffers of the additional threads for each core, up to 32 cores. */
   private static final long OVERHEAD_PER_CORE = MIB;

@@ -29,8 +29,8 @@ class MemoryBudgetTest {
       textBlock =
           """
           # memory, heap, memtables, block cache, bodies, journal queue, connections
-          448,      174,  8,         24,          26,     21,            1979
-          512,      174,  21,        65,          26,     21,            1979
+          472,      174,  8,         24,          26,     21,            1979
+          512,      174,  18,        54,          26,     21,            1979
           2048,     718,  89,        269,         128,    64,            4096
           65536,    4096, 256,       1792,        128,    64,            4096
           65536,    64,   8,         24,          16,     16,            728
@@ -70,8 +70,8 @@ class MemoryBudgetTest {
 
   @Test
   void derivedBlockCacheLeavesRoomForExplicitMemtables() throws IOException {
-    MemoryBudget budget = budget(512, 174, "aitta.storage.memtable-size = 64MiB");
-    assertThat(budget.blockCacheBytes()).isEqualTo(23 * MIB);
+    MemoryBudget budget = budget(512, 174, "aitta.storage.memtable-size = 48MiB");
+    assertThat(budget.blockCacheBytes()).isEqualTo(24 * MIB);
   }
 
   @ParameterizedTest
