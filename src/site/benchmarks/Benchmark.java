@@ -76,14 +76,14 @@ class Benchmark {
       store.start();
     }
     for (Store store : stores) {
-      for (Workload workload : workloads) {
+      for (Workload workload : workloads.stream().filter(store::runs).toList()) {
         measure("warm-up", store, workload, workload.valueBytes > 1024 ? seconds : store.warmUpSeconds(warmUp));
       }
     }
     Map<Workload, Map<Store, List<Result>>> results = new LinkedHashMap<>();
     for (int round = 1; round <= rounds; round++) {
       for (Workload workload : workloads) {
-        for (Store store : stores) {
+        for (Store store : stores.stream().filter(each -> each.runs(workload)).toList()) {
           results
               .computeIfAbsent(workload, absent -> new LinkedHashMap<>())
               .computeIfAbsent(store, absent -> new ArrayList<>())
@@ -117,7 +117,7 @@ class Benchmark {
       List<Result> own = results.get(workload).get(first);
       results.get(workload).forEach((store, all) -> {
         String ratios =
-            IntStream.range(0, store == first ? 0 : all.size())
+            IntStream.range(0, store == first || own == null ? 0 : all.size())
                 .mapToObj(i -> String.format(Locale.ROOT, "%.2f", own.get(i).cpuMicros() / all.get(i).cpuMicros()))
                 .collect(Collectors.joining(", "));
         System.out.printf(
@@ -242,6 +242,10 @@ abstract class Store {
 
   /** Opens the connection with the given number. Connections are spread evenly over the nodes. */
   abstract Connection connect(Access access, int number);
+
+  boolean runs(Workload workload) {
+    return true;
+  }
 
   /** Returns how long to warm up a workload. Only stores that run on a JVM need the time that was requested. */
   int warmUpSeconds(int requested) {
@@ -711,6 +715,12 @@ class Cassandra extends Store {
 
   Cassandra() {
     super("cassandra");
+  }
+
+  /** Cassandra's quorum requests are not linearizable, and it is not meant for values of hundreds of kilobytes. */
+  @Override
+  boolean runs(Workload workload) {
+    return workload.access == Access.EVENTUAL && workload.valueBytes <= 64 << 10;
   }
 
   @Override
