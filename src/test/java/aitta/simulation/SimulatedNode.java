@@ -137,8 +137,15 @@ final class SimulatedNode {
   /** Records that an operator has removed the node, whether or not the node knows it. */
   void onRemovedByOperator() {
     goneSince = cluster.timeline().now();
+    writeOffDiskOfRemovedNode();
+  }
+
+  /**
+   * A removal costs the cluster every disk that the node uses until it learns of the removal. The
+   * node may have come back with a new disk in the meantime.
+   */
+  private void writeOffDiskOfRemovedNode() {
     if (!absent && !cluster.lostDisks().contains(disk)) {
-      // The node has come back with a new disk since the operator decided to remove it.
       writeOffDisk();
     }
   }
@@ -157,6 +164,7 @@ final class SimulatedNode {
               if (process != null) {
                 cluster.ledger().orphan(goneSince, key -> process.state().all(key));
               }
+              writeOffDiskOfRemovedNode();
               leave();
               cluster.detect();
               cluster
