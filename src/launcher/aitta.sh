@@ -17,6 +17,11 @@ case $1 in
     options="@jvm.options@"
     # By default, glibc creates up to eight malloc arenas per core, and each arena keeps the memory that was freed in it.
     export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
+    # On a heap below 1000 MiB, G1 costs more CPU time than its shorter pauses are worth.
+    case "$JAVA_OPTS $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS" in
+      *-XX:+Use*GC*) ;;
+      *-Xmx[0-9][0-9][0-9][mM]*) options="$options -XX:+UseSerialGC -XX:NewRatio=1" ;;
+    esac
     ;;
   load | import | export) options= ;;
   # Short commands exit before the optimizing JIT compiler would pay off.

@@ -51,6 +51,13 @@ class LauncherTest {
   }
 
   @Test
+  void nodeWithASmallHeapUsesTheSerialCollectorUnlessAnotherIsChosen() throws IOException {
+    assertThat(javaArguments("-Xmx512m", "node")).contains("SerialGC");
+    assertThat(javaArguments("-Xmx2048m", "node")).doesNotContain("SerialGC");
+    assertThat(javaArguments("-Xmx512m -XX:+UseG1GC", "node")).doesNotContain("SerialGC");
+  }
+
+  @Test
   void nodeAndRestoreSubcommandsAreLaunchedWithJavaDashJar() throws IOException {
     assertThat(javaArguments("", "node")).contains("-jar " + folder + "/a jar node");
     assertThat(javaArguments("", "restore")).contains("-jar " + folder + "/a jar restore");
