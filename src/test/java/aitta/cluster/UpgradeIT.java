@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("external")
 class UpgradeIT {
   /** The commit of release 1.0.0, whose formats every later 1.x release must support. */
-  private static final String FIRST_RELEASE = "dc035f77ab35d26b8269cb88ffbfc531274a74ec";
+  private static final String FIRST_RELEASE = "88bfa7a1cf0a75ce7abd955d7d729d6aff0eae5f";
 
   private static final int NODES = 3;
 
