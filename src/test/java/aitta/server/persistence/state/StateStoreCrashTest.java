@@ -36,7 +36,8 @@ class StateStoreCrashTest {
     String last = null;
     try (KilledJvm writer =
         KilledJvm.start(
-            List.of(),
+            // Without this option, Java 24 and later print a warning when RocksDB is loaded.
+            List.of("--enable-native-access=ALL-UNNAMED"),
             CrashWriter.class,
             directory.toString(),
             Long.toString(seed),
