@@ -36,8 +36,7 @@ class StateStoreCrashTest {
     String last = null;
     try (KilledJvm writer =
         KilledJvm.start(
-            // Without this option, Java 24 and later print a warning when RocksDB is loaded.
-            List.of("--enable-native-access=ALL-UNNAMED"),
+            List.of(),
             CrashWriter.class,
             directory.toString(),
             Long.toString(seed),
