@@ -34,6 +34,8 @@ import org.junit.jupiter.api.Test;
  * Backs up a cluster while clients write to it, and restores the backup into empty clusters of
  * other sizes. Each restored cluster must contain every write that was acknowledged before the
  * backup began, and must accept new writes.
+ *
+ * <p>Each test needs a new cluster, because it counts the buckets and keys of the whole backup.
  */
 @AcceptanceTest
 class BackupIT {
@@ -70,7 +72,7 @@ class BackupIT {
   }
 
   @Test
-  @FaultyCluster(nodes = 3)
+  @FaultyCluster(nodes = 3, discardAfterTest = true, config = FaultyCluster.LONG_TIMEOUT)
   void restoredClusterContainsEveryWriteAcknowledgedBeforeTheBackup(Faults faults)
       throws IOException {
     writeAndBackUp(faults.cluster());
@@ -85,7 +87,7 @@ class BackupIT {
 
   @Test
   @Tag("endurance")
-  @FaultyCluster(nodes = 3)
+  @FaultyCluster(nodes = 3, discardAfterTest = true, config = FaultyCluster.LONG_TIMEOUT)
   void backupOfThreeNodesRestoresIntoOneNodeAndIntoFour(Faults faults) throws IOException {
     writeAndBackUp(faults.cluster());
     try (TestCluster one = TestCluster.of("restore-1", 1).with("AITTA_RANGES", "32").start()) {
@@ -202,6 +204,7 @@ class BackupIT {
   }
 
   private void restoreInto(TestCluster cluster) throws IOException {
+    cluster.awaitAllUp(); // A restore is refused until the node that it asks sees all nodes up.
     CommandLineRun aitta = new CommandLineRun(urls(cluster));
     String monday = folder.resolve("monday").toString();
     String two = monday + "/n1 " + monday + "/n2";

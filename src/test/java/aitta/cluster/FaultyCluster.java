@@ -11,8 +11,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * start of the test, all nodes are running, reachable and caught up.
  *
  * <p>The cluster is repaired afterwards and reused by the next test with an equal annotation. A
- * test must therefore use unique keys and leave the membership unchanged. A failing test prints its
- * random seed, which {@code -Daitta.seed=} reproduces.
+ * test must therefore use unique keys and leave the membership unchanged, and any other test may
+ * have left data in the cluster. A failing test prints its random seed, which {@code -Daitta.seed=}
+ * reproduces.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
@@ -30,7 +31,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
    */
   boolean separate() default false;
 
-  /** Whether to discard the cluster after the test, because the test leaves it unfit for reuse. */
+  /**
+   * Whether the test gets a new cluster that is discarded afterwards. Use this if the test needs an
+   * empty cluster, or leaves the cluster unfit for reuse.
+   */
   boolean discardAfterTest() default false;
 
   /** Environment variables for all nodes, each as {@code NAME=value}. */
