@@ -46,7 +46,8 @@ class CorruptionIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"FLIPPED state/.*\\.sst", "CUT journal/.*\\.segment"})
-  @FaultyCluster(nodes = 3)
+  // Damage in a block that this test does not read would surface in a later test.
+  @FaultyCluster(nodes = 3, discardAfterTest = true)
   void damagedSstOrJournalFileIsRepairedOrReportedAtStartup(String damageAndKind, Faults faults) {
     damageAndRestart(damageAndKind, faults);
   }
