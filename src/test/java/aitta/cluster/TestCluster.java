@@ -282,7 +282,9 @@ final class TestCluster implements AutoCloseable {
           .until(
               () -> {
                 JsonNode self = self(node);
-                return self.path("hintsHeld").asLong(1) == 0
+                // Before a node's first status report, its version is absent and its figures are 0.
+                return self.hasNonNull("version")
+                    && self.path("hintsHeld").asLong(1) == 0
                     && self.path("catchingUp").asLong(1) == 0
                     && node.client().delete(Paths.key("whole", "k") + "?w=all").status() == 204;
               });
