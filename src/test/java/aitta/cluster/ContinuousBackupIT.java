@@ -72,6 +72,7 @@ class ContinuousBackupIT {
       Instant end = Instant.now();
       awaitIncrementalBackups(aitta, 1);
       stop.run();
+      cluster.awaitAllUp(); // A restore needs all nodes, including the restarted one.
       Random random = faults.random();
       for (int i = 0; i < RESTORE_POINTS; i++) {
         long span = Duration.between(begun, end).toMillis();

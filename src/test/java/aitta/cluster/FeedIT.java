@@ -22,7 +22,7 @@ class FeedIT {
   @Test
   @FaultyCluster(nodes = 3)
   void readersOfABucketMissNothingWhileNodesAreKilledAndFrozen(Faults faults) {
-    follow(faults, Paths.fresh("followed"));
+    follow(faults, Paths.fresh("followed"), false);
   }
 
   @Test
@@ -34,10 +34,10 @@ class FeedIT {
         .client(0)
         .putJson(Paths.bucket(bucket), "{\"consistency\":\"strong\"}")
         .expect(200);
-    follow(faults, bucket);
+    follow(faults, bucket, true);
   }
 
-  private static void follow(Faults faults, String bucket) {
+  private static void follow(Faults faults, String bucket, boolean isStrong) {
     TestCluster cluster = faults.cluster();
     List<BucketFollower> readers = new ArrayList<>();
     for (int i = 0; i < READERS; i++) {
@@ -70,6 +70,15 @@ class FeedIT {
     Map<String, String> listed = listed(cluster.client(0), bucket);
     assertThat(listed).hasSizeGreaterThan(100);
     for (BucketFollower reader : readers) {
+      if (!isStrong) {
+        // The feed reads one owner of each range, and that owner may still be receiving hints.
+        await("the feed's owners to have all writes")
+            .untilAsserted(
+                () -> {
+                  reader.follow("0s");
+                  assertThat(reader.etags()).isEqualTo(listed);
+                });
+      }
       await("the end of a feed").until(() -> reader.follow("0s"));
       System.out.println("a reader of " + listed.size() + " keys had " + reader);
       assertThat(reader.etags()).isEqualTo(listed);

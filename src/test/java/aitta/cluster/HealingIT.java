@@ -38,7 +38,10 @@ class HealingIT {
     String list = "/v1/buckets/" + bucket + "/keys?timeout=30s";
     assertThat(back.client().get(list).expect(200).json().path("keys")).hasSize(KEYS);
     awaitSameKeyCount(back, cluster.node(0));
-    assertThat(counter(back, "keysRepaired")).as("keys repaired by anti-entropy").isPositive();
+    await("a finished exchange to report the keys that anti-entropy repaired")
+        .atMost(LIMIT)
+        .pollInterval(Duration.ofMillis(200))
+        .until(() -> counter(back, "keysRepaired") > 0);
     awaitSteady(cluster);
     for (int i = 0; i < KEYS; i++) {
       String etag = back.client().get(path(i)).expect(200).etag();
@@ -62,7 +65,11 @@ class HealingIT {
     await("the wiped owner to receive the keys of the intact owner")
         .atMost(LIMIT)
         .until(() -> keys(wiped) >= 20 && keys(wiped) == keys(observer));
-    assertThat(TestCluster.self(wiped).path("catchingUp").asInt()).isEqualTo(16);
+    await("the status report of the wiped owner, which may be a few seconds old")
+        .atMost(LIMIT)
+        .pollInterval(Duration.ofMillis(200))
+        .untilAsserted(
+            () -> assertThat(TestCluster.self(wiped).path("catchingUp").asInt()).isEqualTo(16));
     observer.client().get(path(1) + "?strict=true").expectProblem(503, "quorum-not-met");
 
     // No data is lost, because one owner has all of it. The dry run's report is not checked,
