@@ -52,7 +52,16 @@ class LeaveAndRemoveIT {
             .start();
     try (AittaClient client = client()) {
       for (int i = 0; i < KEYS; i++) {
-        client.put(Key.of("barn", "k" + i), Value.text("v" + i), WriteOptions.DEFAULT.w("all"));
+        Key key = Key.of("barn", "k" + i);
+        Value value = Value.text("v" + i);
+        // A write whose first owner is slow can be stored twice. Another write replaces both.
+        await("a single version of " + key)
+            .atMost(LIMIT)
+            .until(
+                () -> {
+                  client.put(key, value, WriteOptions.DEFAULT.w("all"));
+                  return client.get(key, ReadOptions.DEFAULT.r("all")).values().size() == 1;
+                });
       }
     }
   }
