@@ -33,6 +33,8 @@ final class SharedCluster implements ParameterResolver {
                 "aitta.request.timeout = 30s",
                 "aitta.http.body-timeout = 10s")
             .start();
+    // A node can be ready before it sees all other nodes up and its replicas have caught up.
+    cluster.awaitHealthy();
     return new Faults(cluster, null);
   }
 }
