@@ -70,7 +70,8 @@ class ClientAdminIT {
     for (int i = 0; i < keys; i++) {
       puts.add(BatchOperation.put(Key.of(bucket, "k%04d".formatted(i)), Value.text("v" + i)));
     }
-    List<BatchResult> done = client.batch(puts, BatchOptions.DEFAULT.timeout(SECONDS));
+    // Each listing may read from a different owner, so all owners must have the keys.
+    List<BatchResult> done = client.batch(puts, BatchOptions.DEFAULT.w("all").timeout(SECONDS));
     assertThat(((BatchResult.Done) done.get(0)).written().context()).isNotEmpty();
     awaitListed(keys);
   }

@@ -523,7 +523,7 @@ class ConsoleDataIT {
     client
         .send(
             "POST",
-            "/v1/batch",
+            "/v1/batch?w=all",
             ("{\"operations\":[" + operations + "]}").getBytes(StandardCharsets.UTF_8),
             "Content-Type",
             "application/json")

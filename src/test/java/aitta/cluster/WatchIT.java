@@ -72,7 +72,7 @@ class WatchIT {
       assertThat(written.key()).isEqualTo(rye);
       assertThat(written.values()).containsExactly(Value.text("twelve"));
       assertThat(written.line().size()).isEqualTo(6);
-      client.delete(rye);
+      client.delete(rye, TO_ALL);
       await("the delete").until(() -> nextChange(changes).isDeleted());
     }
     assertThat(changesUntilNow(options.since(cursor))).containsOnlyKeys(rye).containsValue(true);
