@@ -188,11 +188,16 @@ class SubcommandsIT {
   }
 
   @Test
-  void repairSubcommandStartsARepairAndReportsItsProgress() {
-    run("put BUCKET k v");
+  void repairSubcommandStartsARepairAndReportsItsProgress(TestCluster cluster) {
+    // The comparison must find no difference, so all owners need all earlier writes.
+    cluster.awaitHintsDelivered();
+    run("put BUCKET k v --w all");
     assertThat(run("repair --range 3 --wait 60s --progress plain")).isZero();
     assertThat(aitta.err()).contains("repair: 1 ranges").contains("done");
-    assertThat(aitta.out()).startsWith("RANGE").contains("yes");
+    assertThat(aitta.out()).startsWith("RANGE");
+    // A range is not in sync while a node's last status report still mentions a hint.
+    await("range 3 to be in sync")
+        .until(() -> run("repair --status --range 3") == 0 && aitta.out().contains("yes"));
     assertThat(run("repair --status -o raw")).isZero();
     assertThat(aitta.out().lines()).hasSize(16);
     assertThat(run("repair --no-wait")).isZero();
