@@ -217,12 +217,14 @@ class ContractFieldIT {
   @Test
   void ttlAppliesToTheWholeObjectNotToOneField() {
     client.put(field("map", "a"), "1").expect(204);
-    client.post(path + "/touch?ttl=2s", "").expect(204);
-    client.put(field("map", "b"), "1").expect(204);
+    client.post(path + "/touch?ttl=1h", "").expect(204);
     String expires = client.get(path).expect(200).json().path("expires").asText();
     assertThat(expires).isNotBlank();
+    client.put(field("map", "b"), "1").expect(204);
+    assertThat(client.get(path).expect(200).json().path("expires").asText()).isEqualTo(expires);
     JsonNode listed = client.get("/v1/buckets/" + bucket + "/keys?include=meta&strict=true").json();
     assertThat(listed.at("/keys/0/expires").asText()).isEqualTo(expires);
+    client.post(path + "/touch?ttl=1s", "").expect(204);
     await().atMost(Duration.ofSeconds(15)).until(() -> client.get(path).status() == 404);
     client.put(field("map", "c"), "1").expect(204);
     assertThat(fields()).containsExactly("c");

@@ -55,11 +55,17 @@ class RedisIT {
     String path = Paths.key("redis-0", fresh);
     try (RespClient client = cluster.node(0).redis();
         RespClient other = cluster.node(1).redis()) {
+      // A script may run for only 5 s, so elect the leader and load the interpreter beforehand.
+      assertThat(client.ask("EVAL", "return redis.call('EXISTS', KEYS[1])", "1", fresh))
+          .isEqualTo("0");
+      cluster.client(2).put(path, "x").expect(204);
       client.send("EVAL", "while true do end", "0");
       await()
           .atMost(Duration.ofSeconds(4))
-          .until(() -> cluster.client(2).put(path + "?timeout=500ms", "x").status() == 503);
-      cluster.client(2).put(path + "?timeout=500ms", "x").expectProblem(503, "busy");
+          .until(
+              () -> cluster.client(2).put(path + "?timeout=500ms", "x"),
+              reply -> reply.text().contains("/problems/busy"))
+          .expectProblem(503, "busy");
       await().until(() -> other.ask("SCRIPT", "KILL").equals("+OK"));
       assertThat(client.read()).startsWith("-ERR Script killed by user");
       assertThat(other.ask("SET", fresh, "x")).isEqualTo("+OK");

@@ -58,7 +58,7 @@ class RedisListenersIT {
   @Test
   @ExtendWith(SharedCluster.class)
   void sessionIsFoundByUserNameUntilItExpires(TestCluster cluster) {
-    followASession(connect(cluster.node(0)), connect(cluster.node(1)), 3, () -> {});
+    followASession(connect(cluster.node(0)), connect(cluster.node(1)), 10, () -> {});
   }
 
   @Test
