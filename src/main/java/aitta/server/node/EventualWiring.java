@@ -115,7 +115,10 @@ final class EventualWiring {
   }
 
   private SiblingLimits limits() {
-    return new SiblingLimits(settings.limits().maxSiblings(), settings.limits().maxSiblingsBytes());
+    return new SiblingLimits(
+        settings.limits().maxSiblings(),
+        settings.memory().siblingsBytes(),
+        settings.limits().maxSiblingsBytes());
   }
 
   /**

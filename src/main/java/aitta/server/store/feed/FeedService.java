@@ -80,7 +80,7 @@ public final class FeedService {
             routes::reachable,
             bucket -> buckets.propertiesOf(bucket).strong(),
             bucket -> buckets.propertiesOf(bucket).latest(),
-            settings.http().maxFeeds(),
+            settings.memory().maxFeeds(),
             settings.memory().feedBytes(),
             settings.http().streamTimeout(),
             statistics);

@@ -13,7 +13,6 @@ import java.util.stream.Collectors;
 /**
  * Settings and limits of the HTTP server.
  *
- * @param maxFeeds the maximum number of open change feeds
  * @param bodyTimeout how long a request body may stall before the server responds with 408
  * @param minBodyRate the minimum sustained upload rate in bytes per second, below which the server
  *     responds with 408; 0 disables the check
@@ -28,7 +27,6 @@ import java.util.stream.Collectors;
 public record HttpSettings(
     int port,
     int maxRequestsInFlight,
-    int maxFeeds,
     Duration bodyTimeout,
     int minBodyRate,
     Duration streamTimeout,
@@ -54,7 +52,6 @@ public record HttpSettings(
     return new HttpSettings(
         reader.port("aitta.http.port"),
         reader.integer("aitta.http.max-requests-in-flight", 1, 100_000),
-        reader.integer("aitta.http.max-feeds", 1, 100_000),
         reader.duration("aitta.http.body-timeout", "1s", "10m"),
         reader.smallSize("aitta.http.min-body-rate", "0B", "1MiB"),
         reader.duration("aitta.http.stream-timeout", "1s", "10m"),

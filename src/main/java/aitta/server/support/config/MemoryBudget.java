@@ -13,7 +13,9 @@ import java.util.Locale;
  * @param bodyBytes the limit for request and response bodies, and separately for Redis commands and
  *     replies
  * @param journalQueueBytes the limit for writes that wait for a replica or for the event journal
+ * @param siblingsBytes the total size to which a client's write may grow the versions of one key
  * @param maxConnections the limit for the connections of each client port
+ * @param maxFeeds the limit for open change feeds
  */
 public record MemoryBudget(
     Resources resources,
@@ -22,7 +24,9 @@ public record MemoryBudget(
     long bodyBytes,
     long journalQueueBytes,
     long rowCacheBytes,
-    int maxConnections) {
+    long siblingsBytes,
+    int maxConnections,
+    int maxFeeds) {
   private static final long MIB = 1L << 20;
 
   /**
@@ -46,6 +50,12 @@ public record MemoryBudget(
   /** The most that a Lua script may allocate, however large the heap is. */
   public static final long LARGEST_SCRIPT = 64 * MIB;
 
+  /** A heap up to this size gets the lowest limits for siblings and feeds. */
+  private static final long SMALL_HEAP = 192 * MIB;
+
+  /** A heap from this size gets the highest. {@code -Xmx512m} yields slightly more than this. */
+  private static final long AMPLE_HEAP = 448 * MIB;
+
   private static final long CONNECTION_BYTES = 30 << 10;
 
   private static final String MEMTABLES = "aitta.storage.memtable-size";
@@ -54,6 +64,7 @@ public record MemoryBudget(
   private static final String QUEUE = "aitta.journal.queue-bytes";
   private static final String ROW_CACHE = "aitta.storage.row-cache-percent";
   private static final String CONNECTIONS = "aitta.http.max-connections";
+  private static final String FEEDS = "aitta.http.max-feeds";
 
   static MemoryBudget read(SettingReader reader, Resources resources, LimitSettings limits) {
     long heap = resources.heapBytes();
@@ -87,9 +98,15 @@ public record MemoryBudget(
                 ? within(heap / 8, limits.maxSiblingsBytes(), 64 * MIB)
                 : reader.size(QUEUE, Sizes.format(limits.maxSiblingsBytes()), "4GiB"),
             heap / 100 * reader.integer(ROW_CACHE, 0, 50),
+            reader.isAuto(LimitSettings.SIBLINGS_SIZE)
+                ? Math.max(limits.maxValueBytes(), scaled(heap, 4 * MIB, limits.maxSiblingsBytes()))
+                : limits.maxSiblingsBytes(),
             reader.isAuto(CONNECTIONS)
                 ? (int) Math.min(4096, heap / 3 / CONNECTION_BYTES)
-                : reader.integer(CONNECTIONS, 1, 100_000));
+                : reader.integer(CONNECTIONS, 1, 100_000),
+            reader.isAuto(FEEDS)
+                ? (int) scaled(heap, 200, 2000)
+                : reader.integer(FEEDS, 1, 100_000));
     budget.requireStorageFits(reader, forStorage);
     budget.requireHeapLimitsFit();
     return budget;
@@ -168,7 +185,8 @@ public record MemoryBudget(
         Locale.ROOT,
         "Memory budget for %s and %d cores: heap %s, JVM overhead and direct buffers %s, memtables"
             + " %s, block cache %s. Limits within the heap: bodies %s, reads %s, journal queue %s,"
-            + " row cache %s, Raft entries %s, feeds %s, queue per peer %s, %d connections per port",
+            + " row cache %s, Raft entries %s, feeds %s, queue per peer %s, siblings of a key %s,"
+            + " %d connections per port, %d open feeds",
         mebibytes(resources.memoryBytes()),
         resources.cores(),
         mebibytes(resources.heapBytes()),
@@ -182,7 +200,15 @@ public record MemoryBudget(
         mebibytes(raftLogBytes()),
         mebibytes(feedBytes()),
         mebibytes(peerBytes()),
-        maxConnections);
+        mebibytes(siblingsBytes),
+        maxConnections,
+        maxFeeds);
+  }
+
+  /** Interpolates between the limit for a small heap and the limit for an ample heap. */
+  private static long scaled(long heap, long least, long most) {
+    long beyondSmall = within(heap, SMALL_HEAP, AMPLE_HEAP) - SMALL_HEAP;
+    return least + (most - least) * beyondSmall / (AMPLE_HEAP - SMALL_HEAP);
   }
 
   private static long within(long value, long least, long most) {

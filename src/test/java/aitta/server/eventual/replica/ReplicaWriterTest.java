@@ -157,6 +157,15 @@ class ReplicaWriterTest {
   }
 
   @Test
+  void nodeWithALowerSizeLimitMergesSiblingsThatItWouldRefuseFromAClient() {
+    SiblingLimits limits = new SiblingLimits(10, 1, 6);
+    Siblings two = Writes.plus(Writes.set(PEER, 1, "abc"), PEER, 2, "def");
+    assertThat(limits.canJoin(Siblings.EMPTY, two)).isTrue();
+    assertThat(prepare(writer(limits), two, Writes.add(KEY, "g"), Context.EMPTY, 0, NOW))
+        .isEqualTo(new NextVersion.TooMany(3, 7));
+  }
+
+  @Test
   void siblingSizeLimitDoesNotApplyToAKeyWithASingleVersion() {
     ReplicaWriter limited = writer(new SiblingLimits(2, 5));
     Siblings two = Writes.plus(Writes.set(PEER, 1, "abc"), PEER, 2, "def");

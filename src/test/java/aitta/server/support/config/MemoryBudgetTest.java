@@ -52,6 +52,28 @@ class MemoryBudgetTest {
     assertThat(budget(65536, heap, "").scriptBytes() / MIB).isEqualTo(script);
   }
 
+  @ParameterizedTest
+  @CsvSource({"64, 4, 200", "174, 4, 200", "320, 10, 1100", "486, 16, 2000", "4096, 16, 2000"})
+  void smallHeapAllowsSmallerSiblingsAndFewerFeeds(long heap, long siblings, int feeds)
+      throws IOException {
+    MemoryBudget budget = budget(65536, heap, "");
+    assertThat(budget.siblingsBytes()).isEqualTo(siblings * MIB);
+    assertThat(budget.maxFeeds()).isEqualTo(feeds);
+  }
+
+  @Test
+  void derivedLimitForSiblingsFitsTheLargestValue() throws IOException {
+    assertThat(budget(512, 174, "aitta.limits.max-value-size = 8MiB").siblingsBytes())
+        .isEqualTo(8 * MIB);
+  }
+
+  @Test
+  void limitForMergingSiblingsDoesNotDependOnTheHeap() {
+    Resources small = new Resources(512 * MIB, 174 * MIB, 2);
+    assertThat(Settings.load(Optional.empty(), Map.of(), small).limits().maxSiblingsBytes())
+        .isEqualTo(16 << 20);
+  }
+
   @Test
   void explicitSettingsReplaceDerivedLimits() throws IOException {
     MemoryBudget budget =
@@ -60,12 +82,14 @@ class MemoryBudgetTest {
             1024,
             """
             aitta.storage { memtable-size = 10MiB, block-cache-size = 4GiB }
-            aitta.http { max-bytes-in-flight = 400MiB, max-connections = 9000 }
+            aitta.http { max-bytes-in-flight = 400MiB, max-connections = 9000, max-feeds = 7 }
+            aitta.limits.max-siblings-size = 2MiB
             aitta.journal.queue-bytes = 200MiB
             """);
     assertThat(budget.describe())
         .contains("memtables 10MiB", "block cache 4096MiB", "bodies 400MiB")
-        .contains("journal queue 200MiB", "9000 connections");
+        .contains("journal queue 200MiB", "9000 connections")
+        .contains("siblings of a key 2MiB", " 7 open feeds");
   }
 
   @Test
