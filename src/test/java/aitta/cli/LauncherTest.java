@@ -52,7 +52,7 @@ class LauncherTest {
 
   @Test
   void nodeWithASmallHeapUsesTheSerialCollectorUnlessAnotherIsChosen() throws IOException {
-    assertThat(javaArguments("-Xmx512m", "node")).contains("SerialGC");
+    assertThat(javaArguments("-Xms512m -Xmx512m", "node")).contains("SerialGC", "NewRatio=1");
     assertThat(javaArguments("-Xmx2048m", "node")).doesNotContain("SerialGC");
     assertThat(javaArguments("-Xmx512m -XX:+UseG1GC", "node")).doesNotContain("SerialGC");
   }

@@ -33,10 +33,6 @@ public record ChildJvm(Path java, Path jar, String options, Heap heap) {
   /** Returns the command that starts {@code node}. */
   public List<String> command(NodePlan node) {
     List<String> all = new ArrayList<>(heap.flags());
-    if (options.matches(".*-XX:[+]Use\\w*GC.*")) {
-      // The user chose a garbage collector, and a JVM refuses to start with two.
-      all.removeIf(flag -> flag.endsWith("GC"));
-    }
     all.add(0, options);
     all.add("-XX:ErrorFile=" + StartScript.quoted(node.data().resolve("hs_err_%p.log").toString()));
     return List.of(

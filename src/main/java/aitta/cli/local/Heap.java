@@ -1,6 +1,5 @@
 package aitta.cli.local;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -13,13 +12,6 @@ import java.util.regex.Pattern;
  */
 public record Heap(int megabytes) {
   private static final Pattern FORM = Pattern.compile("([0-9]{1,5})([mg])");
-
-  /**
-   * The smallest heap, in MiB, for which a node uses the G1 garbage collector. On smaller heaps,
-   * G1's CPU overhead outweighs its shorter pauses. With three nodes of 512 MiB each, G1 accounted
-   * for a sixth of the CPU time of reads and a tenth of the CPU time of writes.
-   */
-  private static final int MIN_MEGABYTES_FOR_G1 = 1024;
 
   public Heap {
     if (megabytes < 64 || megabytes > 65536) {
@@ -36,14 +28,8 @@ public record Heap(int megabytes) {
     return new Heap(Integer.parseInt(matcher.group(1)) * (matcher.group(2).equals("g") ? 1024 : 1));
   }
 
+  /** Returns the JVM options. The launcher script chooses the garbage collector from them. */
   List<String> flags() {
-    List<String> flags =
-        new ArrayList<>(List.of("-Xms" + megabytes + "m", "-Xmx" + megabytes + "m"));
-    // The young generation gets half the heap, because few objects outlive a request.
-    flags.addAll(
-        megabytes < MIN_MEGABYTES_FOR_G1
-            ? List.of("-XX:+UseSerialGC", "-XX:NewRatio=1")
-            : List.of("-XX:+UseG1GC"));
-    return flags;
+    return List.of("-Xms" + megabytes + "m", "-Xmx" + megabytes + "m");
   }
 }

@@ -10,11 +10,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ChildJvmTest {
   @Test
-  void heapSizeDeterminesTheMemoryAndGcFlags() {
-    assertThat(Heap.parse("256m").flags())
-        .containsExactly("-Xms256m", "-Xmx256m", "-XX:+UseSerialGC", "-XX:NewRatio=1");
-    assertThat(Heap.parse("512M").flags()).contains("-XX:+UseSerialGC");
-    assertThat(Heap.parse("2g").flags()).contains("-Xmx2048m", "-XX:+UseG1GC");
+  void heapSizeIsPassedInMebibytes() {
+    assertThat(Heap.parse("256m").flags()).containsExactly("-Xms256m", "-Xmx256m");
+    assertThat(Heap.parse("512M").flags()).containsExactly("-Xms512m", "-Xmx512m");
+    assertThat(Heap.parse("2g").flags()).containsExactly("-Xms2048m", "-Xmx2048m");
   }
 
   @ParameterizedTest
@@ -33,17 +32,10 @@ class ChildJvmTest {
         .containsExactly(
             "env",
             "JAVA_HOME=/jdk",
-            "JAVA_OPTS=-Da=b -Xms512m -Xmx512m -XX:+UseSerialGC -XX:NewRatio=1"
+            "JAVA_OPTS=-Da=b -Xms512m -Xmx512m"
                 + " -XX:ErrorFile='/data of Anna'\\''s farm/n1/hs_err_%p.log'",
             "sh",
             "a.jar",
             "node");
-  }
-
-  @Test
-  void garbageCollectorChosenByTheUserReplacesTheDefaultCollector() {
-    NodePlan node = new NodePlan("n1", 7600, 8080, Path.of("/data"), false);
-    ChildJvm jvm = new ChildJvm(Path.of("/jdk"), Path.of("a"), "-XX:+UseZGC", new Heap(512));
-    assertThat(jvm.command(node).get(2)).contains("UseZGC", "-Xmx512m").doesNotContain("SerialGC");
   }
 }
