@@ -373,7 +373,8 @@ final class SimulatedWiring {
         SimulatedCluster.HEDGE_AFTER,
         SimulatedCluster.FALLBACK_AFTER,
         new CoordinatorStatistics(node.clock),
-        ReadMemory.Budgets.of(BUDGET));
+        ReadMemory.Budgets.of(BUDGET),
+        new ByteBudget(BUDGET));
   }
 
   private RepairScheduler.Lane lane() {

@@ -38,6 +38,7 @@ import aitta.server.eventual.coordinator.ReadMemory;
 import aitta.server.eventual.hint.HintedHandoff;
 import aitta.server.eventual.replica.table.EventualListing;
 import aitta.server.frontend.redis.channel.Channels;
+import aitta.server.persistence.ByteBudget;
 import aitta.server.persistence.state.StateSettings;
 import aitta.server.store.ClusterStore;
 import aitta.server.store.Engines;
@@ -383,7 +384,8 @@ final class DataWiring {
             settings.request().hedgeAfterMin(),
             settings.request().fallbackAfter(),
             new CoordinatorStatistics(shared.clock()),
-            ReadMemory.Budgets.of(settings.memory().readBytes())),
+            ReadMemory.Budgets.of(settings.memory().readBytes()),
+            new ByteBudget(settings.memory().lingeringBytes())),
         new LeaderCache(shared.owners().ranges(), logs.states()::confirmation));
   }
 

@@ -5,6 +5,7 @@ import aitta.core.ring.Route;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.request.CoordinatorStatistics;
 import aitta.server.cluster.request.PeerHealth;
+import aitta.server.persistence.ByteBudget;
 import aitta.server.support.clock.NodeClock;
 import java.time.Duration;
 
@@ -16,6 +17,8 @@ import java.time.Duration;
  * @param fallbackAfter time without a response from an owner before a write sends a hint to a
  *     fallback node
  * @param reads memory budgets for the values of all reads in progress
+ * @param lingering memory budget for the values of writes that still wait for a slow owner after
+ *     the client has its response
  */
 public record CoordinatorContext(
     NodeId self,
@@ -27,4 +30,5 @@ public record CoordinatorContext(
     Duration hedgeAfterMin,
     Duration fallbackAfter,
     CoordinatorStatistics statistics,
-    ReadMemory.Budgets reads) {}
+    ReadMemory.Budgets reads,
+    ByteBudget lingering) {}

@@ -78,6 +78,7 @@ class WriteCoordinator implements Coordinator {
   private long assignId; // The id of the last request to assign a version.
   private Sent sent; // The version that is being replicated, or null until one is assigned.
   private ContextReader reader; // Null unless the causal context is being read from the owners.
+  private long lingeringBytes; // What this write has reserved of the budget for lingering writes.
 
   /**
    * Creates the coordinator. The caller starts it with {@link #executeSteps}.
@@ -167,11 +168,30 @@ class WriteCoordinator implements Coordinator {
         return readContext();
       }
     }
+    if (running.isAnswered() && !mayLinger()) {
+      return end();
+    }
     if (!isReading()) {
       closeReader();
       running.wakeAt(write.wakeAt());
     }
     return this;
+  }
+
+  /**
+   * Reserves memory for a write that has responded and still waits for a slow owner. Admission
+   * control no longer counts such a write, but it keeps its values in case it needs a hint. A write
+   * that gets no memory ends, and anti-entropy repairs the owner if the version never arrives.
+   */
+  private boolean mayLinger() {
+    if (lingeringBytes == 0 && sent != null) {
+      long bytes = sent.version().siblings().valueBytes();
+      if (!shared.lingering().reserve(bytes)) {
+        return false;
+      }
+      lingeringBytes = bytes;
+    }
+    return true;
   }
 
   // Reading the causal context
@@ -469,5 +489,7 @@ class WriteCoordinator implements Coordinator {
     closeReader();
     closeSent();
     running.close(assignId);
+    shared.lingering().use(-lingeringBytes);
+    lingeringBytes = 0;
   }
 }

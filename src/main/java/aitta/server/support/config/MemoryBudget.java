@@ -156,6 +156,11 @@ public record MemoryBudget(
     return resources.heapBytes() / 8;
   }
 
+  /** Returns the limit for the values of acknowledged writes that still wait for a slow owner. */
+  public long lingeringBytes() {
+    return resources.heapBytes() / 8;
+  }
+
   /** Returns the limit for the Raft entries that some owner has not received yet. */
   public long raftLogBytes() {
     return Math.max(4 * MIB, spareHeap(resources) / 4);
@@ -186,7 +191,7 @@ public record MemoryBudget(
         "Memory budget for %s and %d cores: heap %s, JVM overhead and direct buffers %s, memtables"
             + " %s, block cache %s. Limits within the heap: bodies %s, reads %s, journal queue %s,"
             + " row cache %s, Raft entries %s, feeds %s, queue per peer %s, siblings of a key %s,"
-            + " %d connections per port, %d open feeds",
+            + " writes for slow owners %s, %d connections per port, %d open feeds",
         mebibytes(resources.memoryBytes()),
         resources.cores(),
         mebibytes(resources.heapBytes()),
@@ -201,6 +206,7 @@ public record MemoryBudget(
         mebibytes(feedBytes()),
         mebibytes(peerBytes()),
         mebibytes(siblingsBytes),
+        mebibytes(lingeringBytes()),
         maxConnections,
         maxFeeds);
   }

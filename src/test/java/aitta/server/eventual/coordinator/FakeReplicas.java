@@ -25,6 +25,7 @@ import aitta.server.cluster.request.RequestActor;
 import aitta.server.eventual.hint.HintStore;
 import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.VersionRequester;
+import aitta.server.persistence.ByteBudget;
 import aitta.server.strong.routing.LeaderCache;
 import aitta.server.strong.routing.LeaderRouter;
 import aitta.server.strong.routing.RoutingContext;
@@ -88,6 +89,7 @@ final class FakeReplicas implements AutoCloseable {
     volatile CoordinatorContext shared;
     volatile PeerHealth health;
     final ReadMemory.Budgets reads = ReadMemory.Budgets.of(40 << 20);
+    final ByteBudget lingering = new ByteBudget(40 << 20);
 
     Node(NodeId id, Random random) {
       this.id = id;
@@ -158,7 +160,8 @@ final class FakeReplicas implements AutoCloseable {
               Duration.ofMillis(20),
               fallbackAfter,
               new CoordinatorStatistics(clock),
-              reads);
+              reads,
+              lingering);
       leaders = new LeaderCache(1, range -> null);
       admission = new Admission(maxRunning);
       RequestActor.Setup setup =
