@@ -1,7 +1,10 @@
 package aitta.server.support.concurrent;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -44,6 +47,7 @@ class SpawnerTest {
               allSent.complete(null);
               return Behaviors.empty();
             }));
-    handled.receiveSeveralMessages(MESSAGES, Duration.ofSeconds(30));
+    assertThat(handled.receiveSeveralMessages(MESSAGES, Duration.ofSeconds(30)))
+        .isEqualTo(IntStream.rangeClosed(1, MESSAGES).boxed().toList());
   }
 }
