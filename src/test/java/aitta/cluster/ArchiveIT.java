@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,9 @@ class ArchiveIT {
   private static final Path PAGE = Path.of("src/site/markdown/installation.md");
   private static final String NAME = "aitta-" + Build.CURRENT.version();
   private static final int NOBODY = 65534;
+
+  /** Matches a Markdown link or image without a URL scheme, and captures its path. */
+  private static final Pattern RELATIVE_LINK = Pattern.compile("\\]\\(([^):#]+)[)#]");
 
   private final int http = FreeTestPorts.free();
   private final Map<String, String> environment =
@@ -50,6 +54,7 @@ class ArchiveIT {
     }
     check(block("sha256sum"));
     checkContents(home.resolve(NAME));
+    checkRelativeLinks(home.resolve(NAME));
     // An installation is read-only for the node, and is called through a symbolic link.
     assertThat(run("chmod -R a-w %s; ln -s %1$s/bin/aitta link; ./link --version".formatted(NAME)))
         .startsWith(Build.CURRENT.toString());
@@ -85,6 +90,23 @@ class ArchiveIT {
         .containsOnlyOnce("<dependency>")
         .doesNotContain("${");
     assertThat(run("source " + NAME + "/completion/aitta.bash; complete -p aitta")).contains("-F");
+  }
+
+  private static void checkRelativeLinks(Path unpacked) throws IOException {
+    List<Path> pages;
+    try (Stream<Path> files = Files.walk(unpacked)) {
+      pages =
+          files
+              .filter(file -> file.toString().endsWith(".md"))
+              .filter(file -> !file.startsWith(unpacked.resolve("licenses")))
+              .toList();
+    }
+    assertThat(pages).contains(unpacked.resolve("README.md"), unpacked.resolve(PAGE));
+    for (Path page : pages) {
+      assertThat(RELATIVE_LINK.matcher(Files.readString(page)).results())
+          .as("the links in %s, whose targets src/release/archive.xml must include", page)
+          .allSatisfy(link -> assertThat(page.resolveSibling(link.group(1))).exists());
+    }
   }
 
   private void checkBuildIsShown(PastedBlock node) {
