@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("endurance") // The test builds the older version from source.
 @Tag("external")
 class UpgradeIT {
-  /** The commit of release 1.0.0, whose formats every later 1.x release must support. */
+  /** A commit with the formats of release 1.0.0, which every later 1.x release must support. */
   private static final String FIRST_RELEASE = "88bfa7a1cf0a75ce7abd955d7d729d6aff0eae5f";
 
   private static final int NODES = 3;
@@ -57,8 +57,9 @@ class UpgradeIT {
         for (int worker = 0; worker < BUCKETS.size(); worker++) {
           assertThat(written.get(worker)).isPositive();
           for (int i = 0; i < written.get(worker); i++) {
-            assertThat(cluster.client(i % NODES).get(key(worker, i)).expect(200).text())
-                .isEqualTo("v" + i);
+            assertThat(values(cluster.client(i % NODES), worker, i))
+                .as(key(worker, i))
+                .containsOnly("v" + i);
           }
         }
       }
@@ -81,6 +82,13 @@ class UpgradeIT {
       }
     }
     return count;
+  }
+
+  /** Reads a key. An eventual bucket can have stored a repeated write twice, as equal siblings. */
+  private static List<String> values(TestClient client, int worker, int i) {
+    Reply read = client.get(key(worker, i));
+    boolean hasSiblings = read.status() == 300 && BUCKETS.get(worker).equals("eventual");
+    return hasSiblings ? read.siblingTexts() : List.of(read.expect(200).text());
   }
 
   private static String key(int worker, int i) {
