@@ -9,7 +9,7 @@
   <version>1.0.0</version>
   <packaging>jar</packaging>
   <name>Aitta</name>
-  <description>A distributed key-value store that is never down: no master, always writable, conflicts kept and shown.</description>
+  <description>A distributed key-value store with eventually consistent and linearizable buckets.</description>
 
   <licenses>
     <license>
