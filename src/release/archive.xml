@@ -81,7 +81,7 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
-    <!-- The Markdown pages and the files that they link to keep their paths, so that relative links resolve. -->
+    <!-- The Markdown pages and their images keep their paths, so that the links between them resolve. -->
     <fileSet>
       <directory>src</directory>
       <outputDirectory>src</outputDirectory>
@@ -89,15 +89,6 @@
         <include>site/markdown/**</include>
         <include>site/images/**</include>
         <include>site/scale/**</include>
-        <include>main/java/aitta/server/eventual/coordinator/CoordinatorActor.java</include>
-        <include>main/java/aitta/server/eventual/coordinator/ReadCoordinator.java</include>
-        <include>main/java/aitta/server/eventual/coordinator/WriteCoordinator.java</include>
-        <include>main/java/aitta/server/eventual/replica/RangeReplica.java</include>
-        <include>main/java/aitta/server/frontend/http/ApiRoutes.java</include>
-        <include>main/java/aitta/server/store/sharding/BulkDeletion.java</include>
-        <include>main/java/aitta/server/store/sharding/RangeSteward.java</include>
-        <include>main/java/aitta/server/store/sharding/ShardedEntities.java</include>
-        <include>main/java/aitta/server/strong/replica/RaftReplica.java</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

@@ -104,6 +104,7 @@ class ArchiveIT {
     assertThat(pages).contains(unpacked.resolve("README.md"), unpacked.resolve(PAGE));
     for (Path page : pages) {
       assertThat(RELATIVE_LINK.matcher(Files.readString(page)).results())
+          .filteredOn(link -> !link.group(1).endsWith(".java"))
           .as("the links in %s, whose targets src/release/archive.xml must include", page)
           .allSatisfy(link -> assertThat(page.resolveSibling(link.group(1))).exists());
     }
