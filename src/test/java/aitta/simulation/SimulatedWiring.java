@@ -152,7 +152,7 @@ final class SimulatedWiring {
         new Engines(
             spawner(context),
             context.getSystem(),
-            new Engines.Setup(SimulatedCluster::isStrong, bucket -> false, 1000, 1),
+            new Engines.Setup(SimulatedCluster::isStrong, bucket -> false, 1000, 1 << 20, 1),
             coordination(),
             new LeaderCache(SimulatedCluster.RANGES, logs.states()::confirmation));
     startRepair(context);

@@ -20,6 +20,17 @@ public sealed interface Request {
     return !(this instanceof Write);
   }
 
+  /** Returns the size of the values or commands that the request writes, in bytes. */
+  default long writtenBytes() {
+    if (this instanceof Write write) {
+      return write.content() == null ? 0 : write.content().value().length;
+    }
+    if (this instanceof Batch batch) {
+      return batch.requests().stream().mapToLong(Request::writtenBytes).sum();
+    }
+    return this instanceof RunCommands run && !run.isRead() ? run.commands().length : 0;
+  }
+
   /** Returns whether the request is safe to resend when its response may have been lost. */
   default boolean mayRepeat() {
     return isRead();

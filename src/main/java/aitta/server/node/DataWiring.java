@@ -373,6 +373,7 @@ final class DataWiring {
             bucket -> buckets.propertiesOf(bucket).strong(),
             buckets::isClosed,
             settings.http().maxRequestsInFlight(),
+            settings.memory().writeWindowBytes(),
             ACTORS_PER_PROCESSOR * settings.memory().resources().cores()),
         new CoordinatorContext(
             shared.self(),

@@ -8,6 +8,7 @@ import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.CoordinatorStatistics;
 import aitta.server.cluster.request.RequestActor;
 import aitta.server.cluster.request.RequestPool;
+import aitta.server.cluster.request.WriteWindow;
 import aitta.server.eventual.coordinator.CoordinatorActor;
 import aitta.server.eventual.coordinator.CoordinatorContext;
 import aitta.server.strong.routing.BlockingCommandTracker;
@@ -37,10 +38,15 @@ public final class Engines {
    * @param isStrong whether a bucket is strong
    * @param isClosed whether a bucket is switching engines, in which case no request to it may start
    * @param maxRunning maximum number of requests in progress, across both engines
+   * @param windowBytes the size of the {@link WriteWindow} of each engine
    * @param poolSize number of actors per engine
    */
   public record Setup(
-      Predicate<String> isStrong, Predicate<String> isClosed, int maxRunning, int poolSize) {}
+      Predicate<String> isStrong,
+      Predicate<String> isClosed,
+      int maxRunning,
+      long windowBytes,
+      int poolSize) {}
 
   private static final Duration SETTLE_TIMEOUT = Duration.ofMinutes(10);
 
@@ -102,6 +108,7 @@ public final class Engines {
         eventual.clock(),
         eventual.statistics(),
         admission,
+        new WriteWindow(setup.windowBytes()),
         bucket -> !setup.isClosed().test(bucket) && setup.isStrong().test(bucket) == strong);
   }
 

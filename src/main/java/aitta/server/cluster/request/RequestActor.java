@@ -66,6 +66,8 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
   /**
    * The dependencies that all request actors of one engine share.
    *
+   * @param window separate for each engine, so that strong writes without a leader do not delay
+   *     eventual writes
    * @param serves whether this engine currently accepts requests for a bucket; false while the
    *     bucket is migrating between engines
    */
@@ -74,6 +76,7 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
       NodeClock clock,
       CoordinatorStatistics statistics,
       Admission admission,
+      WriteWindow window,
       Predicate<String> serves) {}
 
   /**
@@ -151,7 +154,7 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
     if (!setup.serves().test(request.key().bucket())) {
       replyTo.tell(BUCKET_IS_MOVING);
     } else if (!start(
-        message.caller(), request.timeout(), replyTo::tell, one -> begin(request, one))) {
+        message.caller(), request.timeout(), replyTo::tell, one -> beginOrQueue(request, one))) {
       replyTo.tell(
           new Outcome.Overloaded(
               "this node has "
@@ -159,6 +162,12 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
                   + " requests in progress, which is its limit; retry later or use another node"));
     }
     return Behaviors.same();
+  }
+
+  private Coordinator beginOrQueue(Request request, RunningRequest running) {
+    return request.writtenBytes() <= WriteWindow.SMALL_WRITE_BYTES
+        ? begin(request, running)
+        : new QueuedWrite(setup.window(), request, running, () -> begin(request, running));
   }
 
   private void logHotKey(HotKeys.Hot hot) {
@@ -224,7 +233,7 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
     }
     // Release the admission slot now, because the client may send its next request.
     if (request.isAnswered() && !wasAnswered) {
-      setup.admission().leave();
+      release(request);
       if (++lingering > MAX_LINGERING) {
         request.end();
       }
@@ -237,9 +246,14 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
       if (request.isAnswered()) {
         lingering--;
       } else {
-        setup.admission().leave();
+        release(request);
       }
     }
+  }
+
+  private void release(RunningRequest request) {
+    setup.admission().leave();
+    request.releasePermit();
   }
 
   private void abort(RunningRequest request) {
@@ -267,7 +281,7 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
     for (RunningRequest request : running) {
       request.end();
       if (!request.isAnswered()) {
-        setup.admission().leave();
+        release(request);
         request.answer(aborted(setup.peers().self()));
       }
     }

@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client request in progress. A {@link Coordinator} uses this object to respond to the client,
@@ -23,6 +24,7 @@ public final class RunningRequest {
   private Coordinator coordinator = Coordinator.ENDED;
   private long wakeAtNanos = NEVER;
   private boolean answered;
+  private WriteWindow.@Nullable Permit permit;
 
   RunningRequest(RequestActor actor, Caller caller, long deadlineNanos, Consumer<Outcome> respond) {
     this.actor = actor;
@@ -103,6 +105,18 @@ public final class RunningRequest {
 
   public boolean isAnswered() {
     return answered;
+  }
+
+  /** Keeps the permit of a large write until {@link #releasePermit}. */
+  void hold(WriteWindow.Permit permit) {
+    this.permit = permit;
+  }
+
+  void releasePermit() {
+    if (permit != null) {
+      permit.release();
+      permit = null;
+    }
   }
 
   long wakeAtNanos() {

@@ -4,6 +4,7 @@
  * health of peers.
  *
  * <p>Invariants: every request gets exactly one outcome within its timeout. The number of requests
- * in progress is bounded. A response reaches a coordinator only while its request id is open.
+ * in progress is bounded, and so is the size of the writes that are being replicated. A response
+ * reaches a coordinator only while its request id is open.
  */
 package aitta.server.cluster.request;

@@ -156,6 +156,14 @@ public record MemoryBudget(
     return resources.heapBytes() / 8;
   }
 
+  /**
+   * Returns the limit for the large writes that each engine replicates at once. It is a small part
+   * of the heap, because an owner holds several copies of the writes of several coordinators.
+   */
+  public long writeWindowBytes() {
+    return resources.heapBytes() / 32;
+  }
+
   /** Returns the limit for the values of acknowledged writes that still wait for a slow owner. */
   public long lingeringBytes() {
     return resources.heapBytes() / 8;
@@ -191,7 +199,8 @@ public record MemoryBudget(
         "Memory budget for %s and %d cores: heap %s, JVM overhead and direct buffers %s, memtables"
             + " %s, block cache %s. Limits within the heap: bodies %s, reads %s, journal queue %s,"
             + " row cache %s, Raft entries %s, feeds %s, queue per peer %s, siblings of a key %s,"
-            + " writes for slow owners %s, %d connections per port, %d open feeds",
+            + " writes in replication %s, writes for slow owners %s, %d connections per port,"
+            + " %d open feeds",
         mebibytes(resources.memoryBytes()),
         resources.cores(),
         mebibytes(resources.heapBytes()),
@@ -206,6 +215,7 @@ public record MemoryBudget(
         mebibytes(feedBytes()),
         mebibytes(peerBytes()),
         mebibytes(siblingsBytes),
+        mebibytes(writeWindowBytes()),
         mebibytes(lingeringBytes()),
         maxConnections,
         maxFeeds);

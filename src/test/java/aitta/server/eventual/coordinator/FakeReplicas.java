@@ -22,6 +22,7 @@ import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.CoordinatorStatistics;
 import aitta.server.cluster.request.PeerHealth;
 import aitta.server.cluster.request.RequestActor;
+import aitta.server.cluster.request.WriteWindow;
 import aitta.server.eventual.hint.HintStore;
 import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.VersionRequester;
@@ -64,6 +65,7 @@ final class FakeReplicas implements AutoCloseable {
   static final Key STRONG_KEY = Key.of("redis-0", "key");
   // A generous timeout for requests that should succeed.
   static final Duration TIMEOUT = Duration.ofSeconds(20);
+  static final int WINDOW_BYTES = 1 << 20;
 
   /** The outcome that the fake leader returns for every request on a strong bucket. */
   static final Outcome LEADERS_OUTCOME = new Outcome.PreconditionFailed(Siblings.EMPTY);
@@ -165,7 +167,13 @@ final class FakeReplicas implements AutoCloseable {
       leaders = new LeaderCache(1, range -> null);
       admission = new Admission(maxRunning);
       RequestActor.Setup setup =
-          new RequestActor.Setup(peers, clock, shared.statistics(), admission, bucket -> isOpen);
+          new RequestActor.Setup(
+              peers,
+              clock,
+              shared.statistics(),
+              admission,
+              new WriteWindow(WINDOW_BYTES),
+              bucket -> isOpen);
       coordinators = kit.spawn(CoordinatorActor.create(setup, shared));
       leaderRouter =
           kit.spawn(

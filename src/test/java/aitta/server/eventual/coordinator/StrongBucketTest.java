@@ -147,7 +147,7 @@ class StrongBucketTest {
         new Engines(
             losesMessages,
             cluster.kit.system(),
-            new Engines.Setup(bucket -> true, bucket -> false, 1, 1),
+            new Engines.Setup(bucket -> true, bucket -> false, 1, 1 << 20, 1),
             d.shared,
             d.leaders);
     CompletableFuture<Outcome> outcome =
