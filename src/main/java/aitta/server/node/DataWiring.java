@@ -152,9 +152,9 @@ final class DataWiring {
     Supplier<ClusterView> views = node.view();
     NodeId self = views.get().self();
     PeerRequests peerRequests = new PeerRequests();
-    long peerBytes = settings.memory().peerBytes();
+
     ArteryTransport transport =
-        new ArteryTransport(self, system, peerBytes, id -> address(views, id));
+        new ArteryTransport(self, system, settings.memory().peerBytes(), id -> address(views, id));
     Relays relays =
         new Relays(
             self,
@@ -237,7 +237,8 @@ final class DataWiring {
           }
         };
     guardian.spawn(
-        restarting(PeerEndpoint.createBulk(bulkReceiver, clock, peerBytes)),
+        restarting(
+            PeerEndpoint.createBulk(bulkReceiver, clock, settings.memory().reassemblyBytes())),
         PeerEndpoint.BULK_NAME);
   }
 

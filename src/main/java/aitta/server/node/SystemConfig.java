@@ -3,7 +3,6 @@ package aitta.server.node;
 import aitta.server.cluster.membership.directory.ConfigCompatibility;
 import aitta.server.cluster.membership.directory.MemberRoles;
 import aitta.server.cluster.membership.view.Addresses;
-import aitta.server.cluster.peer.Chunk;
 import aitta.server.frontend.redis.RedisPorts;
 import aitta.server.support.config.Settings;
 import com.typesafe.config.Config;
@@ -46,9 +45,7 @@ final class SystemConfig {
         Math.max(FRAME_BYTES, settings.ring().ranges() * RING_BYTES_PER_RANGE) + "b");
     own.put(
         "pekko.remote.artery.advanced.inbound-lanes", settings.memory().resources().inboundLanes());
-    own.put(
-        "pekko.remote.artery.advanced.outbound-large-message-queue-size",
-        settings.memory().peerBytes() / Chunk.BYTES);
+
     own.put(
         "pekko.cluster.roles",
         Stream.concat(roles.toRoles().stream(), RedisPorts.roles(settings)).toList());

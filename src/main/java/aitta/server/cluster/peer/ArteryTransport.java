@@ -3,6 +3,7 @@ package aitta.server.cluster.peer;
 import aitta.core.codec.Rope;
 import aitta.core.model.NodeId;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -10,9 +11,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.pattern.Patterns;
 
 /**
  * Sends messages to the {@link PeerEndpoint} of other nodes through Pekko Artery, at their last
@@ -25,8 +29,21 @@ public final class ArteryTransport implements PeerTransport {
    */
   private static final int MAX_WHOLE_BYTES = 128 * 1024;
 
+  /**
+   * The maximum size of a message that bypasses the {@link SendWindow}. Acknowledgements, votes and
+   * handshakes therefore reach a peer that cannot keep up with the values.
+   */
+  private static final int MAX_CONTROL_BYTES = 512;
+
+  /** The timeout of a probe, which may be queued behind a full window on a slow link. */
+  private static final Duration PROBE_TIMEOUT = Duration.ofMinutes(1);
+
   private record Route(
-      Address address, SendWindow window, PeerOutbox outbox, ActorRef<Chunk> bulk) {}
+      Address address,
+      PeerOutbox outbox,
+      SendWindow window,
+      ActorRef<Chunk> bulk,
+      SendWindow bulkWindow) {}
 
   private final NodeId self;
   private final long windowBytes;
@@ -44,7 +61,7 @@ public final class ArteryTransport implements PeerTransport {
   /**
    * Creates a transport for the node {@code self}.
    *
-   * @param windowBytes how much is sent to a silent peer; see {@link SendWindow}
+   * @param windowBytes the size of the {@link SendWindow} of each of the two channels to a peer
    * @param addresses returns the current address of a node, or empty if it is unknown
    */
   public ArteryTransport(
@@ -66,13 +83,17 @@ public final class ArteryTransport implements PeerTransport {
       return false;
     }
     Rope bytes = PeerFormat.encodeAsRope(envelope);
-    if (!route.window().admit(bytes.size())) {
-      return false;
-    }
-    if (bytes.size() <= MAX_WHOLE_BYTES) {
+    if (bytes.size() <= MAX_CONTROL_BYTES) {
       return route.outbox().add(bytes);
     }
-    Chunks.cut(self, transfers.incrementAndGet(), bytes).forEach(route.bulk()::tell);
+    if (bytes.size() <= MAX_WHOLE_BYTES) {
+      return route.window().send(bytes.size(), () -> route.outbox().add(bytes));
+    }
+    return route.bulkWindow().send(bytes.size(), () -> sendChunks(route.bulk(), bytes));
+  }
+
+  private boolean sendChunks(ActorRef<Chunk> bulk, Rope bytes) {
+    Chunks.cut(self, transfers.incrementAndGet(), bytes).forEach(bulk::tell);
     return true;
   }
 
@@ -80,7 +101,8 @@ public final class ArteryTransport implements PeerTransport {
   public void heardFrom(NodeId peer) {
     Route route = routes.get(peer);
     if (route != null) {
-      route.window().reopen();
+      route.window().probeIfDue();
+      route.bulkWindow().probeIfDue();
     }
   }
 
@@ -92,14 +114,19 @@ public final class ArteryTransport implements PeerTransport {
     Route route = routes.get(to);
     if (route == null || !route.address().equals(address)) {
       ActorRef<Bundle> endpoint = resolver.resolveActorRef(address + "/user/" + PeerEndpoint.NAME);
-      route =
-          new Route(
-              address,
-              new SendWindow(windowBytes, System::nanoTime),
-              new PeerOutbox(executor, endpoint::tell, MAX_WHOLE_BYTES),
-              resolver.resolveActorRef(address + "/user/" + PeerEndpoint.BULK_NAME));
+      ActorRef<Chunk> bulk = resolver.resolveActorRef(address + "/user/" + PeerEndpoint.BULK_NAME);
+      PeerOutbox outbox = new PeerOutbox(executor, endpoint::tell, MAX_WHOLE_BYTES);
+      route = new Route(address, outbox, windowFor(endpoint), bulk, windowFor(bulk));
       routes.put(to, route);
     }
     return route;
+  }
+
+  /** Every Pekko actor responds to {@link Identify} when it reaches that message in its mailbox. */
+  private SendWindow windowFor(ActorRef<?> endpoint) {
+    return new SendWindow(
+        windowBytes,
+        () -> Patterns.ask(Adapter.toClassic(endpoint), new Identify(0), PROBE_TIMEOUT),
+        System::nanoTime);
   }
 }

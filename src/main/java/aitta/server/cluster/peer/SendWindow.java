@@ -1,46 +1,84 @@
 package aitta.server.cluster.peer;
 
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
- * Limits the bytes that are sent to a peer while nothing arrives from it. This class is
- * thread-safe.
+ * Limits the bytes that are in flight on one channel to a peer, like TCP's sliding window. This
+ * class is thread-safe.
  *
- * <p>Artery bounds its queues by the number of messages, not by their size. If node C freezes,
- * quorum writes continue at full speed until the failure detector notices, and without this limit
- * their copies for C would fill the heap.
+ * <p>Artery bounds its queues by the number of messages, not by their size. If node C freezes or
+ * has a slow link, quorum writes continue at the speed of A and B, and without this limit their
+ * copies for C would fill the heap.
  *
- * <p>A full window still admits one message per second. Otherwise two nodes that had both filled
- * their windows during a partition would never hear from each other again.
+ * <p>The window sends a probe through the channel from time to time. A channel is ordered, so the
+ * response to a probe shows that every earlier message has been received or lost. A lost probe does
+ * no harm, because the next one covers the same bytes.
  */
 final class SendWindow {
-  private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final int PROBES_PER_WINDOW = 8;
+  private static final long REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private final long maxBytes;
+  private final Supplier<CompletionStage<?>> probe;
   private final LongSupplier nanos;
-  private final AtomicLong sentBytes = new AtomicLong();
-  private final AtomicLong probedNanos;
+  // These three positions count the bytes since the window was created.
+  private volatile long sent;
+  private volatile long acknowledged;
+  private long probed;
+  private long probedAtNanos;
 
-  SendWindow(long maxBytes, LongSupplier nanos) {
+  /**
+   * Creates an empty window.
+   *
+   * @param probe sends a probe without blocking; its stage completes normally if the peer responds
+   */
+  SendWindow(long maxBytes, Supplier<CompletionStage<?>> probe, LongSupplier nanos) {
     this.maxBytes = maxBytes;
+    this.probe = probe;
     this.nanos = nanos;
-    this.probedNanos = new AtomicLong(nanos.getAsLong());
   }
 
-  /** Returns whether a message may be sent. The last admitted message may exceed the limit. */
-  boolean admit(int bytes) {
-    if (sentBytes.getAndAdd(bytes) < maxBytes) {
-      return true;
+  /**
+   * Sends a message unless the window is full. The last message may exceed the limit, so a message
+   * of any size can be sent.
+   *
+   * @param transmit queues the message without blocking, and returns whether it did
+   * @return whether the message was queued
+   */
+  synchronized boolean send(int bytes, BooleanSupplier transmit) {
+    boolean isSent = sent - acknowledged < maxBytes && transmit.getAsBoolean();
+    if (isSent) {
+      sent += bytes;
     }
-    long now = nanos.getAsLong();
-    long probed = probedNanos.get();
-    return now - probed >= PROBE_NANOS && probedNanos.compareAndSet(probed, now);
+    probeIfDue();
+    return isSent;
   }
 
-  /** Reopens the window, because a message from the peer has arrived. */
-  void reopen() {
-    sentBytes.set(0);
+  /**
+   * Sends a probe if enough new bytes are in flight, or if earlier probes may have been lost. Call
+   * this method whenever the peer is heard, so that the window reopens soon after an outage.
+   */
+  void probeIfDue() {
+    long step = maxBytes / PROBES_PER_WINDOW;
+    if (sent - acknowledged < step) {
+      return;
+    }
+    synchronized (this) {
+      long now = nanos.getAsLong();
+      if (sent - probed >= step || now - probedAtNanos >= REPEAT_NANOS) {
+        long position = sent;
+        probed = position;
+        probedAtNanos = now;
+        probe.get().thenRunAsync(() -> acknowledge(position), Runnable::run);
+      }
+    }
+  }
+
+  private synchronized void acknowledge(long position) {
+    acknowledged = Math.max(acknowledged, position);
   }
 }

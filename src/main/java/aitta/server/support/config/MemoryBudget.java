@@ -42,7 +42,7 @@ public record MemoryBudget(
   private static final long LEAST_STORAGE = 16 * MIB;
 
   /** The part of the heap that is left to actors, the row cache and the garbage collector. */
-  private static final long BASE_HEAP = 96 * MIB;
+  private static final long BASE_HEAP = 128 * MIB;
 
   /** The size of the largest request body, which must fit even on a small heap. */
   private static final long LARGEST_BODY = 16 * MIB;
@@ -166,7 +166,7 @@ public record MemoryBudget(
 
   /** Returns the limit for the values of acknowledged writes that still wait for a slow owner. */
   public long lingeringBytes() {
-    return resources.heapBytes() / 8;
+    return within(spareHeap(resources) / 6, 8 * MIB, 512 * MIB);
   }
 
   /** Returns the limit for the Raft entries that some owner has not received yet. */
@@ -174,12 +174,14 @@ public record MemoryBudget(
     return Math.max(4 * MIB, spareHeap(resources) / 4);
   }
 
-  /**
-   * Returns the limit for the messages that are queued for one peer, and separately for the large
-   * messages that have partly arrived.
-   */
+  /** Returns the limit for the messages that are in flight on each channel to a peer. */
   public long peerBytes() {
-    return within(spareHeap(resources) / 3, LARGEST_BODY + 4 * MIB, 128 * MIB);
+    return within(spareHeap(resources) / 3, 12 * MIB, 128 * MIB);
+  }
+
+  /** Returns the limit for the large messages that have partly arrived. */
+  public long reassemblyBytes() {
+    return Math.max(peerBytes(), LARGEST_BODY + 4 * MIB);
   }
 
   /** Returns the limit for the changes that are buffered for the readers of change feeds. */

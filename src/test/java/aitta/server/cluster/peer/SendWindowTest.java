@@ -2,27 +2,71 @@ package aitta.server.cluster.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 class SendWindowTest {
+  private final List<CompletableFuture<Void>> probes = new ArrayList<>();
   private long nanos;
-  private final SendWindow window = new SendWindow(100, () -> nanos);
+  private final SendWindow window = new SendWindow(800, this::probe, () -> nanos);
 
-  @Test
-  void fullWindowRefusesMessagesUntilThePeerIsHeard() {
-    assertThat(window.admit(99)).isTrue();
-    assertThat(window.admit(500)).isTrue();
-    assertThat(window.admit(1)).isFalse();
-    window.reopen();
-    assertThat(window.admit(1)).isTrue();
+  private CompletionStage<?> probe() {
+    CompletableFuture<Void> response = new CompletableFuture<>();
+    probes.add(response);
+    return response;
+  }
+
+  private boolean send(int bytes) {
+    return window.send(bytes, () -> true);
   }
 
   @Test
-  void fullWindowAdmitsOneMessagePerSecond() {
-    window.admit(100);
+  void responseToAProbeFreesOnlyTheBytesThatWereSentBeforeIt() {
+    assertThat(send(500)).isTrue();
+    assertThat(send(500)).isTrue();
+    assertThat(send(1)).isFalse();
+    probes.get(0).complete(null);
+    assertThat(send(300)).isTrue();
+    assertThat(send(1)).isFalse();
+  }
+
+  @Test
+  void lateResponseToAnEarlierProbeDoesNotShrinkTheWindow() {
+    send(100);
+    assertThat(send(5000)).isTrue();
+    probes.get(1).complete(null);
+    probes.get(0).complete(null);
+    assertThat(send(1)).isTrue();
+  }
+
+  @Test
+  void lostProbeKeepsTheWindowFullUntilARepeatedProbeGetsAResponse() {
+    send(800);
+    probes.get(0).completeExceptionally(new TimeoutException());
+    assertThat(send(1)).isFalse();
+    assertThat(probes).hasSize(1);
     nanos += TimeUnit.SECONDS.toNanos(1);
-    assertThat(window.admit(1)).isTrue();
-    assertThat(window.admit(1)).isFalse();
+    window.probeIfDue();
+    probes.get(1).complete(null);
+    assertThat(send(1)).isTrue();
+  }
+
+  @Test
+  void nearlyEmptyWindowSendsNoProbes() {
+    send(99);
+    nanos += TimeUnit.HOURS.toNanos(1);
+    window.probeIfDue();
+    assertThat(probes).isEmpty();
+  }
+
+  @Test
+  void messageThatCouldNotBeQueuedTakesNoRoom() {
+    assertThat(window.send(800, () -> false)).isFalse();
+    assertThat(send(1)).isTrue();
   }
 }

@@ -29,8 +29,8 @@ class MemoryBudgetTest {
       textBlock =
           """
           # memory, heap, memtables, block cache, bodies, journal queue, connections
-          472,      174,  8,         24,          26,     21,            1979
-          512,      174,  18,        54,          26,     21,            1979
+          472,      174,  8,         24,          16,     21,            1979
+          512,      174,  18,        54,          16,     21,            1979
           2048,     718,  89,        269,         128,    64,            4096
           65536,    4096, 256,       1792,        128,    64,            4096
           65536,    64,   8,         24,          16,     16,            728
@@ -47,7 +47,7 @@ class MemoryBudgetTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"64, 16", "174, 19", "352, 64", "4096, 64"})
+  @CsvSource({"64, 16", "174, 16", "352, 56", "4096, 64"})
   void scriptsMayAllocateLessOnASmallHeap(long heap, long script) throws IOException {
     assertThat(budget(65536, heap, "").scriptBytes() / MIB).isEqualTo(script);
   }
