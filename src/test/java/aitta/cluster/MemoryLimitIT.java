@@ -30,12 +30,20 @@ class MemoryLimitIT {
           new CommandLineRun(cluster.nodes().stream().map(TestNode::url).toArray(String[]::new));
       String load =
           "load --workload W --no-fill --conflicts keep --warmup 0s --duration 5m --quiet"
-              + " --connections 8 --timeout 60s --bucket %s --value-size %d --operations %d";
+              + " --bucket %s --value-size %d --operations %d --connections %d --timeout %s";
       for (String bucket : new String[] {"eventual", "strong"}) {
-        assertThat(aitta.run(load.formatted(bucket, 64 << 10, 2000))).as(aitta.err()).isZero();
-        assertThat(aitta.run(load.formatted(bucket, 1 << 20, 100))).as(aitta.err()).isZero();
+        assertThat(aitta.run(load.formatted(bucket, 64 << 10, 2000, 8, "60s")))
+            .as(aitta.err())
+            .isZero();
+        assertThat(aitta.run(load.formatted(bucket, 1 << 20, 100, 8, "60s")))
+            .as(aitta.err())
+            .isZero();
       }
+      // The nodes may refuse any part of this flood, but they must survive it.
+      String flood = load.formatted("strong", 1 << 20, 400, 64, "5s");
+      assertThat(aitta.run(flood)).as(aitta.err()).isIn(0, 1);
       for (TestNode node : cluster.nodes()) {
+        System.out.println(node.id() + " peaked at " + peakResidentKibibytes(node) + " KiB");
         assertThat(node.isRunning()).as("%s is running, see %s", node, node.log()).isTrue();
         assertThat(node.logSinceStart()).containsPattern("Memory budget .* heap 17\\dMiB");
         assertThat(peakResidentKibibytes(node)).as(node.id()).isLessThan(512 << 10);

@@ -118,6 +118,7 @@ final class ActiveRaftReplica {
   private final LeaderExecution execution;
   private final SnapshotReceiver snapshotReceiver;
   private final SnapshotSender snapshotSender;
+  private final RetransmissionFilter retransmissions = new RetransmissionFilter();
   // keyed by the id of the leadership check
   private final Map<Long, Command> awaitingLeadership = new HashMap<>();
   private final Deque<Barrier> barriers = new ArrayDeque<>(); // ordered by index
@@ -330,7 +331,8 @@ final class ActiveRaftReplica {
    */
   private void step(Fact fact) {
     boolean wasWhole = raft.isWhole();
-    Effects effects = raft.on(fact, nowMillis());
+    long nowMillis = nowMillis();
+    Effects effects = raft.on(fact, nowMillis);
     // An outdated confirmation must be withdrawn before any node can learn of a newer term.
     setup.states().noteConfirmation(range, raft.confirmation().orElse(null));
     if (!wasWhole && raft.isWhole()) {
@@ -343,7 +345,7 @@ final class ActiveRaftReplica {
     if (effects.write() != null) {
       events.add(effects.write());
     }
-    send(effects.messages());
+    send(effects.messages(), nowMillis);
     setup.statistics().committed(effects.committed().size());
     effects.committed().forEach(this::onCommitted);
     effects.notifications().forEach(this::onAnswer);
@@ -363,10 +365,13 @@ final class ActiveRaftReplica {
     }
   }
 
-  private void send(List<Effects.OutgoingMessage> messages) {
+  private void send(List<Effects.OutgoingMessage> messages, long nowMillis) {
     Message last = null;
     byte[] encoded = null;
     for (Effects.OutgoingMessage outgoing : messages) {
+      if (!retransmissions.admit(outgoing.to(), outgoing.message(), nowMillis)) {
+        continue;
+      }
       // encode once if several followers get the same message
       if (!outgoing.message().equals(last)) {
         last = outgoing.message();

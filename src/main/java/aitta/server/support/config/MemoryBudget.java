@@ -161,7 +161,7 @@ public record MemoryBudget(
    * of the heap, because an owner holds several copies of the writes of several coordinators.
    */
   public long writeWindowBytes() {
-    return resources.heapBytes() / 32;
+    return resources.heapBytes() / 64;
   }
 
   /** Returns the limit for the values of acknowledged writes that still wait for a slow owner. */
