@@ -12,6 +12,7 @@ import aitta.client.error.CursorExpiredException;
 import aitta.client.error.NoAnswerException;
 import aitta.client.error.RefusedException;
 import aitta.core.model.Key;
+import aitta.testing.Background;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -324,7 +325,7 @@ class WatchTest {
       Changes left = client.changes("b");
       next(closed, 1);
       next(left, 1);
-      CompletableFuture<Boolean> waiting = CompletableFuture.supplyAsync(closed::hasNext);
+      CompletableFuture<Boolean> waiting = Background.supply(closed::hasNext);
       closed.close();
       assertThat(waiting.join()).isFalse();
       client.close();

@@ -15,6 +15,7 @@ import aitta.client.Value;
 import aitta.client.WriteOptions;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
+import aitta.testing.Background;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Path;
@@ -108,7 +109,7 @@ class BackupIT {
       List<CompletableFuture<Void>> writers = new ArrayList<>();
       for (int i = 0; i < WRITERS; i++) {
         int writer = i;
-        writers.add(CompletableFuture.runAsync(() -> write(client, writer, stop)));
+        writers.add(Background.run(() -> write(client, writer, stop)));
       }
       await()
           .atMost(Duration.ofSeconds(60))

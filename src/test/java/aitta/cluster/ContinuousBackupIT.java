@@ -11,6 +11,7 @@ import aitta.client.Value;
 import aitta.client.WriteOptions;
 import aitta.client.error.AittaException;
 import aitta.core.model.Key;
+import aitta.testing.Background;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -147,7 +148,7 @@ class ContinuousBackupIT {
     AtomicBoolean stop = new AtomicBoolean();
     List<CompletableFuture<Void>> writers =
         Stream.of(0, 1)
-            .map(first -> CompletableFuture.runAsync(() -> write(client, options, first, stop)))
+            .map(first -> Background.run(() -> write(client, options, first, stop)))
             .toList();
     return () -> {
       stop.set(true);

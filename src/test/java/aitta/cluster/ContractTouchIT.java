@@ -3,6 +3,7 @@ package aitta.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import aitta.testing.Background;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZonedDateTime;
@@ -65,8 +66,7 @@ class ContractTouchIT {
     for (int i = 0; i < 12; i++) {
       TestClient through = cluster.client(i % 3);
       touches.add(
-          CompletableFuture.supplyAsync(
-              () -> through.post(path + "/touch?ttl=1h&timeout=30s", "").status()));
+          Background.supply(() -> through.post(path + "/touch?ttl=1h&timeout=30s", "").status()));
     }
     assertThat(touches).extracting(CompletableFuture::join).containsOnly(204);
     assertThat(client.get(path).expect(200).text()).isEqualTo("session");

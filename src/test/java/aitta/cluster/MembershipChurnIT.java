@@ -3,6 +3,7 @@ package aitta.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import aitta.testing.Background;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,10 +51,8 @@ class MembershipChurnIT {
 
   /** Asks two nodes to leave at once, although only one may, and returns the node that leaves. */
   private static TestNode twoAreAskedToLeaveAtOnce(TestCluster cluster) {
-    CompletableFuture<Integer> one =
-        CompletableFuture.supplyAsync(() -> leave(cluster.node(2), "n1"));
-    CompletableFuture<Integer> two =
-        CompletableFuture.supplyAsync(() -> leave(cluster.node(3), "n2"));
+    CompletableFuture<Integer> one = Background.supply(() -> leave(cluster.node(2), "n1"));
+    CompletableFuture<Integer> two = Background.supply(() -> leave(cluster.node(3), "n2"));
     List<Integer> answers = List.of(one.join(), two.join());
     assertThat(answers).as("answers to two leaves").contains(409).isSubsetOf(202, 409);
     if (answers.contains(202)) {

@@ -12,6 +12,7 @@ import aitta.client.Value;
 import aitta.client.WatchOptions;
 import aitta.client.WriteOptions;
 import aitta.core.model.Key;
+import aitta.testing.Background;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -139,7 +140,7 @@ class WatchIT {
     ConcurrentHashMap<Key, Optional<Value>> cache = new ConcurrentHashMap<>();
     cache.put(rye, Optional.of(Value.text("from before the program began")));
     CompletableFuture<Void> following =
-        CompletableFuture.runAsync(() -> examples.dropChanged(client, bucket, cache));
+        Background.run(() -> examples.dropChanged(client, bucket, cache));
     await("an empty cache").until(cache::isEmpty);
     try (AittaClient other = AittaClient.of(urls)) {
       for (int i = 0; i < 20; i++) {
@@ -178,7 +179,7 @@ class WatchIT {
   }
 
   private CompletableFuture<Void> follow(Examples.SearchIndex index, AittaClient program) {
-    return CompletableFuture.runAsync(
+    return Background.run(
         () -> {
           try {
             index.follow(program, bucket);

@@ -3,6 +3,7 @@ package aitta.server.persistence.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import aitta.testing.Background;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -51,7 +52,7 @@ class ReplayThrottleTest {
     throttle.beforeSend(40);
     slow.tell("event", ActorRef.noSender());
     CompletableFuture<Void> third =
-        CompletableFuture.runAsync(
+        Background.run(
             () -> {
               try {
                 throttle.beforeSend(1);

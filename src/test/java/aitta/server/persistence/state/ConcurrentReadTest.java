@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.TableId;
+import aitta.testing.Background;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,8 +33,8 @@ class ConcurrentReadTest {
       AtomicBoolean done = new AtomicBoolean();
       List<CompletableFuture<Long>> readers =
           List.of(
-              CompletableFuture.supplyAsync(() -> scanUntil(done, store)),
-              CompletableFuture.supplyAsync(() -> getUntil(done, store)));
+              Background.supply(() -> scanUntil(done, store)),
+              Background.supply(() -> getUntil(done, store)));
       for (int i = 2; i <= BATCHES; i++) {
         store.apply(TABLE, i, batch(i), new byte[0]);
       }

@@ -8,12 +8,12 @@ import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.StoreClosedException;
 import aitta.server.persistence.state.table.TableId;
+import aitta.testing.Background;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -119,7 +119,7 @@ class CopiedCheckpointTest {
   }
 
   private void closeFromAnotherThread() {
-    CompletableFuture.runAsync(store::close).orTimeout(20, TimeUnit.SECONDS).join();
+    Background.run(store::close).orTimeout(20, TimeUnit.SECONDS).join();
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import aitta.server.persistence.state.table.DiskFullException;
+import aitta.testing.Background;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +20,7 @@ class SharedFlushTest {
   @Test
   void flushRequestsThatArriveDuringAFlushAreCoalescedIntoOneFlush() throws Exception {
     SharedFlush shared = new SharedFlush(this::flush);
-    CompletableFuture<Void> first = CompletableFuture.runAsync(shared::run);
+    CompletableFuture<Void> first = Background.run(shared::run);
     await().until(() -> flushes.get() == 1);
     List<Thread> waiting = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
