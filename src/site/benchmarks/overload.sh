@@ -51,6 +51,8 @@ capacity=$served
 flood=(--rate $((5 * capacity)) --warmup 3s)
 measure "1,200 connections" 3 --connections 1200 "${flood[@]}"
 measure "8,000 connections" 3 --connections 8000 "${flood[@]}"
+# A short timeout frees each connection sooner, so that more of the scheduled requests are really sent.
+measure "8,000 connections, 500 ms timeout" 3 --connections 8000 --timeout 500ms "${flood[@]}"
 measure "64 connections again" 3 --warmup 2s
 kill -STOP "${pids[2]}"
 measure "1,200 connections, one node frozen" 2 --connections 1200 "${flood[@]}"
