@@ -77,7 +77,7 @@ class Benchmark {
     }
     for (Store store : stores) {
       for (Workload workload : workloads.stream().filter(store::runs).toList()) {
-        measure("warm-up", store, workload, workload.valueBytes > 1024 ? seconds : store.warmUpSeconds(warmUp));
+        measure("warm-up", store, workload, store.warmUpSeconds(warmUp));
       }
     }
     Map<Workload, Map<Store, List<Result>>> results = new LinkedHashMap<>();

@@ -8,7 +8,7 @@
 #                    redis-write, read-64k, write-64k, read-512k and write-512k
 #   ROUNDS           how often each store runs each workload
 #   SECONDS          the duration of one measurement
-#   WARM_UP_SECONDS  how long a store on a JVM runs each workload with small values before the first round
+#   WARM_UP_SECONDS  how long a store on a JVM runs each workload before the first round
 #
 # The script needs Linux, target/aitta, and the programs etcd and redis-server if those stores are listed. It downloads
 # Cassandra and the client libraries once. The stores keep their data and logs in target/benchmarks.
