@@ -132,9 +132,9 @@ final class BaseFunctions {
 
   private static Varargs attempt(LuaValue work, Varargs arguments, LuaValue handler) {
     ScriptExecution run = ScriptExecution.current();
-    run.enter();
+    int frame = run.enter();
     try {
-      return LuaValue.varargsOf(LuaValue.TRUE, work.invoke(arguments));
+      return LuaValue.varargsOf(LuaValue.TRUE, ScriptError.guard(() -> work.invoke(arguments)));
     } catch (LuaError e) {
       LuaValue error = ScriptError.valueOf(e);
       if (handler != null) {
@@ -143,7 +143,7 @@ final class BaseFunctions {
       boolean isReply = error instanceof LuaTable && error.rawget(ScriptError.ERR).isstring();
       return LuaValue.varargsOf(LuaValue.FALSE, isReply ? error.rawget(ScriptError.ERR) : error);
     } finally {
-      run.onReturn();
+      run.leave(frame);
     }
   }
 

@@ -8,8 +8,8 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.stream.Stream;
 import org.luaj.vm2.Globals;
 import org.luaj.vm2.LuaClosure;
 import org.luaj.vm2.LuaError;
@@ -38,6 +38,29 @@ public final class LuaScripts implements ScriptRunner {
             return Math.pow(base, exponent);
           }
         };
+    // LuaJ has one string metatable per JVM. Setting it is safe because nothing else here uses
+    // LuaJ.
+    LuaString.s_metatable = new ReadOnlyTable().add("__index", StringFunctions.ALL).seal();
+    // No class may be initialized by a script. A script can have used up the stack, and a class
+    // whose initializer overflows the stack stays unusable until the node restarts.
+    Stream.of(
+            BaseFunctions.class,
+            Environment.class,
+            JsonReader.class,
+            LuaReplies.class,
+            NumberText.class,
+            ScriptError.class,
+            TextFormat.class)
+        .flatMap(type -> Stream.of(type.getNestMembers()))
+        .forEach(LuaScripts::initialize);
+  }
+
+  private static void initialize(Class<?> type) {
+    try {
+      Class.forName(type.getName(), true, type.getClassLoader());
+    } catch (ClassNotFoundException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   /**
@@ -86,7 +109,8 @@ public final class LuaScripts implements ScriptRunner {
       }
       Environment globals = new Environment(run, table(keys), table(arguments));
       run.globals(globals);
-      return LuaReplies.of(new LuaClosure(script.script(), globals).invoke(LuaValue.NONE).arg1());
+      LuaClosure function = new LuaClosure(script.script(), globals);
+      return ScriptError.guard(() -> LuaReplies.of(function.invoke(LuaValue.NONE).arg1()));
     } catch (LuaError e) {
       return Reply.error(described(e, hash));
     } catch (ScriptAbortedError e) {
@@ -94,9 +118,6 @@ public final class LuaScripts implements ScriptRunner {
         throw cause;
       }
       throw new RedisError("ERR " + e.getMessage());
-    } catch (StackOverflowError e) {
-      throw new RedisError(
-          "ERR the script overflowed the stack, reduce its recursion depth; nothing was done");
     } finally {
       run.end();
     }
@@ -142,13 +163,22 @@ public final class LuaScripts implements ScriptRunner {
     }
   }
 
-  /** Compiles Lua source code. Precompiled bytecode is not accepted. */
+  /**
+   * Compiles Lua source code. Precompiled bytecode is not accepted.
+   *
+   * @throws LuaError for any failure of the compiler, which does not check all of its input
+   */
   static Prototype compile(byte[] text, String name) {
     ScriptExecution.current().chargeMemory((long) COMPILED_BYTES_PER_SOURCE_BYTE * text.length);
     try {
       return new PatchedPrototype(LuaC.instance.compile(new ByteArrayInputStream(text), name));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    } catch (LuaError e) {
+      throw e;
+    } catch (StackOverflowError e) {
+      throw new LuaError(name + ": chunk has too many syntax levels");
+    } catch (IOException | RuntimeException e) {
+      throw new LuaError(
+          name + (e instanceof NumberFormatException ? ": malformed number" : ": syntax error"));
     }
   }
 

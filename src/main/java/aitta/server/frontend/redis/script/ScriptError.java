@@ -1,6 +1,7 @@
 package aitta.server.frontend.redis.script;
 
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.luaj.vm2.LuaError;
@@ -39,6 +40,22 @@ final class ScriptError extends LuaError {
     LuaTable error = new LuaTable();
     error.rawset(ERR, text);
     return error;
+  }
+
+  /**
+   * Runs Lua code, and reports every way in which it can fail as a {@link LuaError}. LuaJ itself
+   * converts no stack overflow, and no exception of a function that is called in tail position.
+   */
+  static <T> T guard(Supplier<T> code) {
+    try {
+      return code.get();
+    } catch (LuaError e) {
+      throw e;
+    } catch (RuntimeException e) {
+      throw new LuaError(e);
+    } catch (StackOverflowError e) {
+      throw new LuaError("stack overflow");
+    }
   }
 
   /** Returns the value that a script receives when it catches the error. */

@@ -113,6 +113,8 @@ final class ScriptExecution extends DebugLib {
       return host.run(command, protocol);
     } catch (RuntimeException e) { // rethrown as an Error, which Lua's pcall cannot catch
       throw new ScriptAbortedError(e);
+    } catch (StackOverflowError e) { // The command may be half done, so the script must stop.
+      throw new ScriptAbortedError("the script overflowed the stack; nothing was done");
     }
   }
 
@@ -160,10 +162,18 @@ final class ScriptExecution extends DebugLib {
 
   /**
    * Pushes a frame for a Java function that calls back into Lua, such as {@code pcall}, so that it
-   * counts towards the call depth. The caller must pop the frame with {@link #onReturn}.
+   * counts towards the call depth. The caller must pass the result to {@link #leave}.
    */
-  void enter() {
+  int enter() {
     onCall(null, null, null);
+    return depth - 1;
+  }
+
+  /** Pops the frame of {@link #enter}, and any frames that a stack overflow has left above it. */
+  void leave(int frame) {
+    while (depth > frame) {
+      onReturn();
+    }
   }
 
   @Override

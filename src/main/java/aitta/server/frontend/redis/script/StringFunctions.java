@@ -36,12 +36,6 @@ final class StringFunctions {
           .add("gsub", StringFunctions::replaced)
           .seal();
 
-  static {
-    // LuaJ has one string metatable per JVM. Setting it is safe because nothing else here uses
-    // LuaJ.
-    LuaString.s_metatable = new ReadOnlyTable().add("__index", ALL).seal();
-  }
-
   private StringFunctions() {}
 
   /** Orders strings by their unsigned bytes, as Redis does in the C locale. */

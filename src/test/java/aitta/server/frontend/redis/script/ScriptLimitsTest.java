@@ -6,13 +6,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.server.frontend.redis.RespClient;
 import aitta.server.frontend.redis.RunningRedis;
+import aitta.server.frontend.redis.command.ScriptRunner;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.support.security.Protection;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.luaj.vm2.LuaValue;
 
 /** Tests the time, memory and stack limits and the sandbox of Lua scripts. */
 class ScriptLimitsTest {
@@ -120,6 +127,86 @@ class ScriptLimitsTest {
           .doesNotContain("internal error")
           .isNotEqualTo("end");
       assertThat(client.ask("PING")).isEqualTo("+PONG");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "'' | a, | a=1",
+        "return | ( | 1",
+        "return | { | 1",
+        "return | 1^ | 1",
+        "return | 'not ' | 1",
+        "'' | 'do ' | end",
+        "'return 0x' | p | ''",
+        "'return 1e' | + | ''",
+        "goto | ' a goto' | ' b'",
+        "'return f(1' | ',1' | )",
+      })
+  void sourceThatBreaksTheCompilerIsACompileError(String start, String repeated, String end) {
+    String source = start + repeated.repeat(100_000) + end;
+    try (RespClient client = REDIS.connect()) {
+      assertThat(client.ask("SCRIPT", "LOAD", source)).startsWith("-ERR Error compiling script");
+      assertThat(client.ask("EVAL", source, "0")).startsWith("-ERR Error compiling script");
+      assertThat(client.ask("EVAL", "return type(select(2, loadstring(ARGV[1])))", "0", source))
+          .isEqualTo("\"string\"");
+    }
+  }
+
+  /** LuaJ calls a function in tail position after it has left the caller's exception handler. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "tostring(setmetatable({}, {__tostring = tostring}))",
+        "(function() local t = {} return setmetatable(t, {__call = t})() end)()",
+        "table.foreach({[table.foreach] = 1}, next)",
+        "select(2^31 - 1)",
+        "string.rep('', 2^31)",
+        "string.format('%99999999999d', 1)",
+        "string.char(-1)",
+        "tonumber('1', 1e10)",
+        "struct.unpack('c0', '')",
+        "struct.unpack('i4', 'abcd', -2^31)",
+        "struct.pack('i99999999999', 1)",
+        "math.random(-2^31, 2^31)",
+        "next({}, 1)",
+        "loadstring('return 1', '')()",
+        "redis.call('GET', cjson.null)",
+      })
+  void failureInALibraryFunctionIsALuaError(String call) {
+    try (RespClient client = REDIS.connect()) {
+      assertThat(client.ask("EVAL", "return " + call, "0"))
+          .doesNotContain("internal error", "java.");
+      assertThat(client.ask("EVAL", "return {pcall(function() return " + call + " end)}", "0"))
+          .startsWith("[")
+          .doesNotContain("java.");
+    }
+  }
+
+  /** Loads LuaJ and the script classes afresh, as a node does that has just started. */
+  @ParameterizedTest
+  @ValueSource(strings = {"return ('abc'):upper()", "local s = 'abc' return s.upper(s)"})
+  void firstScriptAfterAStartCanCallStringMethods(String script) throws Exception {
+    URL[] code =
+        Stream.of(LuaScripts.class, LuaValue.class, Caffeine.class)
+            .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
+            .toArray(URL[]::new);
+    try (URLClassLoader fresh = new URLClassLoader(code, ClassLoader.getPlatformClassLoader())) {
+      Class<?> runner = fresh.loadClass(LuaScripts.class.getName());
+      Class<?> host = fresh.loadClass(ScriptRunner.Host.class.getName());
+      Object reply =
+          runner
+              .getMethod("run", byte[].class, List.class, List.class, host, Runnable.class)
+              .invoke(
+                  runner.getConstructor().newInstance(),
+                  script.getBytes(US_ASCII),
+                  List.of(),
+                  List.of(),
+                  null,
+                  (Runnable) () -> {});
+      assertThat(reply.toString()).doesNotContain("ERR");
     }
   }
 
