@@ -15,6 +15,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The entries of a stream, ordered by id. Each entry is one row, so the cost of a call depends only
@@ -228,11 +229,11 @@ public final class StreamEntries {
    * Deletes the oldest entries.
    *
    * @param kept the minimum number of entries to keep
-   * @param before only entries with lower ids are deleted
+   * @param before only entries with lower ids are deleted; null for no such bound
    * @param most the maximum number of entries to delete
    * @return the number of entries deleted
    */
-  public long trim(long kept, StreamId before, long most) {
+  public long trim(long kept, @Nullable StreamId before, long most) {
     StoredObject object = object();
     if (object == null || object.count() <= kept) {
       return 0;
@@ -243,7 +244,7 @@ public final class StreamEntries {
     long bytes = 0;
     StreamId first = StreamId.ZERO; // The id of the first entry that is kept.
     for (Entry entry : scan(object, head.first(), StreamId.MAX, false)) {
-      if (removed == left || entry.id().compareTo(before) >= 0) {
+      if (removed == left || before != null && entry.id().compareTo(before) >= 0) {
         first = entry.id();
         break;
       }

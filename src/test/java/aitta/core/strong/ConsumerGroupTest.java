@@ -150,7 +150,7 @@ class ConsumerGroupTest {
     fill(9);
     rows.run(
         objects -> {
-          objects.stream(KEY).trim(0, StreamId.MAX, Long.MAX_VALUE);
+          objects.stream(KEY).trim(0, null, Long.MAX_VALUE);
           objects.expireAt(KEY, objects.millis() + 1);
           if (end.equals("overwrite")) {
             objects.setValue(KEY, bytes("x"), ObjectStore.NEVER);

@@ -48,7 +48,7 @@ class StreamEntriesTest {
           for (int i = 3; i < 20_000; i++) {
             add(objects.stream(KEY), i);
           }
-          objects.stream(KEY).trim(1_000, StreamId.MAX, Long.MAX_VALUE);
+          objects.stream(KEY).trim(1_000, null, Long.MAX_VALUE);
         });
     assertThat(costOfAnother(20_000)).isEqualTo(rows);
   }
@@ -58,7 +58,7 @@ class StreamEntriesTest {
     long before = decided.sought;
     StreamEntries stream = new ObjectStore(entry).stream(KEY);
     add(stream, id);
-    stream.trim(stream.count() - 1, StreamId.MAX, Long.MAX_VALUE);
+    stream.trim(stream.count() - 1, null, Long.MAX_VALUE);
     long cost = entry.effects().rows().size() + decided.sought - before;
     decided.apply(entry.effects());
     return cost;
@@ -91,7 +91,7 @@ class StreamEntriesTest {
           }
           objects.stream(KEY).remove(new StreamId(4, 0));
           objects.stream(KEY).remove(new StreamId(8, 0));
-          objects.stream(KEY).trim(4, StreamId.MAX, 9);
+          objects.stream(KEY).trim(4, null, 9);
         });
     List<Rows.Row> parts = new ArrayList<>();
     SavedObjects.<RuntimeException>visit(

@@ -3,6 +3,7 @@ package aitta.server.frontend.redis.datatype.stream;
 import aitta.core.strong.StreamId;
 import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.protocol.RedisError;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The trimming options of XADD or XTRIM.
@@ -13,7 +14,8 @@ import aitta.server.frontend.redis.protocol.RedisError;
  * @param onlyExisting whether XADD must not create a missing stream (NOMKSTREAM)
  * @param nextArgument the index of the first argument after the options
  */
-record StreamTrim(long kept, StreamId before, long limit, boolean onlyExisting, int nextArgument) {
+record StreamTrim(
+    long kept, @Nullable StreamId before, long limit, boolean onlyExisting, int nextArgument) {
   /**
    * The default LIMIT for approximate trimming ({@code ~}): the most entries that one command
    * deletes.
@@ -85,12 +87,7 @@ record StreamTrim(long kept, StreamId before, long limit, boolean onlyExisting, 
         throw new RedisError("ERR syntax error, LIMIT cannot be used without the special ~ option");
       }
       long most = limit > 0 ? limit : limit < 0 && isApproximate ? DEFAULT_LIMIT : Long.MAX_VALUE;
-      return new StreamTrim(
-          Math.max(0, kept),
-          before == null ? StreamId.MAX : before,
-          trims() ? most : 0,
-          onlyExisting,
-          at);
+      return new StreamTrim(Math.max(0, kept), before, trims() ? most : 0, onlyExisting, at);
     }
   }
 
