@@ -159,23 +159,6 @@ class HostileClientsTest {
   }
 
   @Test
-  void restoreCommandIsRejectedIfItsDecodedPayloadWouldExceedTheMemoryLimit() {
-    String[] members = new String[50_002];
-    for (int part = 0; part < 2; part++) {
-      members[0] = "SADD";
-      members[1] = "set";
-      for (int i = 2; i < members.length; i++) {
-        members[i] = Integer.toString(part * members.length + i, 36);
-      }
-      REDIS.store.run(members);
-    }
-    String dump = good.ask("DUMP", "set");
-    assertThat(dump).hasSizeLessThan(1 << 20);
-    assertThat(hostile().ask("RESTORE", "a", "0", dump.substring(1, dump.length() - 1)))
-        .startsWith(NO_MEMORY);
-  }
-
-  @Test
   void commandWhoseReplyWouldExceedTheMemoryLimitIsRejected() {
     String[] command = new String[1000];
     Arrays.fill(command, "large");

@@ -88,7 +88,11 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
     server.stop(within).toCompletableFuture().orTimeout(10, TimeUnit.SECONDS).join();
   }
 
+  public int port() {
+    return server.address().getPort();
+  }
+
   public RespClient connect() {
-    return new RespClient("127.0.0.1", server.address().getPort());
+    return new RespClient("127.0.0.1", port());
   }
 }

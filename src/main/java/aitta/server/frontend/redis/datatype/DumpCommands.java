@@ -2,25 +2,21 @@ package aitta.server.frontend.redis.datatype;
 
 import aitta.core.model.Key;
 import aitta.core.strong.ConsumerGroup;
-import aitta.core.strong.Fields;
 import aitta.core.strong.Fields.Field;
 import aitta.core.strong.GroupRecord.Group;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.ObjectType;
 import aitta.core.strong.StoredObject;
-import aitta.core.strong.StoredSortedSet;
 import aitta.core.strong.StreamEntries;
 import aitta.core.strong.StreamEntries.Entry;
-import aitta.core.strong.StreamHead;
 import aitta.core.strong.StreamId;
 import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandOptions;
 import aitta.server.frontend.redis.command.DataCommandTable;
-import aitta.server.frontend.redis.command.Score;
 import aitta.server.frontend.redis.datatype.dump.Dump;
+import aitta.server.frontend.redis.datatype.dump.DumpReader;
 import aitta.server.frontend.redis.datatype.dump.StreamDump;
 import aitta.server.frontend.redis.datatype.dump.StreamDump.SavedGroup;
-import aitta.server.frontend.redis.datatype.stream.GroupCommands;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.ArrayList;
@@ -105,51 +101,10 @@ final class DumpCommands {
     if (!options.has("REPLACE") && objects.find(key) != null) {
       throw new RedisError("BUSYKEY Target key name already exists.");
     }
-    Dump dump = Dump.parse(call.bytes(3), call::chargeReply);
-    call.emitEvent(key, 'g', "restore");
-    if (dump.kind() == ObjectType.VALUE) {
-      objects.setValue(key, call.checked(dump.fields().get(Dump.VALUE)), expires);
-      return Reply.OK;
-    }
     objects.delete(key);
-    if (dump.kind() == ObjectType.STREAM) {
-      restore(call, dump.stream());
-    } else if (dump.kind() == ObjectType.LIST) {
-      dump.fields().values().forEach(one -> objects.list(key).addLast(call.checked(one)));
-    } else {
-      Fields fields = objects.fields(key, dump.kind());
-      dump.fields().forEach((name, value) -> put(call, fields, name, value));
-    }
+    DumpReader.restore(call, call.bytes(3));
     objects.expireAt(key, expires);
+    call.emitEvent(key, 'g', "restore");
     return Reply.OK;
-  }
-
-  private static void restore(CommandCall call, StreamDump dump) {
-    StreamEntries stream = call.stream();
-    for (Entry entry : dump.entries()) {
-      if (entry.id().compareTo(stream.head().last()) <= 0) {
-        throw new RedisError("ERR Bad data format");
-      }
-      call.checkSize(entry.bytes());
-      stream.add(entry.id(), entry.fields());
-    }
-    StreamHead head = dump.head();
-    stream.set(head.last(), head.deleted(), head.added());
-    for (SavedGroup group : dump.groups()) {
-      GroupCommands.checkName(group.state().group());
-      group.consumers().forEach(consumer -> GroupCommands.checkName(consumer.name()));
-      stream.groups().restore(group.state());
-      group.consumers().forEach(stream.groups()::restore);
-      group.pending().forEach(stream.groups()::restore);
-    }
-  }
-
-  private static void put(CommandCall call, Fields fields, byte[] name, byte[] value) {
-    call.checked(name);
-    if (fields instanceof StoredSortedSet sortedSet) {
-      sortedSet.put(name, Score.parse(value));
-    } else {
-      fields.put(name, call.checked(value));
-    }
   }
 }

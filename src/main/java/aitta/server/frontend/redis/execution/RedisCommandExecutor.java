@@ -145,8 +145,7 @@ public final class RedisCommandExecutor {
           : done(request, e.timeoutReply());
     } catch (EntryFullException e) {
       if (isFirstInEntry) {
-        return failed(
-            "ERR the changes are too large for one atomic write, split them up; nothing was done");
+        return failed(RedisError.TOO_LARGE);
       }
       throw e;
     } catch (RedisError e) {

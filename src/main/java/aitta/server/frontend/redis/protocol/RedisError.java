@@ -13,6 +13,8 @@ public final class RedisError extends RuntimeException {
   public static final String NO_INTEGER = "ERR value is not an integer or out of range";
   public static final String NO_NUMBER = "ERR value is not a valid float";
   public static final String NO_KEYS = "ERR numkeys should be greater than 0";
+  public static final String TOO_LARGE =
+      "ERR the changes are too large for one atomic write, split them up; nothing was done";
   public static final String WRONG_TYPE =
       "WRONGTYPE Operation against a key holding the wrong kind of value";
 

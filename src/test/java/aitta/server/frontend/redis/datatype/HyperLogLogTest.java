@@ -3,7 +3,6 @@ package aitta.server.frontend.redis.datatype;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import aitta.server.frontend.redis.datatype.dump.Dump;
 import aitta.server.frontend.redis.protocol.RedisError;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -56,12 +55,10 @@ class HyperLogLogTest {
   }
 
   @Test
-  void addsElementsToASketchDumpedByRedis() {
-    byte[] dump =
-        HexFormat.of()
-            .parseHex(
-                "001b48594c4c0100000003000000000000004c3f8c50388043f1845f910a00770aacfd10ca0c09");
-    HyperLogLog sketch = HyperLogLog.decode(Dump.parse(dump, bytes -> {}).fields().get(Dump.VALUE));
+  void addsElementsToASketchWrittenByRedis() {
+    HyperLogLog sketch =
+        HyperLogLog.decode(
+            HexFormat.of().parseHex("48594c4c0100000003000000000000004c3f8c50388043f1845f91"));
     assertThat(sketch.add(element(2))).isFalse();
     assertThat(sketch.add(element(3))).isTrue();
     assertThat(sketch.estimate()).isEqualTo(4);

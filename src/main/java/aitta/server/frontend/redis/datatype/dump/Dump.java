@@ -11,7 +11,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.LongConsumer;
 
 /**
  * An object in the payload format of DUMP and RESTORE. Except for streams, it is written in
@@ -23,7 +22,7 @@ import java.util.function.LongConsumer;
  * @param stream the stream's contents; null for other types
  */
 public record Dump(ObjectType kind, Map<byte[], byte[]> fields, StreamDump stream) {
-  public static final byte[] VALUE = {};
+  private static final byte[] VALUE = {};
   static final int STRING = 0;
   static final int LIST = 1;
   static final int SET = 2;
@@ -55,33 +54,19 @@ public record Dump(ObjectType kind, Map<byte[], byte[]> fields, StreamDump strea
     return new Dump(ObjectType.STREAM, Map.of(), stream);
   }
 
-  /**
-   * Returns true for a list, hash, set or sorted set without elements. Such an object cannot exist
-   * in Redis, so its payload is invalid.
-   */
-  boolean isEmpty() {
-    return fields.isEmpty() && stream == null;
-  }
-
   public static Dump of(byte[] value) {
-    return new Dump(ObjectType.VALUE, fields(List.of(VALUE, value), true));
+    return new Dump(ObjectType.VALUE, Map.of(VALUE, value));
   }
 
-  /**
-   * Verifies the checksum of a DUMP payload and parses it.
-   *
-   * @param reserveMemory called with the size of each allocation before it is made; may throw to
-   *     enforce a memory limit
-   */
-  public static Dump parse(byte[] bytes, LongConsumer reserveMemory) {
-    int end = bytes.length - Long.BYTES;
-    if (bytes.length <= FOOTER
-        || ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).getLong(end)
-            != checksum(bytes, end)) {
+  /** Verifies the checksum of a payload, and returns the part before the footer. */
+  static ByteBuffer bodyOf(byte[] payload) {
+    int end = payload.length - Long.BYTES;
+    if (payload.length <= FOOTER
+        || ByteBuffer.wrap(payload).order(ByteOrder.LITTLE_ENDIAN).getLong(end)
+            != checksum(payload, end)) {
       throw new RedisError("ERR DUMP payload version or checksum are wrong");
     }
-    return new DumpReader(ByteBuffer.wrap(bytes, 0, bytes.length - FOOTER).slice(), reserveMemory)
-        .read();
+    return ByteBuffer.wrap(payload, 0, payload.length - FOOTER);
   }
 
   public static Dump ofList(List<byte[]> elements) {
@@ -111,6 +96,11 @@ public record Dump(ObjectType kind, Map<byte[], byte[]> fields, StreamDump strea
       writeLength(out, fields.size());
       fields.forEach((name, value) -> write(out, name, value));
     }
+    return withFooter(out);
+  }
+
+  /** Completes a payload with the RDB version and the checksum. */
+  static byte[] withFooter(ByteArrayOutputStream out) {
     out.write(VERSION);
     out.write(0);
     byte[] summed = out.toByteArray();
@@ -156,25 +146,5 @@ public record Dump(ObjectType kind, Map<byte[], byte[]> fields, StreamDump strea
 
   public static <T> Map<byte[], T> byName() {
     return new TreeMap<>(Arrays::compareUnsigned);
-  }
-
-  /**
-   * Builds a field map from alternating names and values, or from names only if {@code haveValues}
-   * is false.
-   */
-  static Map<byte[], byte[]> fields(Iterable<byte[]> elements, boolean haveValues) {
-    Map<byte[], byte[]> fields = byName();
-    byte[] name = null;
-    for (byte[] element : elements) {
-      if (!haveValues) {
-        fields.put(element, new byte[0]);
-      } else if (name == null) {
-        name = element;
-      } else {
-        fields.put(name, element);
-        name = null;
-      }
-    }
-    return fields;
   }
 }

@@ -1,14 +1,16 @@
 package aitta.server.frontend.redis.datatype.dump;
 
+import aitta.core.strong.ConsumerGroups;
 import aitta.core.strong.GroupRecord.Consumer;
 import aitta.core.strong.GroupRecord.Group;
 import aitta.core.strong.GroupRecord.Pending;
+import aitta.core.strong.ObjectStore;
 import aitta.core.strong.ObjectType;
-import aitta.core.strong.StreamEntries.Entry;
-import aitta.core.strong.StreamHead;
+import aitta.core.strong.StreamEntries;
 import aitta.core.strong.StreamId;
-import aitta.server.frontend.redis.command.Arguments;
-import aitta.server.frontend.redis.datatype.dump.StreamDump.SavedGroup;
+import aitta.server.frontend.redis.command.CommandCall;
+import aitta.server.frontend.redis.command.Score;
+import aitta.server.frontend.redis.datatype.stream.GroupCommands;
 import aitta.server.frontend.redis.protocol.RedisError;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -18,18 +20,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.LongConsumer;
 
 /**
- * Parses the body of a DUMP payload, including the compact encodings (listpack, intset, quicklist)
- * that Redis 7 uses.
+ * Parses a DUMP payload, including the compact encodings (listpack, intset, quicklist) that Redis 7
+ * uses.
+ *
+ * <p>Each element is stored as soon as it has been parsed. The limit on the changes of one command
+ * therefore also bounds the memory, and an object can be restored if it can be written at once.
  */
-final class DumpReader {
+public final class DumpReader {
+  static final String MALFORMED = "ERR Bad data format";
+
   /** The maximum total size of a payload's compressed strings after decompression. */
   private static final int MAX_DECOMPRESSED_BYTES = 16 << 20;
 
-  /** The estimated memory overhead per element, in bytes. */
-  private static final int ELEMENT_OVERHEAD_BYTES = 200;
+  /** The estimated memory of an element that is held before it can be stored, in bytes. */
+  private static final long HELD_ELEMENT_BYTES = 64;
 
   private static final int SORTED_SET_2 = 5;
   private static final int INTSET = 11;
@@ -43,169 +49,207 @@ final class DumpReader {
   /** The type code of a quicklist node that holds one large element instead of a listpack. */
   private static final int PLAIN = 1;
 
+  /** The flag bits of a stream entry in a listpack. */
+  private static final int DELETED = 1;
+
+  private static final int SAME_NAMES = 2;
+
+  private final CommandCall call;
   private final ByteBuffer in;
-  private final LongConsumer memory;
   private int decompressionBudget = MAX_DECOMPRESSED_BYTES;
 
-  DumpReader(ByteBuffer in, LongConsumer memory) {
+  private DumpReader(CommandCall call, ByteBuffer in) {
+    this.call = call;
     this.in = in.order(ByteOrder.LITTLE_ENDIAN);
-    this.memory = memory;
   }
 
-  Dump read() {
+  /**
+   * Stores the object of a payload, without an expiry time, under the command's key. The key must
+   * not exist.
+   *
+   * @throws RedisError if the payload is malformed; the command's changes must then be rolled back
+   */
+  public static void restore(CommandCall call, byte[] payload) {
+    ByteBuffer body = Dump.bodyOf(payload);
     try {
-      Dump dump = object(in.get());
-      if (!in.hasRemaining() && !dump.isEmpty()) {
-        return dump;
-      }
+      new DumpReader(call, body).object(body.get());
     } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
-      throw bad();
+      throw new RedisError(MALFORMED);
     }
-    throw bad();
+    // Only a stream can exist without elements.
+    require(!body.hasRemaining() && call.objects().find(call.key()) != null);
   }
 
-  private static RedisError bad() {
-    return new RedisError("ERR Bad data format");
+  static void require(boolean isWellFormed) {
+    if (!isWellFormed) {
+      throw new RedisError(MALFORMED);
+    }
   }
 
-  private Dump object(int type) {
-    return switch (type) {
-      case Dump.STRING -> Dump.of(text());
-      case Dump.LIST -> Dump.ofList(texts(1));
-      case QUICKLIST -> Dump.ofList(quicklist());
-      case Dump.SET -> dump(ObjectType.SET, texts(1));
-      case Dump.HASH -> dump(ObjectType.MAP, texts(2));
-      case Dump.SORTED_SET, SORTED_SET_2 ->
-          dump(ObjectType.SORTED_SET, members(type == SORTED_SET_2));
-      case INTSET -> dump(ObjectType.SET, integers(buffer()));
-      case HASH_LISTPACK -> dump(ObjectType.MAP, list(buffer()));
-      case SORTED_SET_LISTPACK -> dump(ObjectType.SORTED_SET, list(buffer()));
-      case SET_LISTPACK -> dump(ObjectType.SET, list(buffer()));
+  private void object(int type) {
+    switch (type) {
+      case Dump.STRING ->
+          call.objects().setValue(call.key(), call.checked(text()), ObjectStore.NEVER);
+      case Dump.LIST -> repeat(() -> addElement(text()));
+      case QUICKLIST -> repeat(this::quicklistNode);
+      case Dump.SET -> repeat(() -> addMember(text()));
+      case INTSET -> integers(ByteBuffer.wrap(text()).order(ByteOrder.LITTLE_ENDIAN));
+      case SET_LISTPACK -> unpack(pack -> addMember(pack.next()));
+      case Dump.HASH -> repeat(() -> addField(text(), text()));
+      case HASH_LISTPACK -> unpack(pack -> addField(pack.next(), pack.next()));
+      case Dump.SORTED_SET -> repeat(() -> addScored(text(), bytes(in, in.get() & 0xff)));
+      case SORTED_SET_2 -> repeat(() -> addScored(text(), ascii(in.getDouble())));
+      case SORTED_SET_LISTPACK -> unpack(pack -> addScored(pack.next(), pack.next()));
       case OLD_STREAM, Dump.STREAM, NEW_STREAM -> stream(type);
-      default -> throw bad();
-    };
-  }
-
-  private static Dump dump(ObjectType kind, List<byte[]> elements) {
-    return new Dump(kind, Dump.fields(elements, kind != ObjectType.SET));
-  }
-
-  private List<byte[]> texts(int each) {
-    int count = elementCount() * each;
-    List<byte[]> texts = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      texts.add(text());
+      default -> throw new RedisError(MALFORMED);
     }
-    return texts;
   }
 
-  private List<byte[]> quicklist() {
-    List<byte[]> elements = new ArrayList<>();
-    for (int left = elementCount(); left > 0; left--) {
-      if (length(in.get() & 0xff) == PLAIN) {
-        elements.add(text());
+  /** Reads a count, and then that many items. */
+  private void repeat(Runnable item) {
+    long count = number();
+    require(count >= 0);
+    for (long i = 0; i < count; i++) {
+      item.run();
+    }
+  }
+
+  /** Reads a listpack, and then items from it until it ends. */
+  private void unpack(java.util.function.Consumer<Listpack.Reader> item) {
+    for (Listpack.Reader pack = new Listpack.Reader(text()); pack.hasNext(); ) {
+      item.accept(pack);
+    }
+  }
+
+  private void addElement(byte[] element) {
+    call.list().addLast(call.checked(element));
+  }
+
+  private void addMember(byte[] name) {
+    require(call.fields(ObjectType.SET).add(call.checked(name)));
+  }
+
+  private void addField(byte[] name, byte[] value) {
+    require(call.fields(ObjectType.MAP).put(call.checked(name), call.checked(value)));
+  }
+
+  private void addScored(byte[] name, byte[] score) {
+    require(call.sortedSet().put(call.checked(name), Score.parse(score, MALFORMED)));
+  }
+
+  private void quicklistNode() {
+    if (number() == PLAIN) {
+      addElement(text());
+    } else {
+      unpack(pack -> addElement(pack.next()));
+    }
+  }
+
+  private void integers(ByteBuffer from) {
+    int size = from.getInt();
+    require(
+        (size == 2 || size == 4 || size == 8) && (long) size * from.getInt() == from.remaining());
+    while (from.hasRemaining()) {
+      addMember(ascii(size == 2 ? from.getShort() : size == 4 ? from.getInt() : from.getLong()));
+    }
+  }
+
+  private void stream(int type) {
+    StreamEntries stream = call.stream();
+    repeat(() -> streamNode(id(ByteBuffer.wrap(text())), new Listpack.Reader(text())));
+    require(number() == stream.count());
+    StreamId last = numericId();
+    require(last.compareTo(stream.head().last()) >= 0);
+    if (type == OLD_STREAM) {
+      stream.set(last, StreamId.ZERO, stream.count());
+    } else {
+      numericId(); // The first id is known from the entries.
+      stream.set(last, numericId(), number());
+    }
+    repeat(() -> group(type, stream.groups()));
+  }
+
+  /** Reads the entries of one node, whose layout {@link StreamDump} describes. */
+  private void streamNode(StreamId base, Listpack.Reader pack) {
+    pack.next(); // the number of live entries
+    pack.next(); // the number of deleted entries
+    List<byte[]> names = elements(pack, pack.nextNumber());
+    pack.next();
+    StreamEntries stream = call.stream();
+    while (pack.hasNext()) {
+      long flags = pack.nextNumber();
+      StreamId id =
+          new StreamId(base.millis() + pack.nextNumber(), base.sequence() + pack.nextNumber());
+      List<byte[]> fields = new ArrayList<>();
+      if ((flags & SAME_NAMES) == 0) {
+        fields.addAll(elements(pack, 2 * pack.nextNumber()));
       } else {
-        elements.addAll(list(buffer()));
+        names.forEach(name -> fields.addAll(List.of(name, pack.next())));
       }
-      checked(elements.size());
+      pack.next(); // the entry's element count
+      if ((flags & DELETED) == 0) {
+        require(!fields.isEmpty() && id.compareTo(stream.head().last()) > 0);
+        call.checkSize(new StreamEntries.Entry(id, fields).bytes());
+        stream.add(id, fields);
+      }
+    }
+  }
+
+  private List<byte[]> elements(Listpack.Reader pack, long count) {
+    List<byte[]> elements = new ArrayList<>();
+    while (elements.size() < count) {
+      elements.add(pack.next());
+      call.checkReply(HELD_ELEMENT_BYTES * elements.size());
     }
     return elements;
   }
 
-  private Dump stream(int type) {
-    List<Entry> entries = new ArrayList<>();
-    for (int left = elementCount(); left > 0; left--) {
-      StreamId base = id(ByteBuffer.wrap(text()));
-      entries.addAll(StreamDump.entries(base, list(buffer())));
-      checked(entries.size());
-    }
-    number(); // skip the entry count
-    StreamId last = new StreamId(number(), number());
-    StreamId first = entries.isEmpty() ? StreamId.ZERO : entries.get(0).id();
-    StreamId deleted = StreamId.ZERO;
-    long added = entries.size();
-    if (type != OLD_STREAM) {
-      number();
-      number();
-      deleted = new StreamId(number(), number());
-      added = number();
-    }
-    Map<byte[], SavedGroup> groups = Dump.byName();
-    for (int left = elementCount(); left > 0; left--) {
-      SavedGroup group = group(type);
-      if (groups.put(group.state().group(), group) != null) {
-        throw bad();
-      }
-    }
-    StreamHead head = new StreamHead(first, last, deleted, added);
-    return Dump.ofStream(new StreamDump(entries, head, List.copyOf(groups.values())));
-  }
-
   /** Reads a consumer group. Each of its pending entries must belong to exactly one consumer. */
-  private SavedGroup group(int type) {
+  private void group(int type, ConsumerGroups groups) {
     record Delivery(long millis, long count) {}
     byte[] name = text();
-    StreamId lastDelivered = new StreamId(number(), number());
+    GroupCommands.checkName(name);
+    require(groups.find(name) == null);
+    StreamId lastDelivered = numericId();
     long entriesRead = type == OLD_STREAM ? Group.UNKNOWN : Math.max(Group.UNKNOWN, number());
+    groups.restore(new Group(name, lastDelivered, entriesRead));
     Map<StreamId, Delivery> unowned = new TreeMap<>();
-    for (int left = elementCount(); left > 0; left--) {
-      if (unowned.put(id(in), new Delivery(in.getLong(), number())) != null) {
-        throw bad();
-      }
-    }
-    List<Consumer> consumers = new ArrayList<>();
-    List<Pending> pending = new ArrayList<>();
-    for (int left = elementCount(); left > 0; left--) {
-      byte[] consumer = text();
-      consumers.add(new Consumer(name, consumer, in.getLong()));
-      if (type == NEW_STREAM) {
-        in.getLong(); // skip the consumer's last successful read time, added in Redis 7.2
-      }
-      for (int owned = elementCount(); owned > 0; owned--) {
-        StreamId id = id(in);
-        Delivery delivery = unowned.remove(id);
-        if (delivery == null) {
-          throw bad();
-        }
-        pending.add(new Pending(name, id, consumer, delivery.millis(), delivery.count()));
-      }
-    }
-    if (!unowned.isEmpty()) {
-      throw bad();
-    }
-    return new SavedGroup(new Group(name, lastDelivered, entriesRead), consumers, pending);
+    repeat(
+        () -> {
+          require(unowned.put(id(in), new Delivery(in.getLong(), number())) == null);
+          call.checkReply(HELD_ELEMENT_BYTES * unowned.size());
+        });
+    repeat(
+        () -> {
+          byte[] consumer = text();
+          GroupCommands.checkName(consumer);
+          require(groups.find(name).consumer(consumer) == null);
+          groups.restore(new Consumer(name, consumer, in.getLong()));
+          if (type == NEW_STREAM) {
+            in.getLong(); // skip the consumer's last successful read time, added in Redis 7.2
+          }
+          repeat(
+              () -> {
+                StreamId id = id(in);
+                Delivery delivery = unowned.remove(id);
+                require(delivery != null);
+                groups.restore(
+                    new Pending(name, id, consumer, delivery.millis(), delivery.count()));
+              });
+        });
+    require(unowned.isEmpty());
   }
 
   private static StreamId id(ByteBuffer from) {
     return StreamId.of(bytes(from, 2 * Long.BYTES));
   }
 
+  private StreamId numericId() {
+    return new StreamId(number(), number());
+  }
+
   private long number() {
     return length(in.get() & 0xff);
-  }
-
-  private List<byte[]> members(boolean areBinary) {
-    int count = elementCount();
-    List<byte[]> members = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      members.add(text());
-      members.add(areBinary ? ascii(in.getDouble()) : bytes(in, in.get() & 0xff));
-    }
-    return members;
-  }
-
-  private int elementCount() {
-    int count = checked(length(in.get() & 0xff));
-    memory.accept((long) ELEMENT_OVERHEAD_BYTES * count);
-    return count;
-  }
-
-  /** Rejects an element count that is negative or exceeds {@link Arguments#MAX_ELEMENTS}. */
-  private static int checked(long count) {
-    if (count < 0 || count > Arguments.MAX_ELEMENTS) {
-      throw bad();
-    }
-    return (int) count;
   }
 
   private long length(int first) {
@@ -219,10 +263,6 @@ final class DumpReader {
     };
   }
 
-  private ByteBuffer buffer() {
-    return ByteBuffer.wrap(text()).order(ByteOrder.LITTLE_ENDIAN);
-  }
-
   private byte[] text() {
     int first = in.get() & 0xff;
     return switch (first) {
@@ -234,14 +274,12 @@ final class DumpReader {
     };
   }
 
-  private static byte[] ascii(Number number) {
+  static byte[] ascii(Number number) {
     return number.toString().getBytes(StandardCharsets.US_ASCII);
   }
 
-  private static byte[] bytes(ByteBuffer from, long length) {
-    if (length < 0 || length > from.remaining()) {
-      throw bad();
-    }
+  static byte[] bytes(ByteBuffer from, long length) {
+    require(length >= 0 && length <= from.remaining());
     byte[] bytes = new byte[(int) length];
     from.get(bytes);
     return bytes;
@@ -249,14 +287,14 @@ final class DumpReader {
 
   /** Decompresses an LZF string, which is a sequence of literal runs and back-references. */
   private byte[] decompress() {
-    long packed = length(in.get() & 0xff);
-    long size = length(in.get() & 0xff);
-    if (size < 0 || size > decompressionBudget) {
-      throw bad();
+    long packed = number();
+    long size = number();
+    ByteBuffer from = ByteBuffer.wrap(bytes(in, packed));
+    require(size >= 0 && size <= 88 * packed); // Three bytes of LZF yield at most 264.
+    if (size > decompressionBudget) {
+      throw new RedisError(RedisError.TOO_LARGE);
     }
     decompressionBudget -= (int) size;
-    memory.accept(size);
-    ByteBuffer from = ByteBuffer.wrap(bytes(in, packed));
     byte[] text = new byte[(int) size];
     int at = 0;
     while (from.hasRemaining()) {
@@ -273,65 +311,7 @@ final class DumpReader {
         }
       }
     }
-    if (at != size) {
-      throw bad();
-    }
+    require(at == size);
     return text;
-  }
-
-  private List<byte[]> integers(ByteBuffer from) {
-    int size = from.getInt();
-    from.getInt(); // skip the element count
-    memory.accept((long) ELEMENT_OVERHEAD_BYTES * (from.remaining() / Math.max(2, size)));
-    List<byte[]> integers = new ArrayList<>();
-    while (from.hasRemaining()) {
-      checked(integers.size());
-      integers.add(
-          ascii(size == 2 ? from.getShort() : size == 4 ? from.getInt() : (Number) from.getLong()));
-    }
-    return integers;
-  }
-
-  /** Reads the elements of a listpack, Redis's compact encoding of a sequence. */
-  private List<byte[]> list(ByteBuffer from) {
-    memory.accept(
-        (long) ELEMENT_OVERHEAD_BYTES
-            * (from.remaining() / 2)); // an element takes at least two bytes
-    from.getInt(); // skip the total size
-    from.getShort(); // skip the element count
-    List<byte[]> elements = new ArrayList<>();
-    for (int first = from.get() & 0xff; first != 0xff; first = from.get() & 0xff) {
-      int start = from.position() - 1;
-      checked(elements.size());
-      elements.add(element(first, from));
-      int size = from.position() - start;
-      // Skip the element's trailing length, which Redis uses to iterate backwards.
-      bytes(from, size < 128 ? 1 : size < 16_383 ? 2 : size < 2_097_151 ? 3 : 4);
-    }
-    return elements;
-  }
-
-  private static byte[] element(int first, ByteBuffer from) {
-    if (first < 0x80) {
-      return ascii(first);
-    }
-    if (first < 0xc0) {
-      return bytes(from, first & 0x3f);
-    }
-    if (first < 0xe0) {
-      // a signed 13-bit integer
-      return ascii(((first & 0x1f) << 8 | from.get() & 0xff) << 19 >> 19);
-    }
-    if (first < 0xf0) {
-      return bytes(from, (first & 0xf) << 8 | from.get() & 0xff);
-    }
-    return switch (first) {
-      case 0xf0 -> bytes(from, from.getInt());
-      case 0xf1 -> ascii(from.getShort());
-      case 0xf2 -> ascii(from.getShort() & 0xffff | from.get() << 16);
-      case 0xf3 -> ascii(from.getInt());
-      case 0xf4 -> ascii(from.getLong());
-      default -> throw bad();
-    };
   }
 }

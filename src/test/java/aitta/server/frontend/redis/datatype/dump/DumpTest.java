@@ -4,21 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.server.frontend.redis.RespClient;
 import aitta.server.frontend.redis.RunningRedis;
-import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.support.security.Protection;
-import java.nio.ByteBuffer;
+import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that DUMP and RESTORE are compatible with Redis's payload format. */
 class DumpTest {
@@ -97,41 +92,86 @@ class DumpTest {
       assertThat(client.ask(words)).isEqualTo(found);
       assertThat(client.ask("TTL", "k")).isNotEqualTo("-1");
     }
-    fuzzReader(HexFormat.of().parseHex(dump));
+    restoreGarbled(bytes(dump));
   }
 
   /**
-   * Checks that the reader either parses or cleanly rejects randomly corrupted payloads. A client
-   * can compute a valid checksum for any bytes, so the checksum is no protection.
+   * Checks that RESTORE either accepts or cleanly rejects randomly corrupted payloads. A client can
+   * compute a valid checksum for any bytes, so the checksum is no protection.
    */
-  private static void fuzzReader(byte[] dump) {
+  private static void restoreGarbled(String dump) {
     Random random = new Random(7);
-    for (int i = 0; i < 5000; i++) {
-      byte[] garbled = Arrays.copyOf(dump, 1 + random.nextInt(dump.length - Dump.FOOTER));
-      for (int changes = random.nextInt(4); changes >= 0; changes--) {
-        garbled[random.nextInt(garbled.length)] = (byte) random.nextInt();
+    try (RespClient client = REDIS.connect()) {
+      for (int i = 0; i < 200; i++) {
+        char[] garbled = dump.substring(0, dump.length() - Dump.FOOTER).toCharArray();
+        garbled[random.nextInt(garbled.length)] = (char) random.nextInt(256);
+        assertThat(client.ask("RESTORE", "k", "0", payload(new String(garbled)), "REPLACE"))
+            .isIn("+OK", "-ERR Bad data format");
       }
-      try {
-        new DumpReader(ByteBuffer.wrap(garbled), more -> {}).read();
-      } catch (RedisError e) {
-        assertThat(e).hasMessage("ERR Bad data format");
-      }
+    }
+  }
+
+  /** Appends the version and the checksum to the body of a payload. */
+  private static String payload(String body) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    out.writeBytes(body.getBytes(StandardCharsets.ISO_8859_1));
+    return new String(Dump.withFooter(out), StandardCharsets.ISO_8859_1);
+  }
+
+  private static String length(int length) {
+    return bytes("80" + HexFormat.of().toHexDigits(length));
+  }
+
+  /** Returns a listpack as an RDB string, with the header that Redis writes. */
+  private static String listpack(String element, int count) {
+    int size = 7 + count * element.length();
+    String header =
+        HexFormat.of().toHexDigits(Integer.reverseBytes(size))
+            + HexFormat.of().toHexDigits(Short.reverseBytes((short) count));
+    return length(size) + bytes(header) + element.repeat(count) + bytes("ff");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {63, 64, 122, 123, 4095, 4096, 16_377, 16_378, 16_379, 65_536})
+  void copyToAnotherDatabaseKeepsAStreamEntryOfAnyLength(int length) {
+    try (RespClient client = REDIS.connect()) {
+      client.ask("XADD", "s", "1-1", "a".repeat(length), "b", "c", "d".repeat(length));
+      String entries = client.ask("XRANGE", "s", "-", "+");
+      assertThat(client.ask("COPY", "s", "s", "DB", "1")).isEqualTo("1");
+      client.ask("SELECT", "1");
+      assertThat(client.ask("XRANGE", "s", "-", "+")).isEqualTo(entries);
+    }
+  }
+
+  /** Redis 7 writes the size 16,383 in three bytes. Valkey 9 and Aitta 1.0.0 write it in two. */
+  @ParameterizedTest
+  @ValueSource(strings = {"00ffff", "7fff"})
+  void bothEncodingsOfAnElementSizeAtTheBoundaryAreRead(String size) {
+    String element = "a".repeat(16_378);
+    String list = bytes("120102") + listpack(bytes("f0fa3f0000") + element + bytes(size), 2);
+    try (RespClient client = REDIS.connect()) {
+      assertThat(client.ask("RESTORE", "k", "0", payload(list))).isEqualTo("+OK");
+      assertThat(client.ask("LRANGE", "k", "0", "-1")).isEqualTo("[\"%1$s\", \"%1$s\"]", element);
     }
   }
 
   @Test
-  @Timeout(value = 60, threadMode = ThreadMode.SEPARATE_THREAD)
-  void restoringFieldNamesWithCollidingHashCodesDoesNotTakeQuadraticTime() {
-    List<byte[]> names = new ArrayList<>();
-    for (int i = 0; i < 1 << 18; i++) {
-      StringBuilder name = new StringBuilder();
-      for (int bit = 0; bit < 18; bit++) {
-        // "aA" and "BB" have the same ByteBuffer hash code.
-        name.append((i >> bit & 1) == 0 ? "aA" : "BB");
-      }
-      names.add(name.toString().getBytes(StandardCharsets.US_ASCII));
+  void listThatFitsIntoOneWriteIsRestored() {
+    String node = bytes("02") + listpack(bytes("e064") + "x".repeat(100) + bytes("66"), 70);
+    try (RespClient client = REDIS.connect()) {
+      assertThat(client.ask("RESTORE", "k", "0", payload(bytes("124064") + node.repeat(100))))
+          .isEqualTo("+OK");
+      assertThat(client.ask("LLEN", "k")).isEqualTo("7000");
     }
-    assertThat(Dump.fields(names, false)).hasSize(names.size());
+  }
+
+  @Test
+  void listThatDoesNotFitIntoOneWriteIsRefusedForThatReason() {
+    String node = bytes("02") + listpack(bytes("0101"), 4000);
+    try (RespClient client = REDIS.connect()) {
+      assertThat(client.ask("RESTORE", "k", "0", payload(bytes("124200") + node.repeat(512))))
+          .startsWith("-ERR the changes are too large for one atomic write");
+    }
   }
 
   @Test
