@@ -404,6 +404,10 @@ final class SimulatedCluster {
       NodeId to,
       PeerMessage.PeerRequest request,
       PeerMessage.PeerResponse answer) {
+    if (answer instanceof PeerMessage.Refused refused
+        && refused.reason() == PeerMessage.Reason.INTERNAL_ERROR) {
+      audit().fail(Check.NO_ACTOR_FAILURE, by.id + " threw an exception for " + request);
+    }
     if (request instanceof OwnerMessage.Accept accept
         && answer instanceof OwnerMessage.Voted voted
         && voted.reply() instanceof Acceptor.Sealed) {

@@ -170,6 +170,12 @@ public sealed interface Outcome {
   /** The write was refused because its causal context names versions that were never written. */
   record InvalidContext(String detail) implements Outcome {}
 
+  /**
+   * The request triggered a bug in the leader of its range and was rolled back. It must not be
+   * resent, because it would trigger the bug again.
+   */
+  record Failed(String detail) implements Outcome {}
+
   /** The node is overloaded and refused the request without executing it. */
   record Overloaded(String detail) implements Outcome {}
 

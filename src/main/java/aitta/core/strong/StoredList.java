@@ -143,6 +143,9 @@ public final class StoredList {
       return List.of();
     }
     long name = ByteBuffer.wrap(Arrays.copyOf(from, Long.BYTES)).getLong();
+    if (Long.compareUnsigned(name, object.count()) >= 0) {
+      return List.of();
+    }
     long first = from.length > Long.BYTES ? name + 1 : name;
     return () ->
         LongStream.range(first, object.count())

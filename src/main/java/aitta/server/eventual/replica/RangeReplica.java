@@ -31,6 +31,7 @@ import aitta.server.eventual.replica.table.RowCache;
 import aitta.server.eventual.replica.table.TombstoneCollection;
 import aitta.server.persistence.Damage;
 import aitta.server.persistence.EventSourcedTable;
+import aitta.server.persistence.RequestGuard;
 import aitta.server.persistence.journal.OfflineJournal;
 import aitta.server.persistence.state.table.DiskFullException;
 import aitta.server.persistence.state.table.RowStore;
@@ -606,7 +607,7 @@ public final class RangeReplica
 
   /**
    * Runs a command's handler. Refuses the command instead if its deadline has passed, the disk is
-   * full or overloaded, or the table cannot be read.
+   * full or overloaded, the table cannot be read, or the handler throws.
    */
   private Effect<Event, State> ifAdmitted(Refusable command, Runnable handler) {
     Reason refusal = command.addedBytes() > 0 ? setup.disk().refusal() : null;
@@ -622,6 +623,8 @@ public final class RangeReplica
     } catch (StorageException | MalformedException e) {
       reportReadFailure(e);
       command.refuse(LocalDisk.reasonOf(e), e.getMessage());
+    } catch (RuntimeException | Error e) {
+      command.refuse(Reason.INTERNAL_ERROR, RequestGuard.report(e));
     }
     return Effect().none();
   }

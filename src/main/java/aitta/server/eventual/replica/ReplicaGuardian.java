@@ -15,6 +15,7 @@ import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.eventual.replica.table.StoredSiblings;
 import aitta.server.persistence.CommandQueue;
 import aitta.server.persistence.Damage;
+import aitta.server.persistence.RequestGuard;
 import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
 import java.time.Duration;
@@ -213,6 +214,8 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
         onUnusable(new RangeReplica.Damaged(e.getMessage()));
       }
       return new PeerMessage.Refused(request.id(), LocalDisk.reasonOf(e), e.getMessage());
+    } catch (RuntimeException | Error e) {
+      return new PeerMessage.Refused(request.id(), Reason.INTERNAL_ERROR, RequestGuard.report(e));
     }
   }
 

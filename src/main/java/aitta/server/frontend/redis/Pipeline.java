@@ -183,6 +183,7 @@ final class Pipeline {
   private static boolean concernsOnlyFirst(Outcome outcome, boolean isRead) {
     return outcome instanceof Outcome.Overloaded
         || outcome instanceof Outcome.Busy
+        || outcome instanceof Outcome.Failed
         || !isRead && outcome instanceof Outcome.QuorumNotMet few && !few.leavesEffectUnknown();
   }
 

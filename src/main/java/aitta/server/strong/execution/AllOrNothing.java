@@ -5,8 +5,10 @@ import aitta.core.quorum.Request;
 import aitta.core.strong.Bucket;
 import aitta.core.strong.BucketSize;
 import aitta.core.strong.ObjectStore;
+import aitta.core.strong.request.SlowRequestException;
 import aitta.core.strong.row.EntryFullException;
 import aitta.core.strong.row.Transaction;
+import aitta.server.persistence.RequestGuard;
 import aitta.server.persistence.state.table.CorruptionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -15,8 +17,8 @@ import java.util.function.Supplier;
 
 /**
  * Executes a request atomically on the leader. The request is rolled back and refused if its
- * changes do not fit into one Raft entry, if it adds data while the disk is full, or if it
- * encounters corrupt rows. All requests pass through this class, including blocking and
+ * changes do not fit into one Raft entry, if it adds data while the disk is full, if it encounters
+ * corrupt rows, or if it throws. All requests pass through this class, including blocking and
  * long-running ones. This class is thread-safe.
  *
  * @param n returns the current number of owners of the range
@@ -51,6 +53,10 @@ record AllOrNothing(
     } catch (CorruptionException e) {
       damage.accept(e);
       return refusal("the data on the leader of this key's range is damaged");
+    } catch (SlowRequestException | AtMostOnce.DoesNotFitException e) {
+      throw e;
+    } catch (RuntimeException | Error e) {
+      return new Outcome.Failed(RequestGuard.report(e));
     }
   }
 

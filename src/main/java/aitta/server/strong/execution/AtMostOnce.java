@@ -8,6 +8,7 @@ import aitta.core.strong.request.RequestExecutor;
 import aitta.core.strong.request.SlowRequestException;
 import aitta.core.strong.row.EntryFullException;
 import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
@@ -48,24 +49,23 @@ record AtMostOnce(RequestExecutor executor, IntSupplier n, AllOrNothing allOrNot
    * @param betweenCommands called between two commands; returns whether the pipeline may continue
    */
   Outcome run(Request request, ObjectStore objects, BooleanSupplier betweenCommands) {
-    Outcome known = known(request, objects);
-    if (known != null) {
-      return known;
-    }
     long before = objects.changes();
-    List<Request> commands = executor.split(request);
+    List<Request> commands = new ArrayList<>(1);
     Outcome first =
         allOrNothing.run(
             request,
             objects,
-            () ->
-                keepIfNeeded(
-                    request,
-                    executor.run(commands.get(0), objects, n.getAsInt()),
-                    objects,
-                    before));
+            () -> {
+              Outcome known = known(request, objects);
+              if (known != null) {
+                return known;
+              }
+              commands.addAll(executor.split(request));
+              Outcome outcome = executor.run(commands.get(0), objects, n.getAsInt());
+              return keepIfNeeded(request, outcome, objects, before);
+            });
     int maxBytes = request.isRead() ? MAX_READ_BYTES : MAX_WRITE_BYTES;
-    if (commands.size() == 1
+    if (commands.size() <= 1
         || !(first instanceof Outcome.CommandsDone done)
         || done.reply().length >= maxBytes) {
       return first;
@@ -121,7 +121,7 @@ record AtMostOnce(RequestExecutor executor, IntSupplier n, AllOrNothing allOrNot
   /**
    * Thrown to end a pipeline early, because its next command was refused or had too long a reply.
    */
-  private static final class DoesNotFitException extends RuntimeException {
+  static final class DoesNotFitException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     DoesNotFitException() {

@@ -46,8 +46,12 @@ public record LeaderRequest(
     return new LeaderRequest(other, from, request, deadlineNanos, replyTo);
   }
 
+  /** Sends the outcome. A failure is sent as a refusal, which nodes of every release can decode. */
   public void respond(Outcome outcome) {
-    replyTo.tell(new PeerMessage.Forwarded(id, outcome));
+    replyTo.tell(
+        outcome instanceof Outcome.Failed failed
+            ? new PeerMessage.Refused(id, PeerMessage.Reason.INTERNAL_ERROR, failed.detail())
+            : new PeerMessage.Forwarded(id, outcome));
   }
 
   /**

@@ -16,6 +16,8 @@ import aitta.core.raft.RaftProtocol;
 import aitta.core.strong.ChangeIndex;
 import aitta.core.strong.row.EntryEffects;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.persistence.RequestGuard;
 import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.execution.CleanupScheduler;
@@ -308,9 +310,18 @@ final class ActiveRaftReplica {
       releaseBarriers();
       events.applyCommitted();
     } else if (isConfirmed && command instanceof FetchChanges fetch && isLeader()) {
-      fetch.replyTo().tell(FeedPages.answer(fetch.request(), committed));
+      fetch.replyTo().tell(feedPage(fetch.request()));
     } else {
       RaftReplica.refuse(command);
+    }
+  }
+
+  private PeerMessage.PeerResponse feedPage(RangeMessage.FetchChanges fetch) {
+    try {
+      return FeedPages.answer(fetch, committed);
+    } catch (RuntimeException | Error e) {
+      return new PeerMessage.Refused(
+          fetch.id(), PeerMessage.Reason.INTERNAL_ERROR, RequestGuard.report(e));
     }
   }
 

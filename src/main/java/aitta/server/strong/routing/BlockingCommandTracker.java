@@ -271,7 +271,7 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
           blocked.isDue || blocked.isResendRequested ? Duration.ZERO : renewal(blocked), blocked);
     } else if (outcome instanceof Outcome.CommandsDone) {
       end(blocked, outcome);
-    } else if (isRetried(blocked, outcome)) {
+    } else if (!(outcome instanceof Outcome.Failed) && isRetried(blocked, outcome)) {
       timers.startSingleTimer(blocked, new Wake(blocked.client(), blocked.replyId), RETRY_DELAY);
     } else {
       fail(blocked, outcome);
@@ -354,8 +354,9 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
     if (blocked == null) {
       return this;
     }
-    if (message.reply() instanceof PeerMessage.Forwarded answer) {
-      end(blocked, answer.outcome());
+    Outcome outcome = LeaderCoordinator.outcomeOf(message.reply());
+    if (outcome != null) {
+      end(blocked, outcome);
     } else if (!blocked.caller.isWaiting().getAsBoolean()) {
       giveUp(blocked);
     } else if (blocked.isAsking) {

@@ -13,6 +13,7 @@ import aitta.server.cluster.request.RunningRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Routes one request on a strong bucket to the Raft leader of its range, following redirects and
@@ -166,9 +167,10 @@ final class LeaderCoordinator implements Coordinator {
   public Coordinator onResponse(NodeId from, PeerMessage.PeerResponse reply) {
     trace.add("answer of", from);
     shared.health().answeredAsLeader(from, shared.clock().nanos());
-    if (reply instanceof PeerMessage.Forwarded answer) {
+    Outcome outcome = outcomeOf(reply);
+    if (outcome != null) {
       shared.leaders().learn(phase.route.range(), from);
-      end(isRepeatedChange() ? unlessRefused(answer.outcome()) : answer.outcome());
+      end(isRepeatedChange() ? unlessRefused(outcome) : outcome);
     } else if (reply instanceof PeerMessage.InProgress) {
       extendDeadline();
     } else {
@@ -179,6 +181,15 @@ final class LeaderCoordinator implements Coordinator {
       }
     }
     return isClosed ? ENDED : this;
+  }
+
+  /** Returns the outcome in a leader's response, or null if the response is not final. */
+  static @Nullable Outcome outcomeOf(PeerMessage.PeerResponse reply) {
+    if (reply instanceof PeerMessage.Refused refused
+        && refused.reason() == PeerMessage.Reason.INTERNAL_ERROR) {
+      return new Outcome.Failed(refused.detail());
+    }
+    return reply instanceof PeerMessage.Forwarded answer ? answer.outcome() : null;
   }
 
   /**

@@ -63,6 +63,7 @@ class PeerFormatTest {
     leaves(PeerMessage.class, all);
     leaves(Outcome.class, all);
     all.remove(PeerMessage.Unreadable.class); // a local placeholder that is never sent
+    all.remove(Outcome.Failed.class); // sent as a refusal
     assertThat(seen).isEqualTo(all);
   }
 
@@ -140,7 +141,13 @@ class PeerFormatTest {
   }
 
   private static Map<String, byte[]> golden() throws IOException {
-    try (InputStream in = PeerFormatTest.class.getResourceAsStream("messages-2.txt")) {
+    Map<String, byte[]> all = golden("messages-2.txt");
+    all.putAll(golden("messages-2-since-1.1.0.txt"));
+    return all;
+  }
+
+  private static Map<String, byte[]> golden(String file) throws IOException {
+    try (InputStream in = PeerFormatTest.class.getResourceAsStream(file)) {
       Map<String, byte[]> golden = new LinkedHashMap<>();
       for (String line : new String(in.readAllBytes(), StandardCharsets.US_ASCII).split("\n")) {
         String[] parts = line.split(" ");

@@ -192,6 +192,32 @@ class StrongBucketTest {
   }
 
   @Test
+  void requestThatTriggeredABugInTheLeaderIsNotResent() {
+    List<PeerMessage> requests = holdRequests();
+    CompletableFuture<Outcome> outcome = d.submit(read(STRONG_KEY, TIMEOUT));
+    cluster.passUntil(() -> requests.size() == 1);
+    respond(
+        new PeerMessage.Refused(requests.get(0).id(), PeerMessage.Reason.INTERNAL_ERROR, "bug"));
+    assertThat(cluster.get(outcome)).isEqualTo(new Outcome.Failed("bug"));
+    assertThat(requests).hasSize(1);
+  }
+
+  /** Keeps requests from reaching any leader, and returns the list to which they are added. */
+  private List<PeerMessage> holdRequests() {
+    List<PeerMessage> requests = new CopyOnWriteArrayList<>();
+    cluster.network.holdWhere(
+        (to, envelope) ->
+            envelope.message() instanceof PeerMessage.ForwardToLeader
+                && requests.add(envelope.message()));
+    return requests;
+  }
+
+  /** Gives node d a response from node a. */
+  private void respond(PeerMessage.PeerResponse response) {
+    d.leaderRouter.tell(new RequestActor.FromNode(new NodeId("a"), response));
+  }
+
+  @Test
   void writeWaitsUntilALeaderIsElected() {
     cluster.elect(null);
     CompletableFuture<Outcome> outcome = d.submit(WRITE);
@@ -261,11 +287,7 @@ class StrongBucketTest {
   @Test
   void nodeIgnoresALateLeaderRedirectFromAnOwnerThatItTriedEarlier() {
     NodeId a = new NodeId("a");
-    List<PeerMessage> requests = new CopyOnWriteArrayList<>();
-    cluster.network.holdWhere(
-        (to, envelope) ->
-            envelope.message() instanceof PeerMessage.ForwardToLeader
-                && requests.add(envelope.message()));
+    List<PeerMessage> requests = holdRequests();
     CompletableFuture<Outcome> outcome = d.submit(read(STRONG_KEY, TIMEOUT));
     cluster.passUntil(() -> requests.size() == 1);
     d.unreachable.add(a);

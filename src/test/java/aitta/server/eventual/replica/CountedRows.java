@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** A row store that counts row reads. It can also fail the first read and simulate a full disk. */
 public final class CountedRows implements RowStore {
-  private final RowStore inner;
+  volatile RowStore inner;
   private final RowStore first;
   private final AtomicInteger read = new AtomicInteger();
   final AtomicInteger refusedWrites = new AtomicInteger();

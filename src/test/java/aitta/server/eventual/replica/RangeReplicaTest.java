@@ -27,6 +27,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests a replica actor with RocksDB and the production event journal. */
 class RangeReplicaTest extends ReplicaFixture {
@@ -65,6 +67,19 @@ class RangeReplicaTest extends ReplicaFixture {
     assertThat(get(replica.store(Key.of("bucket", "other"), Writes.set(PEER, 1, "v"))))
         .isInstanceOf(PeerMessage.Stored.class);
     assertThat(replica.fetch(KEY)).isEqualTo(all);
+  }
+
+  @ParameterizedTest
+  @MethodSource("aitta.server.eventual.replica.PoisonedRows#bugs")
+  void requestThatThrowsIsRefusedAndTheReplicaKeepsServing(Throwable bug) {
+    Key poison = Key.of("bucket", "poison");
+    Siblings siblings = Writes.set(PEER, 1, "value");
+    replica.rows.inner = PoisonedRows.of(system.store(), bug);
+    CompletableFuture<PeerMessage.PeerResponse> before = replica.store(KEY, siblings);
+    requireRefused(get(replica.store(poison, siblings)), Reason.INTERNAL_ERROR);
+    requireRefused(get(replica.ask(new PeerMessage.Fetch(9, poison, true))), Reason.INTERNAL_ERROR);
+    assertThat(get(before)).isInstanceOf(PeerMessage.Stored.class);
+    assertThat(replica.fetch(KEY)).isEqualTo(siblings);
   }
 
   @Test

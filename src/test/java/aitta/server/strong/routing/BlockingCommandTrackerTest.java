@@ -184,4 +184,12 @@ class BlockingCommandTrackerTest {
     clients.tell(new BlockingCommandTracker.Release(5, true));
     assertThat(nextOutcome()).isInstanceOf(Outcome.NotReady.class);
   }
+
+  @Test
+  void commandThatTriggeredABugIsNotResent() throws InterruptedException {
+    begin(Request.Waiter.FOR_EVER);
+    long replyId = answer(BLOCKED).waiter().replyId();
+    peers.tell(SELF, new PeerMessage.Refused(replyId, PeerMessage.Reason.INTERNAL_ERROR, "bug"));
+    assertThat(nextOutcome()).isEqualTo(new Outcome.Failed("bug"));
+  }
 }

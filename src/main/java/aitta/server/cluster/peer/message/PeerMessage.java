@@ -379,6 +379,8 @@ public sealed interface PeerMessage {
      * The replica cannot create a version until a slow disk write has finished. Another owner may
      * be able to.
      */
-    STALLED
+    STALLED,
+    /** The request triggered a bug in the replica, and would do so again if it were resent. */
+    INTERNAL_ERROR
   }
 }

@@ -91,9 +91,15 @@ public record FieldHandlers(Store store, HttpServerSettings settings, StoreCall 
     }
     int limit = query.number("limit", 1, PartRange.MAX_LIMIT, DEFAULT_LIMIT);
     PartRange range = new PartRange(order, from, to, limit);
-    return cursor == null
-        ? range
-        : range.from(PercentText.bytes(Cursor.decode(cursor, text(from), text(to))));
+    if (cursor == null) {
+      return range;
+    }
+    byte[] position = PercentText.bytes(Cursor.decode(cursor, text(from), text(to)));
+    // A page of a list continues directly after an index, which is not negative.
+    if (kind == PartKind.LIST && (position.length != 2 + Long.BYTES || position[1] < 0)) {
+      throw Cursor.damaged();
+    }
+    return range.from(position);
   }
 
   private static byte[] bound(Query query, String name, DoubleFunction<byte[]> position)

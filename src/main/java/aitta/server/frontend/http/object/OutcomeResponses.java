@@ -63,6 +63,9 @@ final class OutcomeResponses {
     if (outcome instanceof Outcome.NotReady notReady) {
       return Problems.notReady(notReady.detail());
     }
+    if (outcome instanceof Outcome.Failed failed) {
+      return new Refusal(ProblemType.INTERNAL_ERROR, failed.detail());
+    }
     throw new IllegalArgumentException("expected a failure outcome, but got " + outcome);
   }
 }

@@ -60,7 +60,8 @@ public final class Cursor {
     return row;
   }
 
-  private static Refusal damaged() {
+  /** Returns the error for a cursor that no page has returned. */
+  public static Refusal damaged() {
     return Refusal.invalid(
         "parameter 'cursor' is malformed; pass the 'next' field of the previous page"
             + " unchanged");

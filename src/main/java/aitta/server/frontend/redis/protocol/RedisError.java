@@ -74,6 +74,9 @@ public final class RedisError extends RuntimeException {
     if (outcome instanceof Outcome.NotReady notReady) {
       return new RedisError("LOADING " + notReady.detail());
     }
+    if (outcome instanceof Outcome.Failed failed) {
+      return new RedisError("ERR internal error: " + failed.detail(), true);
+    }
     return new RedisError("ERR the command was refused: " + outcome);
   }
 }

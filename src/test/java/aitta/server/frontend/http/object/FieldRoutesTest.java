@@ -3,10 +3,13 @@ package aitta.server.frontend.http.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.Key;
+import aitta.core.model.PartKind;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Request;
 import aitta.server.frontend.http.RawConnection;
 import aitta.server.frontend.http.TestHttpServer;
+import aitta.server.frontend.http.syntax.Cursor;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -74,5 +77,20 @@ class FieldRoutesTest {
     RawConnection.Response response = readDuring(write(KEY, null), write(KEY.inMap("oats"), "9"));
     assertThat(response.status()).isEqualTo(200);
     assertThat(response.text()).contains("oats").doesNotContain("rye");
+  }
+
+  @Test
+  void listCursorMustNameAnIndex() throws Exception {
+    for (long index : new long[] {-1, -2, Long.MIN_VALUE}) {
+      assertThat(listFrom(index, 10).status()).isEqualTo(400);
+    }
+    assertThat(listFrom(0, 5).text()).contains("parameter 'cursor' is malformed");
+    assertThat(listFrom(0, 10).status()).isNotEqualTo(400);
+  }
+
+  private static RawConnection.Response listFrom(long index, int length) throws Exception {
+    byte[] position = ByteBuffer.allocate(10).put(PartKind.LIST.code()).putLong(index).array();
+    String cursor = Cursor.encode(new String(position, 0, length, StandardCharsets.ISO_8859_1));
+    return http.send("GET " + PATH + "/list?cursor=" + cursor);
   }
 }

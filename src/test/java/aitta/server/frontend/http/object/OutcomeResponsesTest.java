@@ -22,7 +22,8 @@ class OutcomeResponsesTest {
           new Outcome.InvalidContext("names versions that were never written"),
           new Outcome.Overloaded("busy"),
           new Outcome.Busy("a script runs"),
-          new Outcome.NotReady("leaving"));
+          new Outcome.NotReady("leaving"),
+          new Outcome.Failed("a bug"));
   private static final Set<Class<?>> SHOWN_ELSEWHERE =
       Set.of(
           Outcome.ReadDone.class,
@@ -45,7 +46,7 @@ class OutcomeResponsesTest {
   @Test
   void mapsEachFailureToItsHttpStatus() {
     assertThat(FAILED.stream().map(outcome -> OutcomeResponses.refusal(outcome).problem().status()))
-        .containsExactly(503, 409, 409, 409, 413, 400, 429, 503, 503);
+        .containsExactly(503, 409, 409, 409, 413, 400, 429, 503, 503, 500);
   }
 
   @Test

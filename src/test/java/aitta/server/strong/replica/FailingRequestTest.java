@@ -1,0 +1,104 @@
+package aitta.server.strong.replica;
+
+import static aitta.server.eventual.replica.ReplicaFixture.requireRefused;
+import static aitta.server.strong.replica.RaftReplicaUnderTest.command;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.feed.FeedPosition;
+import aitta.core.model.Key;
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
+import aitta.server.cluster.peer.message.PeerMessage.Reason;
+import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.eventual.replica.PoisonedRows;
+import aitta.server.eventual.replica.TestSystem;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.strong.table.LostRaftLogs;
+import aitta.testing.DirectRef;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Tests that an exception in one request does not affect the Raft replica or other requests. */
+class FailingRequestTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  @TempDir Path dir;
+  private TestSystem system;
+  private RaftReplicaUnderTest replica;
+
+  private void start(Throwable bug) {
+    system = TestSystem.real(dir);
+    replica =
+        new RaftReplicaUnderTest(
+            system,
+            PoisonedRows.of(system.store(), bug),
+            TableId.log(RaftReplicaUnderTest.RANGE),
+            new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next));
+    replica.run(command("SET", "leader", "elected"));
+  }
+
+  @AfterEach
+  void close() {
+    system.close();
+  }
+
+  private static Request put(String name) {
+    return RaftReplicaUnderTest.write(
+        Key.of("redis-0", name), new Request.Content(new byte[1], "a/b", "", 0));
+  }
+
+  private String run(String... words) {
+    return new String(((Outcome.CommandsDone) replica.run(command(words))).reply()).strip();
+  }
+
+  @ParameterizedTest
+  @MethodSource("aitta.server.eventual.replica.PoisonedRows#bugs")
+  void requestThatThrowsIsRolledBackAndItsNeighboursSucceed(Throwable bug) {
+    start(bug);
+    Request batch = new Request.Batch(List.of(put("undone"), put("poison")), TIMEOUT);
+    CompletableFuture<PeerResponse> before = replica.send(put("before"), TIMEOUT);
+    CompletableFuture<PeerResponse> failing = replica.send(batch, TIMEOUT);
+    CompletableFuture<PeerResponse> after = replica.send(put("after"), TIMEOUT);
+
+    requireRefused(failing.join(), Reason.INTERNAL_ERROR);
+    assertThat(List.of(before.join(), after.join()))
+        .allMatch(PeerMessage.Forwarded.class::isInstance);
+    assertThat(run("EXISTS", "before", "after")).isEqualTo(":2");
+    assertThat(run("EXISTS", "undone")).isEqualTo(":0");
+  }
+
+  @Test
+  void redisCommandsThatOverflowTheStackAreRolledBack() {
+    start(new StackOverflowError());
+    Request pop = command("BLPOP", "poison", "0").with(new Request.Waiter(5, 1, 1_000));
+    for (Request request : List.of(command("MSET", "undone", "1", "poison", "2"), pop)) {
+      requireRefused(replica.send(request, TIMEOUT).join(), Reason.INTERNAL_ERROR);
+    }
+    assertThat(run("EXISTS", "undone")).isEqualTo(":0");
+  }
+
+  @Test
+  void feedRequestThatThrowsIsRefused() {
+    start(new StackOverflowError());
+    FeedPosition missing = null;
+    RangeMessage.FetchChanges fetch =
+        new RangeMessage.FetchChanges(
+            1, RaftReplicaUnderTest.RANGE, 1, true, "barn", new byte[0], missing, 9, false, false);
+    CompletableFuture<PeerResponse> reply = new CompletableFuture<>();
+    replica.tell(
+        new RaftReplica.FetchChanges(
+            fetch, System.nanoTime() + TIMEOUT.toNanos(), DirectRef.of(reply::complete)));
+    requireRefused(
+        reply.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join(), Reason.INTERNAL_ERROR);
+  }
+}
