@@ -95,12 +95,17 @@ final class RecordingExecutor implements RequestExecutor {
     String writes = historyIn(objects);
     boolean isDone = outcome instanceof Outcome.WriteDone || outcome instanceof Outcome.BatchDone;
     if (isDone && !asked.kind().isRead()) {
-      writes += new StrongHistory.Write(asked.number(), objects.millis());
+      writes += new StrongHistory.Write(asked.number(), objects.time());
       objects.changeValue(history, writes.getBytes(StandardCharsets.US_ASCII));
     }
-    String etag = ClientView.of(shown(outcome), true, objects.millis()).currentEtag();
+    String etag = ClientView.of(shown(outcome), true, 0).currentEtag();
     String answer =
-        String.join("|", writes, "" + objects.millis(), StrongRequest.describe(outcome), "" + etag);
+        String.join(
+            "|",
+            writes,
+            StrongHistory.format(objects.time()),
+            StrongRequest.describe(outcome),
+            "" + etag);
     // Return only the index of the response text, because leaders cache only short responses.
     answers.add(answer);
     byte[] place = String.valueOf(answers.size()).getBytes(StandardCharsets.US_ASCII);

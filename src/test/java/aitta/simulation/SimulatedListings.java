@@ -151,7 +151,8 @@ final class SimulatedListings {
     Map<NodeId, Long> toCompare =
         parts.comparedEpochs().countDue(parts.owners(), parts.localReplicas().ranges());
     NodeReport report =
-        new NodeReport(0, 0, 0, parts.hintCounts(), toCompare, 0, false, 0, List.of(), 0, "", "");
+        new NodeReport(
+            0, 0, 0, parts.hintCounts(), toCompare, 0, false, 0, List.of(), 0, "", "", 0);
     for (NodeId other : node.view().peers().keySet()) {
       if (node.view().isReachable(other)) {
         shared.peers().ask(other, report, 0);

@@ -205,14 +205,15 @@ final class StrongClients {
     String[] answer = executor.textOf(done).split("\\|", -1);
     cluster.log(() -> "  " + request + ": " + answer[2] + after(answer[0]));
     StrongModel after =
-        history.checkResponse(request, known, answer[0], Long.parseLong(answer[1]), answer[2]);
+        history.checkResponse(
+            request, known, answer[0], StrongHistory.parseTime(answer[1]), answer[2]);
     if (after.writeOf(request.key()) != 0 && !answer[3].equals("null")) {
       seen.put(request.key(), new Seen(after.writeOf(request.key()), answer[3]));
     }
   }
 
   private static String after(String writes) {
-    return " (" + writes.replaceAll("@[0-9]*", "").trim() + ")";
+    return " (" + writes.replaceAll("@[0-9-]*", "").trim() + ")";
   }
 
   /**

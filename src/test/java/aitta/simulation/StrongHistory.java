@@ -1,5 +1,6 @@
 package aitta.simulation;
 
+import aitta.core.strong.row.LogTime;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -13,23 +14,32 @@ import java.util.function.IntFunction;
  */
 final class StrongHistory {
   /** An executed write: its request number and the timestamp of its Raft entry. */
-  record Write(int number, long millis) {
+  record Write(int number, LogTime time) {
     static Write parse(String text) {
       String[] parts = text.split("@");
-      return new Write(Integer.parseInt(parts[0]), Long.parseLong(parts[1]));
+      return new Write(Integer.parseInt(parts[0]), parseTime(parts[1]));
     }
 
     @Override
     public String toString() {
-      return number + "@" + millis + " ";
+      return number + "@" + format(time) + " ";
     }
+  }
+
+  static String format(LogTime time) {
+    return time.millis() + "-" + time.offsetMillis();
+  }
+
+  static LogTime parseTime(String text) {
+    String[] parts = text.split("-");
+    return new LogTime(Long.parseLong(parts[0]), Long.parseLong(parts[1]));
   }
 
   /**
    * What clients had observed when a request was sent.
    *
    * @param writes the number of writes that earlier responses reported
-   * @param ended the latest expiry that an earlier response has shown to have passed, in epoch ms
+   * @param ended the latest expiry that an earlier response has shown to have passed, in log time
    */
   record Known(int writes, long ended) {}
 
@@ -64,7 +74,8 @@ final class StrongHistory {
    * @return the model's state after the request
    */
   StrongModel checkResponse(
-      StrongRequest request, Known asked, String reportedWrites, long millis, String answer) {
+      StrongRequest request, Known asked, String reportedWrites, LogTime time, String answer) {
+    long millis = time.millis();
     List<Write> writes = check(reportedWrites);
     audit.require(
         Check.ONE_WRITE_ORDER,
@@ -83,7 +94,7 @@ final class StrongHistory {
       check(longest);
     }
     StrongModel model = after(isWrite ? writes.subList(0, writes.size() - 1) : writes);
-    String expected = model.run(request, millis);
+    String expected = model.run(request, time);
     audit.require(
         Check.STRONG_RESPONSE,
         answer.equals(expected),
@@ -111,7 +122,7 @@ final class StrongHistory {
 
   private StrongModel after(List<Write> writes) {
     StrongModel model = new StrongModel();
-    writes.forEach(write -> model.run(requests.apply(write.number()), write.millis()));
+    writes.forEach(write -> model.run(requests.apply(write.number()), write.time()));
     return model;
   }
 
@@ -142,9 +153,9 @@ final class StrongHistory {
           () -> requests.apply(write.number()) + " was refused but executed: " + reportedWrites);
       audit.require(
           Check.LOG_TIME,
-          write.millis() >= millis,
+          write.time().millis() >= millis,
           () -> "log time moved back in the writes " + reportedWrites);
-      millis = write.millis();
+      millis = write.time().millis();
     }
     return writes;
   }

@@ -1,6 +1,7 @@
 package aitta.simulation;
 
 import aitta.core.model.Key;
+import aitta.core.strong.row.LogTime;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -17,7 +18,7 @@ final class StrongModel {
   private final Map<Key, Long> expiries = new TreeMap<>();
   private long ended;
 
-  /** Returns the latest expiry that a request has found to have passed, in epoch ms. */
+  /** Returns the latest expiry that a request has found to have passed, in log time. */
   long ended() {
     return ended;
   }
@@ -43,7 +44,8 @@ final class StrongModel {
   /**
    * Executes a request at the given time, and returns the response that its client must receive.
    */
-  String run(StrongRequest request, long millis) {
+  String run(StrongRequest request, LogTime time) {
+    long millis = time.millis();
     Key key = request.key();
     Key object = key.object();
     end(object, millis);
@@ -73,12 +75,12 @@ final class StrongModel {
             .collect(Collectors.joining(","));
       }
       case DELETE -> delete(key);
-      case TOUCH -> touch(request, millis);
+      case TOUCH -> touch(request, time);
       case ADD ->
           put(key, String.valueOf(isThere ? Integer.parseInt(before) + 1 : 1), request.number());
       default -> {
         if (!key.isPart()) {
-          expiries.put(object, request.expiresAtMillis(millis));
+          expiries.put(object, request.expiresAtMillis(time));
         }
         put(key, "v" + request.number(), request.number());
       }
@@ -121,9 +123,9 @@ final class StrongModel {
     objects.computeIfAbsent(key.object(), any -> new TreeMap<>()).put(key, new Cell(value, write));
   }
 
-  private void touch(StrongRequest request, long millis) {
+  private void touch(StrongRequest request, LogTime time) {
     Key object = request.key().object();
-    expiries.put(object, request.expiresAtMillis(millis));
+    expiries.put(object, request.expiresAtMillis(time));
     objects
         .get(object)
         .computeIfPresent(object, (key, cell) -> new Cell(cell.value(), request.number()));

@@ -3,6 +3,7 @@ package aitta.simulation;
 import aitta.core.model.Key;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
+import aitta.core.strong.row.LogTime;
 import aitta.core.version.Siblings;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Collectors;
@@ -56,15 +57,15 @@ record StrongRequest(int number, Kind kind, Key key, int seen, Request request) 
   }
 
   /**
-   * Returns the expiry time of the written value in epoch ms, or 0 if it never expires.
+   * Returns the expiry time of the written value in log time, or 0 if it never expires.
    *
-   * @param millis the timestamp of the request's Raft entry, from which a time to live counts
+   * @param time the time of the request's Raft entry, from which a time to live counts
    */
-  long expiresAtMillis(long millis) {
+  long expiresAtMillis(LogTime time) {
     if (ttlMillis() != 0) {
-      return millis + ttlMillis();
+      return time.millis() + ttlMillis();
     }
-    return content() == null ? 0 : content().expiresAtMillis();
+    return content() == null ? 0 : time.toLog(content().expiresAtMillis());
   }
 
   private long ttlMillis() {
@@ -104,7 +105,7 @@ record StrongRequest(int number, Kind kind, Key key, int seen, Request request) 
   @Override
   public String toString() {
     String after = seen == 0 ? "" : " of " + seen;
-    long end = expiresAtMillis(0);
+    long end = expiresAtMillis(new LogTime(0, 0));
     String ends = end == 0 ? "" : ttlMillis() == 0 ? " until " + end : " for " + end + " ms";
     return "#" + number + " " + kind + " " + name() + after + ends;
   }

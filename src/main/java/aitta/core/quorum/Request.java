@@ -313,9 +313,9 @@ public sealed interface Request {
               value, contentType, contentEncoding, nowMillis + ttl.toMillis(), use, ttl.toMillis());
     }
 
-    /** Returns a copy whose TTL, if there is one, starts at {@code nowMillis}. */
-    public Content from(long nowMillis) {
-      return ttlMillis == 0 ? this : withTtl(Duration.ofMillis(ttlMillis), nowMillis);
+    /** Returns a copy with another expiry time. */
+    public Content expiringAt(long millis) {
+      return new Content(value, contentType, contentEncoding, millis, use, ttlMillis);
     }
 
     /** Returns whether the write keeps the key's current value and changes only its expiry. */

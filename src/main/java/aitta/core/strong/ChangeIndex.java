@@ -8,6 +8,7 @@ import aitta.core.quorum.ListEntry;
 import aitta.core.quorum.ListRequest.Show;
 import aitta.core.strong.row.EntryEffects;
 import aitta.core.strong.row.Layout;
+import aitta.core.strong.row.LogTime;
 import aitta.core.strong.row.Rows;
 import aitta.core.strong.row.Rows.Row;
 import aitta.core.strong.row.Scan;
@@ -191,12 +192,14 @@ public final class ChangeIndex {
    * @param from the id of the first change to return
    */
   public static Iterable<Changed> of(Rows rows, String bucket, long from, Show show) {
+    // At time 0, no object has expired.
+    LogTime time = new LogTime(0, LogTime.recordedIn(rows).offsetMillis());
     return new Scan<>(
         rows,
         Layout.change(bucket, from),
         Layout.prefixEnd(Layout.changes(bucket)),
         false,
-        row -> changed(rows, bucket, row, show));
+        row -> changed(rows, bucket, row, show, time));
   }
 
   /**
@@ -229,11 +232,11 @@ public final class ChangeIndex {
     return null;
   }
 
-  private static Changed changed(Rows rows, String bucket, Row row, Show show) {
+  private static Changed changed(Rows rows, String bucket, Row row, Show show, LogTime time) {
     Key key = new Key(bucket, row.value());
     byte[] object = rows.get(Layout.object(key));
     ListEntry entry =
-        object == null ? null : RangeListing.entry(RangeListing.nameOf(key), object, show, 0);
+        object == null ? null : RangeListing.entry(RangeListing.nameOf(key), object, show, time);
     return new Changed(Layout.changeOf(row.name()), key, entry);
   }
 

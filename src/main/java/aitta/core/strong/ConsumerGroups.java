@@ -82,8 +82,11 @@ public final class ConsumerGroups {
   /**
    * Applies a row from a backup, export or dump. Rows may arrive in any order and more than once: a
    * missing group or consumer is created, and updated when its own row arrives.
+   *
+   * @param exported a row whose time is in epoch milliseconds
    */
-  public void restore(GroupRecord saved) {
+  public void restore(GroupRecord exported) {
+    GroupRecord saved = exported.mapTime(store.time()::toLog);
     ConsumerGroup group = find(saved.group());
     if (group == null) {
       group = create(saved.group(), StreamId.ZERO, Group.UNKNOWN);

@@ -4,6 +4,7 @@ import aitta.core.codec.MalformedException;
 import aitta.core.strong.row.Layout;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.function.LongUnaryOperator;
 
 /**
  * One database row of a {@link ConsumerGroup}: the group itself, a consumer, or a pending entry.
@@ -27,6 +28,9 @@ public sealed interface GroupRecord {
   byte[] partName();
 
   byte[] encode();
+
+  /** Returns a copy whose time, if it has one, is converted to or from log time. */
+  GroupRecord mapTime(LongUnaryOperator convert);
 
   /**
    * Summarizes the pending entries of a group or consumer. A restore recomputes it.
@@ -84,6 +88,11 @@ public sealed interface GroupRecord {
       return new Group(group, lastDelivered, entriesRead, consumers + added, pending);
     }
 
+    @Override
+    public Group mapTime(LongUnaryOperator convert) {
+      return this;
+    }
+
     Group with(Backlog backlog) {
       return new Group(group, lastDelivered, entriesRead, consumers, backlog);
     }
@@ -108,8 +117,7 @@ public sealed interface GroupRecord {
   /**
    * A consumer of a group.
    *
-   * @param seenMillis when the consumer last read or claimed entries, in epoch milliseconds on the
-   *     clock of the Raft log
+   * @param seenMillis when the consumer last read or claimed entries, in log time
    */
   record Consumer(byte[] group, byte[] name, long seenMillis, Backlog pending)
       implements GroupRecord {
@@ -118,6 +126,11 @@ public sealed interface GroupRecord {
     /** Creates a consumer without pending entries. */
     public Consumer(byte[] group, byte[] name, long seenMillis) {
       this(group, name, seenMillis, Backlog.EMPTY);
+    }
+
+    @Override
+    public Consumer mapTime(LongUnaryOperator convert) {
+      return new Consumer(group, name, convert.applyAsLong(seenMillis), pending);
     }
 
     Consumer with(Backlog backlog) {
@@ -144,8 +157,7 @@ public sealed interface GroupRecord {
    * A stream entry that was delivered and has not been acknowledged. It stays pending even if it is
    * deleted from the stream.
    *
-   * @param deliveredMillis the time of the last delivery, in epoch milliseconds on the clock of the
-   *     Raft log
+   * @param deliveredMillis the time of the last delivery, in log time
    */
   record Pending(byte[] group, StreamId id, byte[] consumer, long deliveredMillis, long deliveries)
       implements GroupRecord {
@@ -157,6 +169,11 @@ public sealed interface GroupRecord {
      */
     public long idleMillis(long nowMillis) {
       return Math.max(0, nowMillis - deliveredMillis);
+    }
+
+    @Override
+    public Pending mapTime(LongUnaryOperator convert) {
+      return new Pending(group, id, consumer, convert.applyAsLong(deliveredMillis), deliveries);
     }
 
     static byte[] prefix(byte[] group) {

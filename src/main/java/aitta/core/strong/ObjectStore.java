@@ -3,6 +3,7 @@ package aitta.core.strong;
 import aitta.core.model.Key;
 import aitta.core.strong.row.EntryFullException;
 import aitta.core.strong.row.Layout;
+import aitta.core.strong.row.LogTime;
 import aitta.core.strong.row.Notice;
 import aitta.core.strong.row.Rows;
 import aitta.core.strong.row.Scan;
@@ -113,11 +114,16 @@ public final class ObjectStore {
   }
 
   /**
-   * Returns the log entry's timestamp in epoch milliseconds. All operations of this transaction use
-   * it as the current time.
+   * Returns the log entry's timestamp in {@linkplain LogTime log time}. All operations of this
+   * transaction use it as the current time.
    */
   public long millis() {
     return rows.millis();
+  }
+
+  /** Returns the current time, which converts between stored times and those that clients see. */
+  public LogTime time() {
+    return rows.time();
   }
 
   /**
@@ -221,8 +227,8 @@ public final class ObjectStore {
   /**
    * Sets a plain value, replacing an existing object of any type.
    *
-   * @param expiresAtMillis the expiry time in epoch milliseconds, or {@link #NEVER}. A time in the
-   *     past deletes the key
+   * @param expiresAtMillis the expiry time in log time, or {@link #NEVER}. A time in the past
+   *     deletes the key
    */
   public void setValue(Key key, byte[] value, long expiresAtMillis) {
     setValue(key, value, Version.DEFAULT_TYPE, "", expiresAtMillis);
@@ -264,7 +270,7 @@ public final class ObjectStore {
   /**
    * Sets an object's expiry time.
    *
-   * @param millis the time in epoch milliseconds. A time in the past deletes the object, and {@link
+   * @param millis the expiry time in log time. A time in the past deletes the object, and {@link
    *     #NEVER} removes its TTL
    * @return false if the object does not exist
    */
@@ -357,11 +363,11 @@ public final class ObjectStore {
     return new Bucket(this, name);
   }
 
-  /** Creates a value with a new change id and the log entry's timestamp. */
+  /** Creates a value with a new change id and the log entry's wall-clock time. */
   StoredValue changed(byte[] bytes, String contentType, String contentEncoding) {
     long change = rows.nextChange();
     return new StoredValue(
-        bytes, contentType, contentEncoding, change, rows.lastDot(), rows.millis());
+        bytes, contentType, contentEncoding, change, rows.lastDot(), time().wallMillis());
   }
 
   /**

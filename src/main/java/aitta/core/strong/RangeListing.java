@@ -5,6 +5,7 @@ import aitta.core.quorum.ListEntry;
 import aitta.core.quorum.ListRequest;
 import aitta.core.quorum.ListRequest.Show;
 import aitta.core.strong.row.Layout;
+import aitta.core.strong.row.LogTime;
 import aitta.core.version.Version;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -30,15 +31,15 @@ public final class RangeListing {
    *
    * @param name the row name without its prefix, which is {@link #OBJECTS} or, when listing sizes,
    *     {@link #SIZES}
-   * @param millis the current time of the range's Raft log
+   * @param time the current time of the range's Raft log
    * @return null if the object has expired
    */
-  public static ListEntry entry(String name, byte[] value, Show show, long millis) {
+  public static ListEntry entry(String name, byte[] value, Show show, LogTime time) {
     if (show == Show.SIZES) {
       return size(name, value);
     }
     StoredObject object = StoredObject.decode(Layout.keyOf(bytes(OBJECTS + name)), value);
-    return object.isExpiredAt(millis) ? null : of(name, object, show);
+    return object.isExpiredAt(time.millis()) ? null : of(name, object, show, time);
   }
 
   private static ListEntry size(String name, byte[] value) {
@@ -51,12 +52,13 @@ public final class RangeListing {
     return text(Layout.object(key)).substring(OBJECTS.length());
   }
 
-  public static ListEntry of(String name, StoredObject object, Show show) {
+  public static ListEntry of(String name, StoredObject object, Show show, LogTime time) {
+    long expires = time.toWall(object.expiresAtMillis());
     if (show == Show.KEYS || object.kind() == ObjectType.VALUE) {
-      Version version = Versions.version(object.value(), object.expiresAtMillis());
+      Version version = Versions.version(object.value(), expires);
       return ListEntry.of(name, List.of(version), show);
     }
-    return ListEntry.ofKind(name, object.kind().part(), object.expiresAtMillis());
+    return ListEntry.ofKind(name, object.kind().part(), expires);
   }
 
   public static String text(byte[] row) {

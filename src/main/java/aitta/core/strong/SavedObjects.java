@@ -5,6 +5,7 @@ import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import aitta.core.strong.Fields.Field;
 import aitta.core.strong.row.Layout;
+import aitta.core.strong.row.LogTime;
 import aitta.core.strong.row.Rows;
 import aitta.core.strong.row.Rows.Row;
 import aitta.core.strong.row.Scan;
@@ -13,7 +14,7 @@ import aitta.core.version.Siblings;
 
 /**
  * Exports the objects of a range for backups, in the form in which a client would write them: one
- * key per value or field.
+ * key per value or field, with all times in epoch milliseconds.
  */
 public final class SavedObjects {
   /** Receives the exported values and fields. */
@@ -40,27 +41,28 @@ public final class SavedObjects {
       return Siblings.EMPTY;
     }
     StoredObject object = StoredObject.decode(key, row);
-    return Versions.of(object.value(), object.expiresAtMillis());
+    return Versions.of(key, object.value(), object, LogTime.recordedIn(rows));
   }
 
   /**
-   * Visits all objects that have not expired at the time {@code millis}.
+   * Visits all objects that have not expired at the wall-clock time {@code millis}.
    *
    * @throws aitta.core.codec.MalformedException if a row is damaged
    */
   public static <E extends Exception> void visit(Rows rows, long millis, Visitor<E> visitor)
       throws E {
+    LogTime time = LogTime.recordedIn(rows);
     for (Row row : Scan.of(rows, Layout.OBJECTS)) {
       StoredObject object = StoredObject.decode(Layout.keyOf(row.name()), row.value());
-      if (!object.isExpiredAt(millis)) {
-        visit(rows, object, visitor);
+      if (!object.isExpiredAt(time.toLog(millis))) {
+        visit(rows, object, time, visitor);
       }
     }
   }
 
   private static <E extends Exception> void visit(
-      Rows rows, StoredObject object, Visitor<E> visitor) throws E {
-    long expires = object.expiresAtMillis();
+      Rows rows, StoredObject object, LogTime time, Visitor<E> visitor) throws E {
+    long expires = time.toWall(object.expiresAtMillis());
     if (object.kind() == ObjectType.VALUE) {
       visitor.visit(object.key(), Versions.of(object.value(), expires));
       return;
@@ -74,7 +76,7 @@ public final class SavedObjects {
       boolean isElement = object.kind() == ObjectType.LIST;
       byte[] name = isElement ? StoredList.indexOf(object, field.name()) : field.name();
       Key key = object.key().part(object.kind().part(), name);
-      visitor.visit(key, Versions.of(field.value(), expires));
+      visitor.visit(key, Versions.of(key, field.value(), object, time));
     }
   }
 
@@ -106,6 +108,7 @@ public final class SavedObjects {
     visit(
         rows,
         found,
+        LogTime.recordedIn(rows),
         (key, version) ->
             visitor.visit(
                 key,

@@ -10,7 +10,8 @@ import aitta.core.model.Key;
  * @param value the object's value. For a collection, its metadata describes the last change of any
  *     field. Its bytes then hold the row number of a list's first element or a stream's {@link
  *     StreamHead}, and are empty for other types
- * @param expiresAtMillis the expiry time in epoch milliseconds, or 0 for no TTL
+ * @param expiresAtMillis the expiry time in {@linkplain aitta.core.strong.row.LogTime log time}, or
+ *     0 for no TTL
  * @param generation the id under which the fields are stored, which no other object ever uses; 0
  *     for a plain value
  * @param count the number of fields

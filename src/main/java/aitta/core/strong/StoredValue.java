@@ -30,6 +30,10 @@ public record StoredValue(
     return new StoredValue(NOTHING, Version.DEFAULT_TYPE, "", change, dot, millis);
   }
 
+  StoredValue with(byte[] other) {
+    return new StoredValue(other, contentType, contentEncoding, change, dot, millis);
+  }
+
   /** Returns a copy with the dot and modification time of a version from a backup. */
   StoredValue restoredAs(Dot saved, long savedMillis) {
     return new StoredValue(bytes, contentType, contentEncoding, change, saved, savedMillis);

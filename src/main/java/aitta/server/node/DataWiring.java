@@ -456,7 +456,14 @@ final class DataWiring {
 
   ClusterStore.Services storeServices() {
     return new ClusterStore.Services(
-        engines, listings, feeds, deletions, consistency, explainer, throttling);
+        engines,
+        listings,
+        feeds,
+        deletions,
+        consistency,
+        explainer,
+        throttling,
+        shared.peers().clusterClock());
   }
 
   ClusterAdministration.Services adminServices() {

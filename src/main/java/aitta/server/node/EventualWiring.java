@@ -245,7 +245,8 @@ final class EventualWiring {
         transfers,
         logs.running().size(),
         Build.CURRENT.version(),
-        Build.CURRENT.commit());
+        Build.CURRENT.commit(),
+        shared.peers().clusterClock().ownMillis());
   }
 
   private int ownedRanges() {

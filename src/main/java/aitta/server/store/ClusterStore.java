@@ -12,6 +12,7 @@ import aitta.core.quorum.Request;
 import aitta.core.version.ContextTokens;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.membership.view.Readiness;
+import aitta.server.cluster.peer.ClusterClock;
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.cluster.settings.BucketProperties;
@@ -44,7 +45,8 @@ public final class ClusterStore implements Store {
       Deletions deletions,
       ConsistencyChange consistency,
       KeyExplainer explainer,
-      TransferRates throttling) {}
+      TransferRates throttling,
+      ClusterClock clock) {}
 
   /**
    * The codecs that sign context tokens and feed cursors, cached until the ring's secrets change.
@@ -183,6 +185,12 @@ public final class ClusterStore implements Store {
   @Override
   public int ranges() {
     return node.settings().ring().ranges();
+  }
+
+  @Override
+  public long clusterMillis() {
+    Services started = services.get();
+    return started == null ? System.currentTimeMillis() : started.clock().millis();
   }
 
   @Override

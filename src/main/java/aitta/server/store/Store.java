@@ -27,7 +27,8 @@ import java.util.concurrent.CompletionStage;
  * <p>All methods are thread-safe and non-blocking. Expected failures are returned as outcome
  * values; a stage that completes exceptionally indicates a bug, unless the method documents the
  * exception. While the node is not ready (see {@link #notReadyBecause}), only {@link #submit},
- * {@link #release}, {@link #properties}, {@link #ranges} and {@link #administration} may be called.
+ * {@link #release}, {@link #properties}, {@link #ranges}, {@link #clusterMillis} and {@link
+ * #administration} may be called.
  */
 public interface Store {
   /**
@@ -96,6 +97,9 @@ public interface Store {
 
   /** Returns the number of key ranges in the ring (Q in the Dynamo paper). */
   int ranges();
+
+  /** Returns the wall-clock time on which most nodes agree, in epoch milliseconds. */
+  long clusterMillis();
 
   /** Returns the interface for administrative requests. */
   Administration administration();

@@ -74,9 +74,8 @@ public final class Cleaner {
   }
 
   /**
-   * Returns the next time at which cleanup is due, in epoch milliseconds, or {@link
-   * ObjectStore#NEVER}. Cleanup is due when an object, a stored reply or a deletion's grace period
-   * expires.
+   * Returns the next time at which cleanup is due, in log time, or {@link ObjectStore#NEVER}.
+   * Cleanup is due when an object, a stored reply or a deletion's grace period expires.
    *
    * @param graceMillis see {@link #forget}
    */

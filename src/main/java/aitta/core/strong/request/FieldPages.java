@@ -47,7 +47,7 @@ final class FieldPages {
       }
       last = position;
       bytes += field.name().length + field.value().bytes().length;
-      parts.add(new PartPage.Part(part, Versions.of(field.value(), object.expiresAtMillis())));
+      parts.add(new PartPage.Part(part, Versions.of(part, field.value(), object, objects.time())));
     }
     return new PartPage(parts, NOTHING);
   }

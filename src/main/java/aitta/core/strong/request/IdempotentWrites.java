@@ -68,7 +68,7 @@ record IdempotentWrites(ObjectRequestExecutor executor) {
             "",
             done.dot().counter(),
             done.dot(),
-            objects.millis());
+            objects.time().wallMillis());
     Output out = new Output(80).putVarint(version == null ? 0 : version.expiresAtMillis());
     kept.writeTo(out);
     byte[] row = Layout.request(write.id(), write.key());

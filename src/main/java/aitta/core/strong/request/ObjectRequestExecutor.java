@@ -150,10 +150,10 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
     if (!key.isPart()) {
       StoredValue shown =
           object.kind() == ObjectType.VALUE ? object.value() : object.value().withoutContent();
-      return Versions.of(shown, object.expiresAtMillis());
+      return Versions.of(key, shown, object, objects.time());
     }
     StoredValue field = object.kind().part() == key.kind() ? part(key, object) : null;
-    return field == null ? Siblings.EMPTY : Versions.of(field, object.expiresAtMillis());
+    return field == null ? Siblings.EMPTY : Versions.of(key, field, object, objects.time());
   }
 
   private StoredValue part(Key key, StoredObject object) {
@@ -177,15 +177,12 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
       return new Outcome.WrongKind("a list that is much shorter");
     }
     Siblings present = present(key, object);
-    ClientView view = ClientView.of(present, true, objects.millis());
+    ClientView view = ClientView.of(present, true, 0); // The store has removed what has expired.
     if (write.precondition() != null && !write.precondition().holds(view)
         || !contextMatches(write, present)) {
       return new Outcome.PreconditionFailed(present);
     }
-    // Start the TTL at the Raft log's time. If it started at the time of a coordinator with a slow
-    // clock, a lock could expire before it is acquired.
-    Request.Content content =
-        write.content() == null ? null : write.content().from(objects.millis());
+    Request.Content content = write.content() == null ? null : inLogTime(write.content());
     if (write.isIncrement()) {
       content = sum(key, content, object, view);
       if (content == null) {
@@ -209,6 +206,17 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
     Siblings after = present(key, objects.find(key.object()));
     Dot dot = after.isEmpty() ? objects.rows().lastDot() : after.versions().get(0).dot();
     return done(after, dot, after.seen());
+  }
+
+  /**
+   * Converts the expiry to log time. A TTL starts now. If it started at the time of a coordinator
+   * with a slow clock, a lock could expire before it is acquired.
+   */
+  private Request.Content inLogTime(Request.Content content) {
+    return content.expiringAt(
+        content.ttlMillis() == 0
+            ? objects.time().toLog(content.expiresAtMillis())
+            : objects.millis() + content.ttlMillis());
   }
 
   /**

@@ -10,8 +10,8 @@ import java.util.List;
  * The effects of one Raft log entry, which every replica applies: the changed rows and the new log
  * time.
  *
- * @param millis the entry's timestamp in epoch milliseconds, never lower than that of an earlier
- *     entry
+ * @param millis the entry's timestamp in {@linkplain LogTime log time}, never lower than that of an
+ *     earlier entry
  * @param rows the changed rows in sorted order. A null value deletes the row
  */
 public record EntryEffects(long millis, List<Row> rows) {

@@ -34,6 +34,7 @@ public final class Transaction implements Rows {
   private final long maxChange;
   private long bytes;
   private boolean isLimited = true;
+  private LogTime time; // null until it is needed
 
   /**
    * Creates a transaction whose new versions all carry the placeholder writer id {@link
@@ -50,8 +51,8 @@ public final class Transaction implements Rows {
    * @param committed the rows after all earlier entries were applied. They must not change during
    *     the transaction
    * @param entry the entry's number, which is higher than all earlier ones and below 2^43
-   * @param millis the entry's timestamp in epoch milliseconds, not lower than that of an earlier
-   *     entry
+   * @param millis the entry's timestamp in {@linkplain LogTime log time}, not lower than that of an
+   *     earlier entry
    * @param writer the writer id for new versions, unique to this range and leader term. It keeps
    *     dots unique when entry numbers are reused, as in a restored cluster
    */
@@ -64,11 +65,32 @@ public final class Transaction implements Rows {
     this.maxChange = lastChange + (1 << CHANGES_BITS) - 1;
   }
 
-  /**
-   * Returns the log entry's timestamp in epoch milliseconds. Requests must not use any other clock.
-   */
+  /** Returns the log entry's timestamp in log time. Requests must not use any other clock. */
   public long millis() {
     return millis;
+  }
+
+  /** Returns the log entry's timestamp together with its offset from the wall clock. */
+  public LogTime time() {
+    if (time == null) {
+      time = new LogTime(millis, LogTime.recordedIn(rows).offsetMillis());
+    }
+    return time;
+  }
+
+  /** Sets the offset of the log time. If the offset changes, the transaction is no longer empty. */
+  public void setOffset(long offsetMillis) {
+    if (offsetMillis != time().offsetMillis()) {
+      time = new LogTime(millis, offsetMillis);
+      putAnyway(Layout.LOG_TIME, offsetMillis == 0 ? Overlay.DELETED : time.encode());
+    }
+  }
+
+  /** Records that the offset, if there is one, was still valid at the time of this entry. */
+  public void confirmOffset() {
+    if (time().offsetMillis() != 0) {
+      putAnyway(Layout.LOG_TIME, time.encode());
+    }
   }
 
   /** Allocates a change id that is higher than all ids in this and earlier log entries. */

@@ -2,6 +2,7 @@ package aitta.server.cluster.peer;
 
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
+import aitta.server.cluster.peer.message.NodeReport;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.support.clock.NodeClock;
 import java.security.SecureRandom;
@@ -50,6 +51,7 @@ public final class Peers {
 
   private final NodeId self;
   private final NodeClock clock;
+  private final ClusterClock clusterClock;
   private final LocalHandlers local;
   private final PeerTransport transport;
   private final Responders responders;
@@ -109,6 +111,7 @@ public final class Peers {
     this.lastId = new AtomicLong(random.nextLong(MAX_FIRST_ID));
     this.self = self;
     this.clock = clock;
+    this.clusterClock = new ClusterClock(self, clock);
     this.local = local;
     this.transport = transport;
     this.responders = responders;
@@ -118,6 +121,10 @@ public final class Peers {
 
   public NodeId self() {
     return self;
+  }
+
+  public ClusterClock clusterClock() {
+    return clusterClock;
   }
 
   /**
@@ -256,7 +263,11 @@ public final class Peers {
     NodeId from = envelope.from();
     if (envelope.message() instanceof PeerMessage.Greeted greeted) {
       levels.put(from, greeted.level());
+      clusterClock.received(from, greeted.wallMillis(), lateMillis);
       return;
+    }
+    if (envelope.message() instanceof NodeReport report) {
+      clusterClock.received(from, report.wallMillis(), lateMillis);
     }
     if (envelope.message() instanceof PeerMessage.PeerResponse reply) {
       deliver(from, reply);
@@ -265,7 +276,8 @@ public final class Peers {
     PeerMessage.PeerRequest peerRequest = (PeerMessage.PeerRequest) envelope.message();
     if (peerRequest instanceof PeerMessage.Greet greet) {
       levels.put(from, greet.level());
-      tell(from, new PeerMessage.Greeted(greet.id(), FeatureLevel.NEWEST.number()));
+      int level = FeatureLevel.NEWEST.number();
+      tell(from, new PeerMessage.Greeted(greet.id(), level, clusterClock.ownMillis()));
       return;
     }
     if (peerRequest instanceof PeerMessage.Unreadable unreadable) {

@@ -30,7 +30,12 @@ final class ServerCommands {
         Access.ANY_TOKEN,
         KeySpec.NONE,
         call -> Reply.array(Reply.of("master"), Reply.of(0), Reply.array()).now());
-    table.add("TIME", 1, Access.ANY_TOKEN, KeySpec.NONE, call -> time().now());
+    table.add(
+        "TIME",
+        1,
+        Access.ANY_TOKEN,
+        KeySpec.NONE,
+        call -> time(call.store().clusterMillis()).now());
     table.add("WAIT", 3, Access.ANY_TOKEN, KeySpec.NONE, ServerCommands::await);
     table.add("WAITAOF", 4, Access.ANY_TOKEN, KeySpec.NONE, ServerCommands::awaitDisks);
     table.add("CONFIG", -2, Access.ANY_TOKEN, KeySpec.NONE, ConfigCommand::run);
@@ -42,8 +47,7 @@ final class ServerCommands {
     return session.isClusterPort() ? "cluster" : "standalone";
   }
 
-  private static Reply time() {
-    long now = System.currentTimeMillis();
+  private static Reply time(long now) {
     return Reply.array(
         Reply.of(Long.toString(now / 1000)), Reply.of(Long.toString(now % 1000 * 1000)));
   }

@@ -10,6 +10,7 @@ import aitta.core.strong.request.RequestExecutor;
 import aitta.core.strong.request.SlowRequestException;
 import aitta.core.strong.row.EntryEffects;
 import aitta.core.strong.row.EntryFullException;
+import aitta.core.strong.row.LogTime;
 import aitta.core.strong.row.Transaction;
 import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.strong.execution.PendingResponses.PendingResponse;
@@ -322,10 +323,10 @@ public final class LeaderExecution {
    *
    * @param position the Raft log position of the entry, if an entry is needed
    * @param rows the state after all earlier entries
-   * @param millis timestamp of the entry
+   * @param now the time of the entry
    * @return the Raft operation to perform, or null if there is none
    */
-  public Step run(Position position, CommittedRows rows, long millis) {
+  public Step run(Position position, CommittedRows rows, LogTime now) {
     if (position.term() != termOfWriter) {
       termOfWriter = position.term();
       writer = host.nextWriterId();
@@ -337,7 +338,7 @@ public final class LeaderExecution {
               waiting.remove(),
               position,
               rows.copy(),
-              millis,
+              now.millis(),
               writer,
               executor,
               allOrNothing,
@@ -346,7 +347,8 @@ public final class LeaderExecution {
       waiting.removeIf(longRunning::handleControlRequest);
     }
     if (longRunning == null) {
-      Transaction entry = new Transaction(rows, position.index(), millis, writer);
+      Transaction entry = new Transaction(rows, position.index(), now.millis(), writer);
+      entry.setOffset(now.offsetMillis());
       ObjectStore objects = new ObjectStore(entry);
       return end(position, entry, objects, runWaiting(objects));
     }
@@ -395,6 +397,7 @@ public final class LeaderExecution {
       ChangeIndex.begin(entry, host.nextFeedStart());
     }
     ChangeIndex.end(entry);
+    entry.confirmOffset();
     pending.holdUntilCommitted(position, answers, objects.takeNotices());
     return new ProposeEntry(position, entry.effects());
   }

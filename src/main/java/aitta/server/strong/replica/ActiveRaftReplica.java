@@ -127,6 +127,7 @@ final class ActiveRaftReplica {
 
   private State state;
   private volatile int owners; // in the newest epoch; also read by long-running requests
+  private Set<NodeId> voters; // in the newest epoch; their clocks determine the log time
   private CommittedRows committed;
   private Set<NodeId> reachable;
   // a leader that has sent nothing since it was suspected of failure
@@ -169,9 +170,10 @@ final class ActiveRaftReplica {
     }
     raft = new RaftProtocol(setup.self(), members, isLost ? stored.lost() : stored, setup.random());
     committed = new CommittedRows(new StoredRows(table, setup.store()), stored.applied());
-    clock = new EntryClock(setup.clock());
+    clock = new EntryClock(setup.clock(), setup.peers().clusterClock());
     clock.committed(rows.lastMillis());
     owners = members.owners().size();
+    voters = members.all();
     pending = new PendingResponses(setup.executor(), () -> owners);
     CleanupScheduler cleaning =
         new CleanupScheduler(
@@ -285,6 +287,7 @@ final class ActiveRaftReplica {
   private void reconfigure(Members members) {
     if (members.epoch() >= raft.epoch()) {
       owners = members.owners().size();
+      voters = members.all();
     }
     step(new Fact.Reconfigured(members));
   }
@@ -306,7 +309,8 @@ final class ActiveRaftReplica {
     if (isConfirmed && command instanceof AwaitApplied await) {
       // Record the Raft log's time now rather than when the reply is sent, because a later entry
       // may extend a TTL.
-      barriers.add(new Barrier(committed.commitIndex(), clock.millis(), await.replyTo()));
+      long logMillis = clock.now(voters, committed).millis();
+      barriers.add(new Barrier(committed.commitIndex(), logMillis, await.replyTo()));
       releaseBarriers();
       events.applyCommitted();
     } else if (isConfirmed && command instanceof FetchChanges fetch && isLeader()) {
@@ -446,7 +450,7 @@ final class ActiveRaftReplica {
     while (execution.hasWork() && nextPosition.isPresent()) {
       execution.redirectExpired(setup.clock().nanos());
       if (execution.hasWork()) {
-        submit(execution.run(nextPosition.get(), committed, clock.millis()));
+        submit(execution.run(nextPosition.get(), committed, clock.now(voters, committed)));
       }
       nextPosition = raft.nextProposalPosition();
     }

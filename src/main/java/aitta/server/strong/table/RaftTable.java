@@ -104,8 +104,8 @@ public final class RaftTable {
   }
 
   /**
-   * Returns the timestamp of the last applied entry other than a no-op, in milliseconds since 1970,
-   * or 0 if there is none.
+   * Returns the timestamp of the last applied entry other than a no-op, in log time, or 0 if there
+   * is none.
    */
   public long lastMillis() {
     return millisIn(store.get(table, MILLIS));

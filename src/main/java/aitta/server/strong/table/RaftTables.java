@@ -6,6 +6,8 @@ import aitta.core.raft.HardState;
 import aitta.core.strong.BucketSize;
 import aitta.core.strong.RangeListing;
 import aitta.core.strong.SavedObjects;
+import aitta.core.strong.row.Layout;
+import aitta.core.strong.row.LogTime;
 import aitta.core.version.Siblings;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
@@ -40,12 +42,14 @@ public record RaftTables(
   }
 
   /**
-   * Returns the time of a range's Raft log, in milliseconds since 1970. Only the leader knows how
-   * much time has passed since the last entry, so other replicas return that entry's timestamp.
+   * Returns the time of a range's Raft log. Only the leader knows how much time has passed since
+   * the last entry, so other replicas return that entry's timestamp.
    */
-  public long millis(int range) {
+  public LogTime time(int range) {
     Long led = ledAtMillis.get(range);
-    return led == null ? RaftTable.millisIn(store.get(of(range), RaftTable.MILLIS)) : led;
+    long millis = led == null ? RaftTable.millisIn(store.get(of(range), RaftTable.MILLIS)) : led;
+    return new LogTime(
+        millis, LogTime.decode(store.get(of(range), Layout.LOG_TIME)).offsetMillis());
   }
 
   /** Returns the id of the range's current table, even if that table has no rows. */

@@ -7,6 +7,7 @@ import aitta.core.quorum.ListEntry;
 import aitta.core.quorum.ListRequest;
 import aitta.core.quorum.ListRequest.Show;
 import aitta.core.strong.RangeListing;
+import aitta.core.strong.row.LogTime;
 import aitta.server.cluster.engine.ListingScan;
 import aitta.server.cluster.engine.ListingSource;
 import aitta.server.cluster.peer.message.ListingMessage.ListRows;
@@ -27,15 +28,15 @@ public record StrongListing(RaftTables tables) implements ListingSource {
   }
 
   private final class Scan implements ListingScan {
-    private final int range;
     private final Show show;
     private final String index; // prefix of the scanned rows
     private final RowScan rows;
+    private final LogTime time;
     private String name;
     private long bytesRead;
 
     Scan(int range, ListRows request) {
-      this.range = range;
+      this.time = tables.time(range);
       this.show = request.show();
       this.index = show == Show.SIZES ? RangeListing.SIZES : RangeListing.OBJECTS;
       String to = request.to().isEmpty() ? ListRequest.prefixEnd(index) : index + request.to();
@@ -58,7 +59,7 @@ public record StrongListing(RaftTables tables) implements ListingSource {
     public ListEntry entry() {
       byte[] stored = rows.value();
       bytesRead += stored.length;
-      return RangeListing.entry(name, stored, show, tables.millis(range));
+      return RangeListing.entry(name, stored, show, time);
     }
 
     @Override

@@ -68,12 +68,12 @@ public final class RangePages {
     if (show == Show.BUCKETS) {
       return new ListEntry(name.substring(0, name.length() - 1), List.of(), List.of());
     }
-    return RangeListing.entry(name, row.value(), show, 0);
+    return RangeListing.entry(name, row.value(), show, new LogTime(0, 0));
   }
 
   /** Builds the listing entry of an object, or returns null if the object has expired. */
   private static ListEntry object(String name, Row row, ObjectStore objects, Show show) {
     StoredObject object = objects.live(Layout.keyOf(row.name()), row.value());
-    return object == null ? null : RangeListing.of(name, object, show);
+    return object == null ? null : RangeListing.of(name, object, show, objects.time());
   }
 }

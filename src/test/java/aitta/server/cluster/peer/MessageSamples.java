@@ -98,7 +98,8 @@ final class MessageSamples {
             transfers,
             0,
             "1.0.0",
-            "0123456789ab"));
+            "0123456789ab",
+            0));
     writes()
         .forEach(
             (name, write) ->
@@ -113,7 +114,7 @@ final class MessageSamples {
     all.putAll(ofRanges());
     all.putAll(ofOwners());
     all.put("greet", new PeerMessage.Greet(13, 1));
-    all.put("greeted", new PeerMessage.Greeted(13, 1));
+    all.put("greeted", new PeerMessage.Greeted(13, 1, 0));
     all.put("underway", new PeerMessage.InProgress(13, 14, SEEN));
     all.put("go-on", new PeerMessage.Proceed(15));
     all.put("list-rows", listRows());

@@ -2,6 +2,7 @@ package aitta.server.cluster.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.core.codec.FeatureLevel;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.version.ClientContext;
@@ -49,6 +50,16 @@ class PeersTest {
     assertThat(replied).containsExactly(A);
     assertThat(sent).isEmpty();
     assertThat(deadlines).containsExactly(5_000 + TimeUnit.MILLISECONDS.toNanos(100));
+  }
+
+  @Test
+  void handshakeCarriesTheWallClockOfTheRespondingNode() {
+    peers.received(new Envelope(B, 0, 0, 100, new PeerMessage.Greet(5, 1)));
+    assertThat(sent)
+        .map(Envelope::message)
+        .contains(new PeerMessage.Greeted(5, FeatureLevel.NEWEST.number(), wallMillis));
+    peers.received(new Envelope(B, 0, 0, 0, new PeerMessage.Greeted(6, 1, 7_000_000)));
+    assertThat(peers.clusterClock().millis(List.of(B), 0)).isEqualTo(7_000_000);
   }
 
   @Test
@@ -150,11 +161,11 @@ class PeersTest {
     Peers newer = withNewerKinds();
     newer.received(new Envelope(B, 0, 0, 0, new PeerMessage.Proceed(0)));
     long asked = sent.get(0).message().id();
-    newer.received(new Envelope(B, 0, 0, 0, new PeerMessage.Greeted(asked, 1)));
+    newer.received(new Envelope(B, 0, 0, 0, new PeerMessage.Greeted(asked, 1, 0)));
     sent.clear();
     newer.received(new Envelope(B, 0, 0, 100, request(9)));
     assertThat(sent).singleElement().satisfies(one -> assertNotUnderstood(one.message()));
-    newer.received(new Envelope(B, 0, 0, 0, new PeerMessage.Greeted(asked, 2)));
+    newer.received(new Envelope(B, 0, 0, 0, new PeerMessage.Greeted(asked, 2, 0)));
     newer.received(new Envelope(B, 0, 0, 100, request(10)));
     assertThat(sent.get(1).message()).isInstanceOf(PeerMessage.DataReply.class);
   }

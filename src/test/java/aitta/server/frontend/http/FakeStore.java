@@ -318,6 +318,11 @@ public final class FakeStore implements Store {
   }
 
   @Override
+  public long clusterMillis() {
+    return System.currentTimeMillis();
+  }
+
+  @Override
   public int ranges() {
     return ranges;
   }

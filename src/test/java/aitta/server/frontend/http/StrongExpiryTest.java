@@ -3,6 +3,7 @@ package aitta.server.frontend.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.api.Json;
+import aitta.core.model.Key;
 import aitta.core.strong.DecidedRows;
 import aitta.core.strong.request.ObjectRequestExecutor;
 import aitta.server.cluster.settings.BucketProperties;
@@ -14,6 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests objects with a 30 s TTL on a node whose wall clock is 45 s ahead of the Raft log's clock.
@@ -56,13 +59,24 @@ class StrongExpiryTest {
     assertThat(taken.status()).isEqualTo(200);
     RawConnection.Response refused = lock();
     assertThat(refused.status()).isEqualTo(412);
-    assertThat(refused.header("ETag")).isEqualTo(taken.header("ETag"));
+    assertThat(refused.header("etag")).isEqualTo(taken.header("etag"));
     assertThat(http.send("GET " + DOOR).status()).isEqualTo(200);
     assertThat(batchGet("").path("value").asText()).isEqualTo("bWluZQ==");
     assertThat(batchGet("?atomic=true").path("value").asText()).isEqualTo("bWluZQ==");
 
     rows.passTo(logMillis + 30_000);
     assertThat(http.send("GET " + DOOR).status()).isEqualTo(404);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {2_000_000_000_000_000L, Long.MAX_VALUE})
+  void expiryAfterTheYear9999IsReportedAsTheEndOfThatYear(long millis) throws Exception {
+    lock();
+    rows.run(objects -> objects.expireAt(Key.of("b", "door"), millis));
+    RawConnection.Response read = http.send("GET " + DOOR);
+    assertThat(read.status()).isEqualTo(200);
+    assertThat(read.header("aitta-expires")).isEqualTo("Fri, 31 Dec 9999 23:59:59 GMT");
+    assertThat(batchGet("").path("expires").asText()).isEqualTo("9999-12-31T23:59:59.999Z");
   }
 
   @Test

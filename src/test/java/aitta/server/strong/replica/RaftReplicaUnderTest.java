@@ -106,6 +106,17 @@ public final class RaftReplicaUnderTest {
     this(system, table, new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next));
   }
 
+  /** Starts a replica whose wall clock is ahead from the beginning. */
+  RaftReplicaUnderTest(TestSystem system, TableId table, long aheadMillis) {
+    this(
+        system,
+        system.store(),
+        table,
+        new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next),
+        new Members(1, List.of(SELF), List.of()),
+        aheadMillis);
+  }
+
   /**
    * Starts a replica in the first epoch.
    *
@@ -133,6 +144,17 @@ public final class RaftReplicaUnderTest {
 
   RaftReplicaUnderTest(
       TestSystem system, RowStore store, TableId table, LostRaftLogs lost, Members members) {
+    this(system, store, table, lost, members, 0);
+  }
+
+  private RaftReplicaUnderTest(
+      TestSystem system,
+      RowStore store,
+      TableId table,
+      LostRaftLogs lost,
+      Members members,
+      long aheadMillis) {
+    this.aheadMillis.set(aheadMillis);
     this.system = system;
     this.table = table;
     Peers peers =

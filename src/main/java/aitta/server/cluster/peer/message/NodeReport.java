@@ -19,6 +19,7 @@ import java.util.Map;
  * @param logs the number of ranges for which the node has a Raft log
  * @param version the release of Aitta that the node runs
  * @param commit the Git commit from which that release was built
+ * @param wallMillis the node's wall clock in epoch milliseconds; 0 from release 1.0.0
  */
 public record NodeReport(
     long id,
@@ -32,7 +33,8 @@ public record NodeReport(
     List<RangeTransfer> transfers,
     int logs,
     String version,
-    String commit)
+    String commit,
+    long wallMillis)
     implements PeerMessage.PeerRequest {
   static final int MAX_TRANSFERS = 64;
 

@@ -273,8 +273,12 @@ public sealed interface PeerMessage {
    */
   record Proceed(long id) implements PeerResponse {}
 
-  /** The response to {@link Greet}, with the feature level of the responding node. */
-  record Greeted(long id, int level) implements PeerResponse {}
+  /**
+   * The response to {@link Greet}, with the feature level of the responding node.
+   *
+   * @param wallMillis that node's wall clock in epoch milliseconds; 0 from release 1.0.0
+   */
+  record Greeted(long id, int level, long wallMillis) implements PeerResponse {}
 
   /** The outcome of a request that was forwarded to an owner or a leader. */
   record Forwarded(long id, Outcome outcome) implements PeerResponse {}

@@ -89,7 +89,9 @@ final class BucketSizes {
   private static long rounded(long end, long timestamp) {
     long left = Math.max(1, end - HybridTime.millis(timestamp));
     long step = Math.max(1, Long.highestOneBit(left) / PRECISION);
-    return end == 0 ? 0 : Math.max(1, (end + step / 2) / step * step);
+    return end == 0
+        ? 0
+        : Math.max(1, (Math.min(end, Long.MAX_VALUE - step) + step / 2) / step * step);
   }
 
   private void addSize(String name, RangeStatistics change) {

@@ -8,11 +8,14 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.time.temporal.ChronoField;
 import java.util.Locale;
-import org.apache.pekko.http.javadsl.model.DateTime;
 
-/** Reads and writes times in headers (RFC 9110, section 5.6.7) and JSON (RFC 3339). */
+/**
+ * Reads and writes times in headers (RFC 9110, section 5.6.7) and JSON (RFC 3339). Both formats
+ * have four digits for the year, so a later time is written as the end of the year 9999.
+ */
 public final class HttpDates {
   private static final int CENTURY_WINDOW_START = 1970;
+  private static final long MAX_MILLIS = Instant.parse("9999-12-31T23:59:59.999Z").toEpochMilli();
 
   private static final DateTimeFormatter FIXED =
       DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US);
@@ -45,10 +48,14 @@ public final class HttpDates {
 
   /** Formats a time like {@code Sun, 06 Nov 1994 08:49:37 GMT}, truncated to seconds. */
   public static String header(long millis) {
-    return DateTime.create(millis).toRfc1123DateTimeString();
+    return FIXED.format(instant(millis).atOffset(ZoneOffset.UTC));
   }
 
   public static String json(long millis) {
-    return Instant.ofEpochMilli(millis).toString();
+    return instant(millis).toString();
+  }
+
+  private static Instant instant(long millis) {
+    return Instant.ofEpochMilli(Math.min(millis, MAX_MILLIS));
   }
 }

@@ -9,6 +9,7 @@ import aitta.core.strong.StoredList;
 import aitta.core.strong.StoredObject;
 import aitta.core.strong.StoredSortedSet;
 import aitta.core.strong.StreamEntries;
+import aitta.core.strong.row.LogTime;
 import aitta.core.strong.row.Notice;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -151,8 +152,14 @@ public final class CommandCall extends Arguments {
         keys.stream().filter(Key::isStorable).toList(), timeoutReply, retryCommand);
   }
 
+  /** Returns the current log time, in which expiry times and idle times are stored. */
   public long now() {
     return objects.millis();
+  }
+
+  /** Returns the current time, which converts between log time and the Unix times of clients. */
+  public LogTime time() {
+    return objects.time();
   }
 
   /**
@@ -411,7 +418,7 @@ public final class CommandCall extends Arguments {
    * Parses the argument of an expiry option, which must be positive.
    *
    * @param unit {@code EX} or {@code PX} for a TTL, {@code EXAT} or {@code PXAT} for a Unix time
-   * @return the expiry time in epoch milliseconds
+   * @return the expiry time in log time
    */
   public long expiry(String unit, int at) {
     if (integer(at) <= 0) {
@@ -422,12 +429,13 @@ public final class CommandCall extends Arguments {
 
   /**
    * Parses an expiry time like {@link #expiry}, but also accepts zero and negative arguments.
-   * Returns epoch milliseconds, at least 1.
+   * Returns a log time of at least 1.
    */
   public long time(String unit, int at) {
     try {
       long millis = Math.multiplyExact(integer(at), unit.startsWith("EX") ? 1000 : 1);
-      return Math.max(1, Math.addExact(millis, unit.endsWith("AT") ? 0 : now()));
+      long wall = Math.addExact(millis, unit.endsWith("AT") ? 0 : time().wallMillis());
+      return time().toLog(Math.max(1, wall));
     } catch (ArithmeticException e) {
       throw invalidExpiry();
     }

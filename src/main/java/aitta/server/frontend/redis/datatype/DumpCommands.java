@@ -3,7 +3,9 @@ package aitta.server.frontend.redis.datatype;
 import aitta.core.model.Key;
 import aitta.core.strong.ConsumerGroup;
 import aitta.core.strong.Fields.Field;
+import aitta.core.strong.GroupRecord.Consumer;
 import aitta.core.strong.GroupRecord.Group;
+import aitta.core.strong.GroupRecord.Pending;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.ObjectType;
 import aitta.core.strong.StoredObject;
@@ -65,14 +67,16 @@ final class DumpCommands {
       Group state = group.state();
       int name = state.group().length;
       call.chargeReply(name);
-      groups.add(
-          new SavedGroup(
-              state,
-              read(call, group.consumers(), consumer -> name + consumer.name().length),
-              read(
-                  call,
-                  group.pending(StreamId.ZERO, StreamId.MAX),
-                  entry -> name + entry.consumer().length)));
+      List<Consumer> consumers =
+          read(call, group.consumers(), consumer -> name + consumer.name().length);
+      List<Pending> pending =
+          read(
+              call,
+              group.pending(StreamId.ZERO, StreamId.MAX),
+              entry -> name + entry.consumer().length);
+      consumers.replaceAll(consumer -> consumer.mapTime(call.time()::toWall));
+      pending.replaceAll(entry -> entry.mapTime(call.time()::toWall));
+      groups.add(new SavedGroup(state, consumers, pending));
     }
     List<Entry> entries =
         read(call, stream.range(StreamId.ZERO, StreamId.MAX, false), Entry::bytes);

@@ -2,6 +2,7 @@ package aitta.server.frontend.redis.datatype;
 
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.StoredObject;
+import aitta.core.strong.row.LogTime;
 import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandOptions;
 import aitta.server.frontend.redis.command.DataCommandTable;
@@ -116,8 +117,10 @@ final class KeyCommands {
     if (found == null || found.expiresAtMillis() == ObjectStore.NEVER) {
       return Reply.of(found == null ? -2 : -1);
     }
-    long millis = found.expiresAtMillis() - (fromNow ? call.now() : 0);
-    return Reply.of((Math.max(0, millis) + unit / 2) / unit);
+    LogTime time = call.time();
+    long millis = time.toWall(found.expiresAtMillis()) - (fromNow ? time.wallMillis() : 0);
+    // The rounded sum can exceed the largest signed number.
+    return Reply.of(Long.divideUnsigned(Math.max(0, millis) + unit / 2, unit));
   }
 
   private static Reply expire(CommandCall call, String unit) {

@@ -66,7 +66,7 @@ final class ScriptCommands {
       return arguments.size() > 1 ? Reply.of(arguments.get(1)) : Reply.simple("PONG");
     }
     if (name.equals("TIME")) {
-      long now = script.now();
+      long now = script.time().wallMillis();
       return Reply.values(List.of(ascii(now / 1000), ascii(now % 1000 * 1000)));
     }
     DataCommand command = DataCommands.find(name);

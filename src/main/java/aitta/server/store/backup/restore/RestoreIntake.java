@@ -167,7 +167,7 @@ public record RestoreIntake(
 
   private CompletionStage<Outcome> store(RestoreBatch batch, boolean merge) {
     boolean isOwnBackup = Arrays.equals(batch.secrets().get(0), secrets.get().get(0));
-    long now = System.currentTimeMillis();
+    long now = peers.clusterClock().millis();
     return new KeyRestorer(buckets, requests, this::join, isOwnBackup, merge, now)
         .restore(batch.entries());
   }

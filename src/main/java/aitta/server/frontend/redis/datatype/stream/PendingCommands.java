@@ -157,7 +157,7 @@ public final class PendingCommands {
       } else if (hasValue && option.equals("IDLE")) {
         delivered = call.now() - integer(call, ++at, "IDLE option");
       } else if (hasValue && option.equals("TIME")) {
-        delivered = integer(call, ++at, "TIME option");
+        delivered = call.time().toLog(integer(call, ++at, "TIME option"));
       } else if (hasValue && option.equals("RETRYCOUNT")) {
         deliveries = integer(call, ++at, "RETRYCOUNT option");
       } else if (hasValue && option.equals("LASTID")) {

@@ -43,7 +43,7 @@ public final class StreamCommands {
       throw new RedisError(
           "ERR The stream has exhausted the last possible ID, unable to add more items");
     }
-    StreamId id = wanted != null ? wanted : nextId(given, last, call.now());
+    StreamId id = wanted != null ? wanted : nextId(given, last, call.time().wallMillis());
     if (id.compareTo(last) <= 0) {
       throw new RedisError(
           "ERR The ID specified in XADD is equal or smaller than the target stream top item");

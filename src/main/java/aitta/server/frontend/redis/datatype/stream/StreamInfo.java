@@ -150,7 +150,7 @@ public final class StreamInfo {
   private static Reply fullConsumer(
       CommandCall call, ConsumerGroup group, Consumer consumer, long limit) {
     Map<String, Reply> all = named(call, consumer.name());
-    all.put("seen-time", Reply.of(consumer.seenMillis()));
+    all.put("seen-time", Reply.of(call.time().toWall(consumer.seenMillis())));
     all.put("pel-count", Reply.of(consumer.pending().count()));
     Iterable<Pending> pending = group.pendingOf(consumer, StreamId.ZERO, StreamId.MAX);
     all.put("pending", list(pending, limit, entry -> pending(call, entry, false)));
@@ -160,7 +160,7 @@ public final class StreamInfo {
   private static Reply pending(CommandCall call, Pending entry, boolean withConsumer) {
     call.chargeReply(entry.consumer().length);
     Reply id = StreamReads.reply(entry.id());
-    Reply time = Reply.of(entry.deliveredMillis());
+    Reply time = Reply.of(call.time().toWall(entry.deliveredMillis()));
     Reply deliveries = Reply.of(entry.deliveries());
     return withConsumer
         ? Reply.array(id, Reply.of(entry.consumer()), time, deliveries)
