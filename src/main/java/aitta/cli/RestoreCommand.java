@@ -69,8 +69,9 @@ final class RestoreCommand extends ClientSubcommand {
       description =
           "Restore even if the target cluster or bucket already has keys. In eventual buckets, a"
               + " key that was overwritten or deleted after the backup keeps its newer state; the"
-              + " output counts such keys in the column COVERED. In strong buckets, the backup's"
-              + " values replace the current ones.")
+              + " output counts such keys in the column COVERED. A deleted key comes back if its"
+              + " tombstone has been collected. In strong buckets, the backup's values replace the"
+              + " current ones.")
   private boolean merge;
 
   @Option(

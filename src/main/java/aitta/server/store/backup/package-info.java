@@ -12,8 +12,8 @@
  *
  * <p>A continuous backup needs no coordinator. At each interval, {@link
  * aitta.server.store.backup.continuous.ContinuousBackup} writes the keys that changed on the node
- * to an immutable file, an incremental backup. These files merge in the same way as replicas, so
- * compaction and restore use the same code for files from any time and any node.
+ * to an immutable file, an incremental backup. Compaction and restore use the same code to merge
+ * the files of one node, in which the latest state of each key wins.
  *
  * <p>Invariants:
  *
@@ -26,7 +26,8 @@
  *       at most one collection. During a continuous backup, a range starts its next collection only
  *       after all owners have backed up the previous one. The list of collected keys is backed up
  *       too, and removes those keys from a replica that missed the collection. A restore skips a
- *       replica that missed two collections.
+ *       replica that missed two collections. A collection never removes what a replica stored after
+ *       it.
  *   <li>A restore merges all nodes' replicas of a range before it sends any key, so a tombstone on
  *       one node supersedes the value on another.
  *   <li>A share gets its final name only once it is complete and on disk.

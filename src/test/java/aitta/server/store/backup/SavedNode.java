@@ -25,7 +25,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -53,6 +55,7 @@ public final class SavedNode implements ContinuousBackup.Source, AutoCloseable {
    */
   public KnownFeedPositions places = KnownFeedPositions.NONE.started(7, 0);
 
+  private final Map<TableId, Long> collections = new HashMap<>();
   private long events;
 
   public SavedNode(Path home, Path backups, String name, Clock clock) {
@@ -81,7 +84,7 @@ public final class SavedNode implements ContinuousBackup.Source, AutoCloseable {
     change.putLong(FeedPosition.numberOf(events + 1, 0));
     apply(
         table,
-        0,
+        collections.getOrDefault(table, 0L),
         RowChange.put(row, SiblingsFormat.encode(siblings)),
         RowChange.put(change.toBytes(), row));
   }
@@ -101,6 +104,7 @@ public final class SavedNode implements ContinuousBackup.Source, AutoCloseable {
     List<RowChange> changes = new ArrayList<>();
     forgotten.forEach(dead -> changes.add(new RowChange(RowNames.of(dead.key()), null)));
     changes.add(new RowChange(SavedReplicas.collectionRow(), row));
+    collections.put(table, number);
     apply(table, number, changes.toArray(RowChange[]::new));
   }
 

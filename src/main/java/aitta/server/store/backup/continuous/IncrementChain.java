@@ -3,6 +3,7 @@ package aitta.server.store.backup.continuous;
 import aitta.core.strong.SavedObjects;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.engine.SavedPosition;
+import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.store.backup.continuous.IncrementHeader.Section;
 import aitta.server.store.backup.format.Manifest;
 import aitta.server.store.backup.format.MergedRows;
@@ -30,6 +31,11 @@ final class IncrementChain implements AutoCloseable {
     @Override
     public long collections() {
       return section.collections();
+    }
+
+    @Override
+    public List<DeadKey> forgotten() {
+      return section.forgotten();
     }
 
     @Override
@@ -114,7 +120,7 @@ final class IncrementChain implements AutoCloseable {
     SavedRows rows =
         new MergedRows(
             found.stream().map(IncrementReader::rows).toList(),
-            SavedPosition.isStrong(part) ? SavedObjects::newer : Siblings::join);
+            SavedPosition.isStrong(part) ? SavedObjects::newer : MergedRows::newestFirst);
     return new Replica(
         folder,
         new Section(part, isWhole, collections, last.forgotten()),

@@ -184,7 +184,9 @@ final class IncrementReader implements AutoCloseable {
           @Override
           public void close() {} // The stream stays open for the next section.
         };
-    return new MergedRows(List.of(keys, MemoryRows.forgotten(section.forgotten())));
+    // A stored key was written after the collection or has survived it, so it comes first.
+    return new MergedRows(
+        List.of(keys, MemoryRows.forgotten(section.forgotten())), MergedRows::newestFirst);
   }
 
   @Override

@@ -5,23 +5,26 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.BinaryOperator;
+import java.util.stream.IntStream;
 
 /**
  * Merges several sorted sources of the same range into one iterator that returns each key once.
  * Only the current key is held in memory.
  */
 public final class MergedRows implements SavedRows {
-  private record Head(byte[] row, SavedRows rows) {}
+  private record Head(byte[] row, int source) {}
 
   private final BinaryOperator<Siblings> merge;
   private final List<SavedRows> sources;
-  // The sources that supplied the current key and must be advanced next.
-  private final List<SavedRows> taken;
+  // The indexes of the sources that supplied the current key and must be advanced next.
+  private final List<Integer> taken = new ArrayList<>();
   private final PriorityQueue<Head> heads =
-      new PriorityQueue<>((one, other) -> Arrays.compareUnsigned(one.row, other.row));
+      new PriorityQueue<>(
+          Comparator.comparing(Head::row, Arrays::compareUnsigned).thenComparingInt(Head::source));
   private Siblings siblings;
 
   public MergedRows(Collection<? extends SavedRows> sources) {
@@ -31,20 +34,21 @@ public final class MergedRows implements SavedRows {
   /**
    * Creates an iterator with a custom merge function.
    *
-   * @param merge combines two states of the same key
+   * @param merge combines the result so far with the next state of the same key, in the order of
+   *     the sources
    */
   public MergedRows(Collection<? extends SavedRows> sources, BinaryOperator<Siblings> merge) {
     this.merge = merge;
     this.sources = List.copyOf(sources);
-    this.taken = new ArrayList<>(sources);
+    IntStream.range(0, sources.size()).forEach(taken::add);
   }
 
   @Override
   public byte[] next() throws IOException {
-    for (SavedRows rows : taken) {
-      byte[] row = rows.next();
+    for (int source : taken) {
+      byte[] row = sources.get(source).next();
       if (row != null) {
-        heads.add(new Head(row, rows));
+        heads.add(new Head(row, source));
       }
     }
     taken.clear();
@@ -54,9 +58,9 @@ public final class MergedRows implements SavedRows {
     byte[] first = heads.peek().row;
     siblings = Siblings.EMPTY;
     while (!heads.isEmpty() && Arrays.equals(heads.peek().row, first)) {
-      SavedRows rows = heads.poll().rows;
-      siblings = merge.apply(siblings, rows.siblings());
-      taken.add(rows);
+      int source = heads.poll().source;
+      siblings = merge.apply(siblings, sources.get(source).siblings());
+      taken.add(source);
     }
     return first;
   }
@@ -69,5 +73,20 @@ public final class MergedRows implements SavedRows {
   @Override
   public void close() {
     sources.forEach(SavedRows::close);
+  }
+
+  /**
+   * Merges two states that one replica had at different times. The later versions replace the
+   * earlier state. A join would be wrong, because a replica forgets a key's history when it
+   * collects the tombstone, and can then store an old version again, for example from a restore.
+   *
+   * <p>A state without versions records such a collection, and removes the earlier versions that it
+   * covers. The result covers both contexts, so that it can be merged with even earlier states. A
+   * replica that lost versions in a crash has never seen them, so those states are joined too.
+   */
+  public static Siblings newestFirst(Siblings later, Siblings earlier) {
+    return later.versions().isEmpty() || later.digest().lacksVersionOf(earlier.digest())
+        ? later.join(earlier)
+        : new Siblings(later.context().join(earlier.context()), later.versions(), later.newest());
   }
 }

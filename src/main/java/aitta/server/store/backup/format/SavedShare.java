@@ -50,7 +50,7 @@ public final class SavedShare implements NodeShare {
     @Override
     public SavedRows rows() throws IOException {
       TableScan scan = share.reading(() -> state.scan(table, RowNames.FIRST_KEY, null));
-      return new MergedRows(List.of(new Rows(share, scan), MemoryRows.forgotten(forgotten)));
+      return new Rows(share, scan);
     }
 
     @Override

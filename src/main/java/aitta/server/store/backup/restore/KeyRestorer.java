@@ -27,15 +27,16 @@ import java.util.function.Function;
  * write them, because a tombstone in this cluster may supersede the saved versions.
  *
  * <p>In the cluster that made the backup, no key counts as new. A key may be absent there only
- * because its tombstone was garbage-collected, and a later backup would still record the old
- * versions as deleted.
+ * because its tombstone was garbage-collected, and a copy of that tombstone on an old disk would
+ * supersede the saved versions.
  *
  * @param buckets returns the properties of a bucket
  * @param requests runs an ordinary request
  * @param join merges siblings into the replicas of a key in an eventual bucket
  * @param isOwnBackup whether this cluster made the backup
  * @param merge whether keys of eventual buckets are always merged, so that newer versions and
- *     tombstones win
+ *     tombstones win. A key whose tombstone was garbage-collected has left no trace, and is
+ *     restored
  * @param nowMillis the current time, which decides whether a saved value has expired
  */
 record KeyRestorer(
@@ -118,10 +119,11 @@ record KeyRestorer(
               if (!merge && (isOwnBackup || !saved.includes(present))) {
                 return rewrite(key, values, present, latest);
               }
+              // Store the merged state, because some owners may just have collected its tombstones.
+              Siblings merged = saved.join(present);
               boolean isCovered =
-                  values(saved.join(present), latest).stream()
-                      .noneMatch(version -> saved.has(version.dot()));
-              return join.apply(key, saved).thenApply((isCovered ? COVERED : RESTORED)::and);
+                  values(merged, latest).stream().noneMatch(version -> saved.has(version.dot()));
+              return join.apply(key, merged).thenApply((isCovered ? COVERED : RESTORED)::and);
             });
   }
 

@@ -17,12 +17,17 @@ import java.util.function.Function;
  * Merges all saved replicas of one range, so that each key appears once with the siblings of all
  * replicas.
  *
+ * <p>The keys that the last round of tombstone garbage collection removed are also removed from the
+ * hints, and from the replicas that had not applied that round. The round says nothing about the
+ * other replicas: whatever they hold was stored after it or has survived it.
+ *
  * <p>A replica that has missed more than one round of tombstone garbage collection is skipped,
  * because it could resurrect deleted values. The other replicas hold all acknowledged writes.
  */
 final class SavedRange {
 
-  private final List<SavedReplica> replicas = new ArrayList<>();
+  private final List<SavedReplica> current = new ArrayList<>();
+  private final List<SavedReplica> oneRoundBehind = new ArrayList<>();
   private final MemoryRows hints = new MemoryRows();
 
   /**
@@ -34,8 +39,10 @@ final class SavedRange {
   SavedRange(List<? extends SavedReplica> all, Consumer<String> warnings) {
     long newest = all.stream().mapToLong(SavedReplica::collections).max().orElse(0);
     for (SavedReplica replica : all) {
-      if (replica.collections() >= newest - 1) {
-        replicas.add(replica);
+      if (replica.collections() == newest) {
+        current.add(replica);
+      } else if (replica.collections() == newest - 1) {
+        oneRoundBehind.add(replica);
       } else {
         warnings.accept(
             replica
@@ -71,13 +78,26 @@ final class SavedRange {
   private SavedRows rows() throws IOException {
     List<SavedRows> sources = new ArrayList<>(List.of(hints));
     try {
-      for (SavedReplica replica : replicas) {
+      for (SavedReplica replica : oneRoundBehind) {
         sources.add(replica.rows());
       }
-      return new MergedRows(sources);
+      SavedRows behind = new MergedRows(sources, SavedRange::joinVersions);
+      SavedRows forgotten =
+          MemoryRows.forgotten(current.stream().flatMap(one -> one.forgotten().stream()).toList());
+      sources.clear();
+      sources.add(new MergedRows(List.of(behind, forgotten)));
+      for (SavedReplica replica : current) {
+        sources.add(replica.rows());
+      }
+      return new MergedRows(sources, SavedRange::joinVersions);
     } catch (IOException | RuntimeException e) {
       sources.forEach(SavedRows::close);
       throw e;
     }
+  }
+
+  /** Joins the states of two replicas, unless the second only records that it collected the key. */
+  private static Siblings joinVersions(Siblings joined, Siblings next) {
+    return next.versions().isEmpty() ? joined : joined.join(next);
   }
 }

@@ -30,6 +30,7 @@ class RestoredEventualKeysTest {
   private static final Supersedes ALL = Supersedes.AllKnown.INSTANCE;
 
   private Siblings replica = Siblings.EMPTY;
+  private Siblings onOtherOwner = Siblings.EMPTY;
   private long writer = Dot.FIRST_RANDOM;
   private long nowMillis = 1_000;
   private boolean latest;
@@ -101,6 +102,15 @@ class RestoredEventualKeysTest {
   }
 
   @Test
+  void mergeDoesNotUndoADeleteWhoseTombstoneOnlySomeOwnersHaveCollected() {
+    Siblings saved = put("v", ALL);
+    onOtherOwner = put(null, ALL);
+    replica = Siblings.EMPTY;
+    assertThat(restore(saved, true)).isEqualTo(new RestoreIntake.Outcome.Done(1));
+    assertThat(shown(replica)).containsExactly("deleted");
+  }
+
+  @Test
   void aValueThatWasDeletedBeforeTheBackupStaysDeleted() {
     put("v", ALL);
     restore(put(null, ALL), false);
@@ -144,7 +154,7 @@ class RestoredEventualKeysTest {
 
   private Outcome run(Request request) {
     if (!(request instanceof Request.Write write)) {
-      return new Outcome.ReadDone(replica, 1, 1, false);
+      return new Outcome.ReadDone(replica.join(onOtherOwner), 1, 1, false);
     }
     if (writesUntilFailure-- == 0) {
       return new Outcome.QuorumNotMet(1, 0, "the owner is down");

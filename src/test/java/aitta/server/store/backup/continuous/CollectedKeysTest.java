@@ -1,0 +1,131 @@
+package aitta.server.store.backup.continuous;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.core.model.Key;
+import aitta.core.version.Dot;
+import aitta.core.version.Siblings;
+import aitta.core.version.Version;
+import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
+import aitta.server.store.backup.SavedNode;
+import aitta.server.store.backup.format.MergedRows;
+import aitta.server.store.backup.restore.SavedCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the backups of a key that has a value again after its tombstone was garbage-collected. */
+class CollectedKeysTest {
+  private static final Key KEY = Key.of("barn", "rye");
+  private static final Siblings VALUE = value(-5, 100, false);
+
+  @TempDir Path home;
+  private final SavedOwner owner = new SavedOwner("n0");
+  private Instant now = Instant.parse("2026-12-21T10:00:00Z");
+  private int saves;
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void fullBackupHoldsAVersionThatWasRestoredAfterItsTombstoneWasCollected(boolean otherLags)
+      throws IOException {
+    Path backups = home.resolve("backups");
+    List<DeadKey> dead = List.of(new DeadKey(KEY, deleted(VALUE).digest()));
+    try (SavedNode n1 = new SavedNode(home, backups, "n1", Clock.systemUTC());
+        SavedNode n2 = new SavedNode(home, backups, "n2", Clock.systemUTC())) {
+      n1.collected(SavedNode.table(KEY), 1, dead);
+      n1.put(KEY, VALUE);
+      n2.put(KEY, deleted(VALUE));
+      if (!otherLags) {
+        n2.collected(SavedNode.table(KEY), 1, dead);
+      }
+      n1.save("monday", "n1", "n2");
+      n2.save("monday", "n1", "n2");
+    }
+    assertThat(restored(backups.resolve("monday"), KEY.range(SavedNode.RANGES)))
+        .isEqualTo(VALUE.versions());
+  }
+
+  /**
+   * Takes a key through two lives. Each bit of {@code pattern} decides whether a backup follows one
+   * of the steps, so the steps are divided among the files in many ways.
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {0b1111111, 0b1001111, 0b1101101, 0b1001001, 0b1001110, 0b1011011})
+  void continuousBackupHoldsWhatTheReplicaHolds(int pattern) throws IOException {
+    Siblings other = value(-6, 200, false);
+    List<Runnable> steps =
+        List.of(
+            () -> owner.join(KEY, VALUE),
+            () -> owner.join(KEY, deleted(VALUE)),
+            this::collect,
+            () -> owner.join(KEY, pattern % 3 == 0 ? other : VALUE),
+            () -> owner.join(KEY, deleted(owner.get(KEY))),
+            this::collect,
+            () -> owner.join(KEY, VALUE));
+    for (int step = 0; step < steps.size(); step++) {
+      steps.get(step).run();
+      if ((pattern >> step & 1) == 1) {
+        saveAndCompare();
+      }
+    }
+  }
+
+  @Test
+  void backupHoldsALastWriteWinsValueThatIsOlderThanTheCollectedTombstone() throws IOException {
+    owner.join(KEY, deleted(value(-5, 100, true)));
+    saveAndCompare();
+    collect();
+    saveAndCompare();
+    owner.join(KEY, value(-6, 50, true));
+    saveAndCompare();
+  }
+
+  @Test
+  void versionThatAReplicaLostInACrashStaysInTheBackup() {
+    Siblings later = value(-6, 200, false);
+    assertThat(MergedRows.newestFirst(later, VALUE)).isEqualTo(later.join(VALUE));
+  }
+
+  private void collect() {
+    owner.collect(List.of(new DeadKey(KEY, owner.get(KEY).digest())));
+  }
+
+  /** Compares the backup with the replica, both before and after a compaction. */
+  private void saveAndCompare() throws IOException {
+    now = now.plusSeconds(60);
+    owner.saver(home, Clock.fixed(now, ZoneOffset.UTC)).save();
+    assertThat(restored(home, SavedOwner.RANGE)).isEqualTo(owner.get(KEY).versions());
+    IncrementFolder folder = new IncrementFolder(home.resolve("n0"));
+    new IncrementCompaction(folder, SavedNode.RANGES, Duration.ofMinutes(4), 2).run(++saves, now);
+    assertThat(restored(home, SavedOwner.RANGE)).isEqualTo(owner.get(KEY).versions());
+  }
+
+  private static List<Version> restored(Path backup, int range) throws IOException {
+    List<Version> found = new ArrayList<>();
+    try (SavedCluster cluster = SavedCluster.open(List.of(backup), null)) {
+      cluster.visit(range, warning -> {}, entry -> found.addAll(entry.siblings().versions()));
+    }
+    return found;
+  }
+
+  private static Siblings value(long writer, long timestamp, boolean latest) {
+    Dot dot = new Dot(writer, 1);
+    return Siblings.of(new Version(dot, timestamp, latest, false, 0, "", "", new byte[1]));
+  }
+
+  private static Siblings deleted(Siblings held) {
+    Version value = held.versions().get(0);
+    Dot dot = new Dot(value.dot().writer(), 2);
+    return held.write(
+        held.context(), Version.tombstone(dot, value.timestamp() + 1, value.latest()));
+  }
+}
