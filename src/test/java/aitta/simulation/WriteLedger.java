@@ -8,10 +8,13 @@ import aitta.core.version.ClientContext;
 import aitta.core.version.Context;
 import aitta.core.version.Digest;
 import aitta.core.version.Dot;
+import aitta.core.version.HybridTime;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -44,6 +47,9 @@ final class WriteLedger {
     final Set<Dot> overwritten = new HashSet<>();
     // Versions that were not replaced because the client's causal context was abbreviated.
     final Set<Dot> missingHistory = new HashSet<>();
+    // Tombstones and expired values that were replaced, as a write at a sibling limit may do.
+    final Set<Dot> deadReplaced = new HashSet<>();
+    long deadFromMillis; // 0 for a tombstone, otherwise the expiry time
     final int mayReplaceBelow; // this version may replace any version with a lower number
     final int number; // sequence number among the versions of the key
     final byte[] value;
@@ -199,6 +205,17 @@ final class WriteLedger {
     AssignedWrite version =
         new AssignedWrite(mayReplaceBelow, number, value, assigned.superseded());
     version.clientGaveUpAt = end == null ? Long.MAX_VALUE : end.at();
+    if (value != null) {
+      long expires = write.content().expiresAtMillis();
+      version.deadFromMillis = expires == 0 ? Long.MAX_VALUE : expires;
+    }
+    account.assigned.forEach(
+        (dot, old) -> {
+          if (version.replaces.covers(dot)
+              && old.deadFromMillis <= HybridTime.millis(assigned.timestamp())) {
+            version.deadReplaced.add(dot);
+          }
+        });
     for (ClientMemory.Session session : account.sessions) {
       if (hasContext(write, session.seen())) {
         version.seen.addAll(session.shown());
@@ -472,6 +489,13 @@ final class WriteLedger {
   private static Set<Dot> accounted(Account account, Siblings shown) {
     Set<Dot> roots = new HashSet<>(account.collected);
     shown.versions().forEach(version -> roots.add(version.dot()));
+    Deque<Dot> open = new ArrayDeque<>(roots);
+    while (!open.isEmpty()) {
+      AssignedWrite assigned = account.assigned.get(open.pop());
+      if (assigned != null) {
+        assigned.deadReplaced.stream().filter(roots::add).forEach(open::add);
+      }
+    }
     Set<Dot> accounted = new HashSet<>(roots);
     int before = -1; // versions with a lower number may have been overwritten
     for (Dot root : roots) {

@@ -136,7 +136,8 @@ final class ForwardedWrite extends WriteCoordinator {
     // If the key has changed in the meantime, the replica prepares another version, which needs its
     // own approval.
     assignAsOwner(
-        ClientContext.of(approved.superseded()), new RangeReplica.Mode.StorePrepared(approved));
+        new ClientContext(approved.superseded(), approved.timestamp()),
+        new RangeReplica.Mode.StorePrepared(approved));
     return this;
   }
 

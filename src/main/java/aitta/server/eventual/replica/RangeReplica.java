@@ -170,8 +170,8 @@ public final class RangeReplica
 
     /**
      * Stores a version that was prepared and approved earlier, for a write with a causal context.
-     * If the key has received a later version in the meantime, the replica prepares a new version
-     * instead.
+     * If the key has received a later version or too many siblings in the meantime, the replica
+     * prepares a new version instead.
      */
     record StorePrepared(AssignedVersion version) implements Mode {}
   }
@@ -657,6 +657,7 @@ public final class RangeReplica
           "the merged siblings of " + store.key() + " would exceed the size limit");
       return;
     }
+    writer.stored(store.key(), merged);
     setup.clock().observe(store.siblings().highestTimestamp());
     long newest = merged.timestampToExceed(store.siblings());
     boolean isConcurrent = merged.versions().size() > 1;
@@ -684,13 +685,13 @@ public final class RangeReplica
     boolean replacesAll = write.replacesAll() && !(command.mode() instanceof Mode.StorePrepared);
     Siblings current = pending.newestBeforeWrite(write.key(), held -> replacesAll);
     Siblings base = tracker.isCaughtUp() ? current : writer.sent(write.key());
-    NextVersion outcome;
-    boolean isStored;
-    if (command.mode() instanceof Mode.StorePrepared approved
-        && writer.isStorable(current, approved.version())) {
-      outcome = writer.prepareAgain(base, write, approved.version());
-      isStored = true;
-    } else {
+    NextVersion outcome =
+        command.mode() instanceof Mode.StorePrepared approved
+                && writer.isStorable(current, approved.version())
+            ? writer.prepareAgain(base, write, approved.version())
+            : null;
+    boolean isStored = outcome instanceof AssignedVersion;
+    if (!isStored) {
       outcome = writer.prepare(current, base, write, command.replaced(), above, now);
       isStored = command.mode() == Mode.Store.INSTANCE;
     }
@@ -698,6 +699,8 @@ public final class RangeReplica
       setup.clock().observe(version.timestamp());
       if (isStored) {
         store(write.key(), current, version, command.requester());
+      } else {
+        writer.rememberPrepared(write, version);
       }
     }
     command.requester().assigned(outcome);

@@ -7,6 +7,9 @@ import aitta.core.version.ClientContext;
 import aitta.core.version.Dot;
 import aitta.core.version.NextVersion;
 import aitta.core.version.Siblings;
+import aitta.core.version.Version;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
@@ -20,9 +23,13 @@ import java.util.function.LongSupplier;
  * not.
  */
 public final class ReplicaWriter {
+  /** The maximum number of keys whose prepared overwrites are remembered. */
+  private static final int MAX_PREPARED = 256;
+
   private final SiblingLimits limits;
   private final LongSupplier freshWriterId;
   private final SentSiblings sent = new SentSiblings();
+  private final Map<Key, Long> preparedTimestamps = new HashMap<>();
   private long contextWriterId;
   private long overwriteWriterId;
   private long counter;
@@ -52,6 +59,7 @@ public final class ReplicaWriter {
     overwriteWriterId = fresh;
     contextWriterId = fresh ^ 1;
     counter = 0;
+    preparedTimestamps.clear();
   }
 
   /**
@@ -72,7 +80,8 @@ public final class ReplicaWriter {
       ClientContext read,
       long above,
       long nowMillis) {
-    long floor = Math.max(above, current.highestTimestamp());
+    long prepared = preparedTimestamps.getOrDefault(write.key(), 0L);
+    long floor = Math.max(Math.max(above, prepared), current.highestTimestamp());
     ClientContext replaced = VersionAssignment.superseded(current, write, read);
     long named =
         Math.max(
@@ -104,9 +113,29 @@ public final class ReplicaWriter {
    * the dot and timestamp that it was prepared with.
    */
   public NextVersion prepareAgain(Siblings base, Request.Write write, AssignedVersion prepared) {
-    ClientContext superseded = write.seen().join(ClientContext.of(prepared.superseded()));
-    return VersionAssignment.of(
-        prepared.dot(), superseded, base, write, prepared.timestamp() - 1, 0, limits);
+    Version version = VersionAssignment.version(prepared.dot(), prepared.timestamp(), write);
+    return VersionAssignment.add(version, prepared.superseded(), base, limits);
+  }
+
+  /**
+   * Remembers an overwrite in a last-write-wins bucket that is prepared but not stored. The key's
+   * next overwrite supersedes it, and must therefore get a higher timestamp. Otherwise one version
+   * would lose by context and the other by timestamp, and the key would have no value. The hybrid
+   * clock cannot ensure this, because it ignores timestamps that are far ahead.
+   */
+  void rememberPrepared(Request.Write write, AssignedVersion prepared) {
+    if (write.latest() && write.replacesAll()) {
+      preparedTimestamps.put(write.key(), prepared.timestamp());
+      if (preparedTimestamps.size() > MAX_PREPARED) {
+        renew(); // Versions with fresh writer ids do not supersede the prepared ones.
+      }
+    }
+  }
+
+  /** Forgets a key's prepared overwrite once the key's siblings have reached its timestamp. */
+  void stored(Key key, Siblings siblings) {
+    preparedTimestamps.computeIfPresent(
+        key, (same, timestamp) -> timestamp > siblings.highestTimestamp() ? timestamp : null);
   }
 
   /**

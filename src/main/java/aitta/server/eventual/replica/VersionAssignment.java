@@ -9,6 +9,7 @@ import aitta.core.version.HybridTime;
 import aitta.core.version.NextVersion;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
+import java.util.function.Predicate;
 
 /**
  * Builds the new version for a write: its content, its timestamp, and the versions that it
@@ -44,7 +45,11 @@ public final class VersionAssignment {
   }
 
   /**
-   * Creates a version with the given dot, or reports that the key would exceed the sibling limits.
+   * Creates a version with the given dot, or reports that the key's live values would exceed the
+   * sibling limits.
+   *
+   * <p>A write that would exceed a limit also replaces the tombstones and expired values among the
+   * siblings. The other replicas drop them through the ordinary merge, which needs no clock.
    *
    * @param superseded the causal context of the versions that the new version replaces
    */
@@ -58,13 +63,24 @@ public final class VersionAssignment {
       SiblingLimits limits) {
     long floor = Math.max(Math.max(above, superseded.timestamp()), current.highestTimestamp());
     Version version = version(dot, HybridTime.next(floor, nowMillis), write);
-    Siblings result = current.write(superseded.context(), version);
+    NextVersion next = add(version, superseded.context(), current, limits);
+    if (next instanceof AssignedVersion) {
+      return next;
+    }
+    Context dead = dots(current, one -> !one.isLive(nowMillis));
+    return add(version, superseded.context().join(dead), current, limits);
+  }
+
+  /** Adds a version that replaces exactly {@code superseded}, unless that would exceed a limit. */
+  static NextVersion add(
+      Version version, Context superseded, Siblings current, SiblingLimits limits) {
+    Siblings result = current.write(superseded, version);
     int count = result.versions().size();
     if (count > limits.maxSiblings()
         || count > 1 && result.valueBytes() > limits.maxSiblingsBytes()) {
       return new NextVersion.TooMany(count, result.valueBytes());
     }
-    return new AssignedVersion(result, dot, superseded.context(), version.timestamp());
+    return new AssignedVersion(result, version.dot(), superseded, version.timestamp());
   }
 
   /**
@@ -87,14 +103,14 @@ public final class VersionAssignment {
    * readers, but a merge would not remove them.
    */
   private static Context valuesBeforeLastWriteWins(Siblings held) {
-    return Context.ofDots(
-        held.versions().stream()
-            .filter(one -> !one.latest() && !one.deleted())
-            .map(Version::dot)
-            .toList());
+    return dots(held, one -> !one.latest() && !one.deleted());
   }
 
-  private static Version version(Dot dot, long timestamp, Request.Write write) {
+  private static Context dots(Siblings held, Predicate<Version> wanted) {
+    return Context.ofDots(held.versions().stream().filter(wanted).map(Version::dot).toList());
+  }
+
+  static Version version(Dot dot, long timestamp, Request.Write write) {
     Request.Content content = write.content();
     return content == null
         ? Version.tombstone(dot, timestamp, write.latest())

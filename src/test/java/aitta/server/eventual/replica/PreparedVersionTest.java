@@ -6,9 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.model.Key;
 import aitta.core.quorum.Request;
 import aitta.core.version.AssignedVersion;
+import aitta.core.version.ClientContext;
+import aitta.core.version.Context;
+import aitta.core.version.Dot;
 import aitta.core.version.HybridTime;
 import aitta.core.version.NextVersion;
 import aitta.core.version.Siblings;
+import aitta.core.version.Version;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.replica.RangeReplica.Mode;
 import org.junit.jupiter.api.Test;
@@ -98,6 +102,21 @@ class PreparedVersionTest extends ReplicaFixture {
   }
 
   @Test
+  void overwriteWinsOverAPreparedOverwriteWhoseTimestampIsFarAhead() {
+    long tomorrow = HybridTime.ofMillis(replica.clock.millis() + 86_400_000);
+    Request.Write first = Writes.latest(Writes.put(KEY, "first"));
+    AssignedVersion prepared =
+        replica.prepare(first, new ClientContext(Context.EMPTY, tomorrow)).outcome();
+
+    get(replica.assign(Writes.latest(Writes.put(KEY, "second"))).stored());
+    get(replica.store(KEY, prepared.siblings()));
+
+    assertThat(Writes.values(stored())).containsExactly("second");
+    Request.Write other = Writes.latest(Writes.put(Key.of("bucket", "other"), "other"));
+    assertThat(prepare(other).timestamp()).isLessThan(tomorrow);
+  }
+
+  @Test
   void preparedWriteGetsANewVersionAfterTheReplicaRestarts() {
     AssignedVersion prepared = prepare(WRITE);
     restart();
@@ -117,5 +136,18 @@ class PreparedVersionTest extends ReplicaFixture {
     assertThat(get(approve(WRITE, prepared).assigned()))
         .isEqualTo(new VersionRequester.Assigned(0, new NextVersion.TooMany(2, 9)));
     assertThat(stored()).isEqualTo(other);
+  }
+
+  @Test
+  void preparedWriteGetsANewVersionIfItMustReplaceExpiredSiblingsThatArrivedMeanwhile() {
+    reopenEmpty();
+    replica = ReplicaUnderTest.limited(system, 5);
+    AssignedVersion prepared = prepare(WRITE);
+    Version expired = new Version(new Dot(PEER, 1), 1, false, false, 1, "", "", new byte[5]);
+    get(replica.store(KEY, Siblings.of(expired)));
+
+    get(approve(WRITE, approve(WRITE, prepared).outcome()).stored());
+
+    assertThat(Writes.values(stored())).containsExactly("mine");
   }
 }

@@ -281,6 +281,18 @@ public final class ReplicaUnderTest {
     return assign(PeerMessage.ReplicaRequest.ANY_EPOCH, write, mode, () -> true);
   }
 
+  NewVersion prepare(Request.Write write, ClientContext replaced) {
+    NewVersion version = new NewVersion(() -> true);
+    requests.tell(
+        new RangeReplica.AssignVersion(
+            PeerMessage.ReplicaRequest.ANY_EPOCH,
+            write,
+            replaced,
+            RangeReplica.Mode.Prepare.INSTANCE,
+            version.requester()));
+    return version;
+  }
+
   private NewVersion assign(
       int epoch, Request.Write write, RangeReplica.Mode mode, BooleanSupplier isWanted) {
     NewVersion version = new NewVersion(isWanted);

@@ -12,6 +12,7 @@ import aitta.core.version.Dot;
 import aitta.core.version.HybridTime;
 import aitta.core.version.NextVersion;
 import aitta.core.version.Siblings;
+import aitta.core.version.Version;
 import aitta.server.eventual.replica.table.KeyIndex;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -154,6 +155,30 @@ class ReplicaWriterTest {
     assertThat(prepare(limited, one, Writes.add(KEY, "def"), Context.EMPTY, 0, NOW))
         .isEqualTo(new NextVersion.TooMany(2, 6));
     requireUntouched(limited);
+  }
+
+  @Test
+  void writeAtASiblingLimitReplacesExpiredValuesAndTombstones() {
+    Siblings live = Writes.set(PEER, 1, "a");
+    Siblings expired =
+        Siblings.of(new Version(new Dot(PEER + 1, 1), 1, false, false, NOW, "", "", new byte[4]));
+    Siblings tombstone = Siblings.of(Version.tombstone(new Dot(PEER + 2, 1), 1, false));
+    Siblings held = live.join(expired).join(tombstone);
+    Request.Write write = Writes.add(KEY, "b");
+    for (SiblingLimits limits : List.of(new SiblingLimits(3, 100), new SiblingLimits(10, 5))) {
+      for (NextVersion next :
+          List.of(
+              prepare(writer(limits), held, write, Context.EMPTY, 0, NOW),
+              VersionAssignment.onFallback(
+                  WRITER, held, write, ClientContext.NOTHING, 0, NOW, limits))) {
+        assertThat(next).isInstanceOf(AssignedVersion.class);
+        assertThat(Writes.values(((AssignedVersion) next).siblings().join(held)))
+            .containsExactlyInAnyOrder("a", "b");
+      }
+    }
+    assertThat(prepare(writer(new SiblingLimits(2, 100)), held, write, Context.EMPTY, 0, NOW - 1))
+        .isEqualTo(new NextVersion.TooMany(3, 6));
+    assertThat(assigned(held, write, Context.EMPTY, 0, NOW).siblings().versions()).hasSize(4);
   }
 
   @Test
