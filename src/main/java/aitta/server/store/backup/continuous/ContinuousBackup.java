@@ -243,7 +243,7 @@ public final class ContinuousBackup implements AutoCloseable {
         IncrementFolder folder = folder(now.name());
         new IncrementCompaction(
                 folder, identity.ranges(), schedule.keep(), IncrementCompaction.DEFAULT_WIDTH)
-            .run(now.number(), clock.instant());
+            .run(now.number());
         compacted = now.number();
       } catch (BackupDamagedException e) {
         damage.set(e);

@@ -19,13 +19,22 @@ import java.util.stream.Collectors;
  * The file holds the changes made after backup {@code from}, up to and including backup {@code to}.
  * A file with {@code from == 0} holds all data and is called a base.
  *
- * @param until the time of backup {@code to}, according to the node's clock. The file contains no
+ * @param named the time in the file's name, which the node's clock showed at backup {@code to}
+ * @param until the same time, unless the {@link Timeline} has corrected it. The file contains no
  *     write made after that time
  */
-record Increment(long from, long to, Instant until) {
+record Increment(long from, long to, Instant named, Instant until) {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'").withZone(ZoneOffset.UTC);
   private static final Pattern NAME = Pattern.compile("([0-9]{10})-([0-9]{10})-([0-9T.]+Z)\\.zst");
+
+  Increment(long from, long to, Instant named) {
+    this(from, to, named, named);
+  }
+
+  Increment at(Instant corrected) {
+    return new Increment(from, to, named, corrected);
+  }
 
   /** Parses a file name. The result is empty if the name is not that of an incremental backup. */
   static Optional<Increment> parse(String fileName) {
@@ -51,7 +60,7 @@ record Increment(long from, long to, Instant until) {
   }
 
   String fileName() {
-    return "%010d-%010d-%s.zst".formatted(from, to, TIME.format(until));
+    return "%010d-%010d-%s.zst".formatted(from, to, TIME.format(named));
   }
 
   /**
@@ -81,5 +90,19 @@ record Increment(long from, long to, Instant until) {
 
   static Map<Long, List<Increment>> byStart(Collection<Increment> all) {
     return all.stream().collect(Collectors.groupingBy(Increment::from));
+  }
+
+  /** Compares the files, because a corrected time depends on the other files in the folder. */
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Increment that
+        && from == that.from
+        && to == that.to
+        && named.equals(that.named);
+  }
+
+  @Override
+  public int hashCode() {
+    return Long.hashCode(to);
   }
 }

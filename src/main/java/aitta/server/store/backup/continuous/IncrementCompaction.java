@@ -14,7 +14,7 @@ import java.util.Set;
 /**
  * Compacts the files of a continuous backup. It merges consecutive files, so that a restore has few
  * files to read. It also merges the files older than the retention period into a new base (a file
- * with all data). It reads only the backup folder.
+ * with all data). It reads only the backup folder, and no clock.
  *
  * @param keep the retention period: how far back a restore can go
  * @param width the number of files that are merged into one. Merging has two levels, so the largest
@@ -36,8 +36,8 @@ record IncrementCompaction(IncrementFolder folder, int ranges, Duration keep, in
    * @throws aitta.server.store.backup.format.BackupDamagedException if a file is damaged, in which
    *     case a new base is needed
    */
-  void run(long saved, Instant now) throws IOException {
-    List<Increment> some = next(complete(saved), now.minus(keep));
+  void run(long saved) throws IOException {
+    List<Increment> some = next(complete(saved));
     while (!some.isEmpty()) {
       Increment merged = merge(some);
       if (merged.from() == 0) {
@@ -50,7 +50,7 @@ record IncrementCompaction(IncrementFolder folder, int ranges, Duration keep, in
           }
         }
       }
-      some = next(complete(saved), now.minus(keep));
+      some = next(complete(saved));
     }
   }
 
@@ -63,7 +63,7 @@ record IncrementCompaction(IncrementFolder folder, int ranges, Duration keep, in
    * a run of consecutive incremental backups, or the base (the file with all data) followed by the
    * files older than the retention period.
    */
-  List<Increment> next(List<Increment> all, Instant kept) {
+  List<Increment> next(List<Increment> all) {
     Map<Long, List<Increment>> byStart = Increment.byStart(all);
     // Start at the newest base (file with all data). Several bases exist only if an older file was
     // damaged.
@@ -81,7 +81,7 @@ record IncrementCompaction(IncrementFolder folder, int ranges, Duration keep, in
         }
       }
     }
-    List<Increment> old = Increment.path(byStart, 0, Long.MAX_VALUE, kept);
+    List<Increment> old = Increment.path(byStart, 0, Long.MAX_VALUE, Timeline.olderThan(keep, all));
     if (old.size() < 2 || old.get(0).to() != base) {
       return List.of();
     }
@@ -91,7 +91,7 @@ record IncrementCompaction(IncrementFolder folder, int ranges, Duration keep, in
 
   private Increment merge(List<Increment> some) throws IOException {
     Increment last = some.get(some.size() - 1);
-    Increment merged = new Increment(some.get(0).from(), last.to(), last.until());
+    Increment merged = new Increment(some.get(0).from(), last.to(), last.named());
     try (IncrementChain chain = new IncrementChain(folder.path(), some)) {
       IncrementHeader header = chain.header(merged.fileName());
       Set<Integer> held = chain.held();

@@ -48,13 +48,14 @@ public record IncrementFolder(Path path) {
     Files.deleteIfExists(file(one));
   }
 
-  /** Lists all incremental backup files in the folder. */
+  /** Lists all incremental backup files in the folder, with corrected times. */
   List<Increment> list() throws IOException {
     try (Stream<Path> files = Files.list(path)) {
-      return files
-          .map(file -> Increment.parse(file.getFileName().toString()))
-          .flatMap(Optional::stream)
-          .toList();
+      return Timeline.corrected(
+          files
+              .map(file -> Increment.parse(file.getFileName().toString()))
+              .flatMap(Optional::stream)
+              .toList());
     }
   }
 

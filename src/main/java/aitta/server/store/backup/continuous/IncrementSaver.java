@@ -11,6 +11,7 @@ import aitta.server.store.backup.format.Manifest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -33,6 +34,12 @@ final class IncrementSaver {
    * the files that compaction has merged.
    */
   private static final int BACKUPS_PER_LISTING = 64;
+
+  /**
+   * The time after which a backup writes a file even if nothing has changed. The {@link Timeline}
+   * could otherwise not tell an idle period from a jump of the clock.
+   */
+  private static final Duration MAX_TIME_BETWEEN_FILES = Duration.ofHours(1);
 
   /** The node's replicas, as an incremental backup reads them. */
   interface Source {
@@ -233,9 +240,6 @@ final class IncrementSaver {
    * changes.
    */
   void save() throws IOException {
-    // If the clock moved back, write all data again. A restore selects files by time, so it could
-    // not use a file that depends on files with later times.
-    hasBase &= !clock.instant().isBefore(savedUntil);
     Map<Integer, SavedPosition> before = hasBase ? places : Map.of();
     Instant begun = clock.instant(); // The replicas contain every write before this time.
     List<LiveReplica> replicas = source.changed(before);
@@ -252,7 +256,7 @@ final class IncrementSaver {
           changes.add(change);
         }
       }
-      if (changes.isEmpty() && hasBase) {
+      if (changes.isEmpty() && hasBase && isSoonAfterLastFile(now)) {
         mark(begun);
         bytes = 0;
       } else {
@@ -266,6 +270,11 @@ final class IncrementSaver {
     } finally {
       replicas.forEach(LiveReplica::close);
     }
+  }
+
+  private boolean isSoonAfterLastFile(Instant now) {
+    Instant last = chain.get(chain.size() - 1).named();
+    return !now.isBefore(last) && now.isBefore(last.plus(MAX_TIME_BETWEEN_FILES));
   }
 
   /**

@@ -102,7 +102,7 @@ public final class NodeBackup {
     final String name;
     final ShareFolder folder;
     final String started;
-    volatile long deadlineMillis;
+    volatile long progressMillis;
     Set<TableId> tables = Set.of();
     boolean hints;
 
@@ -136,7 +136,8 @@ public final class NodeBackup {
    */
   public boolean isRunning() {
     Running now = running;
-    return now != null && clock.millis() <= now.deadlineMillis;
+    // A clock that was set back must not keep an abandoned backup running.
+    return now != null && Math.abs(now.progressMillis - clock.millis()) <= STALL_TIMEOUT_MILLIS;
   }
 
   /**
@@ -159,7 +160,7 @@ public final class NodeBackup {
             + identity.node()
             + "; choose another name";
       }
-      mine.deadlineMillis = clock.millis() + STALL_TIMEOUT_MILLIS;
+      mine.progressMillis = clock.millis();
       running = mine;
     }
     if (mine.folder.isFinished()) {
@@ -337,7 +338,7 @@ public final class NodeBackup {
     if (running != mine || !isRunning()) {
       throw notRunning(mine.name);
     }
-    mine.deadlineMillis = clock.millis() + STALL_TIMEOUT_MILLIS;
+    mine.progressMillis = clock.millis();
   }
 
   /** Marks the backup's folder as in use until {@link #leave} or {@link #finished} is called. */

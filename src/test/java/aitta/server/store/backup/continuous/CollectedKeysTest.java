@@ -105,7 +105,7 @@ class CollectedKeysTest {
     owner.saver(home, Clock.fixed(now, ZoneOffset.UTC)).save();
     assertThat(restored(home, SavedOwner.RANGE)).isEqualTo(owner.get(KEY).versions());
     IncrementFolder folder = new IncrementFolder(home.resolve("n0"));
-    new IncrementCompaction(folder, SavedNode.RANGES, Duration.ofMinutes(4), 2).run(++saves, now);
+    new IncrementCompaction(folder, SavedNode.RANGES, Duration.ofMinutes(4), 2).run(++saves);
     assertThat(restored(home, SavedOwner.RANGE)).isEqualTo(owner.get(KEY).versions());
   }
 

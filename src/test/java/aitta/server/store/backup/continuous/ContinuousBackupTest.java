@@ -227,7 +227,7 @@ class ContinuousBackupTest {
     passes(Duration.ofMinutes(1));
     assertThat(backup.report("shop").detail()).isNull();
     assertThat(new IncrementFolder(home.resolve("b/shop/n1")).span())
-        .isEqualTo(new TimeSpan(now.minus(Duration.ofMinutes(6)), now));
+        .isEqualTo(new TimeSpan(now.minus(Duration.ofMinutes(7)), now));
   }
 
   @Test

@@ -165,16 +165,15 @@ class IncrementFilesTest {
     Duration keep = Duration.ofMinutes(7);
     for (int i = 3; i < 14; i++) {
       save("key-" + i);
-      new IncrementCompaction(files, SavedNode.RANGES, keep, 3)
-          .run(minutes, START.plusSeconds(60 * i));
+      new IncrementCompaction(files, SavedNode.RANGES, keep, 3).run(minutes);
     }
     assertThat(files.list().stream().map(one -> one.from() + "-" + one.to()).sorted())
         .containsExactly(
-            "0-7", "10-11", "11-12", "12-13", "13-14", "6-9", "7-8", "8-9", "9-10", "9-12");
-    for (int i = 6; i < 14; i++) {
+            "0-6", "10-11", "11-12", "12-13", "13-14", "6-7", "6-9", "7-8", "8-9", "9-10", "9-12");
+    for (int i = 5; i < 14; i++) {
       assertThat(keys(START.plusSeconds(60 * i + 1))).hasSize(i + 1);
     }
-    assertThatThrownBy(() -> keys(START.plusSeconds(60 * 5))).hasMessageContaining("nothing was");
+    assertThatThrownBy(() -> keys(START.plusSeconds(60 * 4))).hasMessageContaining("nothing was");
   }
 
   @Test

@@ -213,8 +213,7 @@ class IncrementTest {
     saved.set(i, now);
     moments.put(savers.get(i).savedUntil(), live());
     IncrementFolder folder = new IncrementFolder(home.resolve("n" + i));
-    new IncrementCompaction(folder, SavedNode.RANGES, KEEP, 4)
-        .run(savers.get(i).number(), time.now);
+    new IncrementCompaction(folder, SavedNode.RANGES, KEEP, 4).run(savers.get(i).number());
   }
 
   private Map<Key, List<Version>> live() {

@@ -160,7 +160,7 @@ class StrongIncrementTest {
         new IncrementSaver(folder, new StoredReplicas(node, identity, "b"), clock);
     saver.save();
     new IncrementCompaction(folder, SavedNode.RANGES, Duration.ofMinutes(25), 3)
-        .run(saver.number(), now);
+        .run(saver.number());
   }
 
   private Map<Key, String> restored(Instant at) throws IOException {
