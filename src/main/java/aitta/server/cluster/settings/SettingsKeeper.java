@@ -250,7 +250,10 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
       message.replyTo().tell(StatusReply.success(Map.of()));
       return;
     }
-    long last = Math.max(lastTimestamp, table.timestamp(scope));
+    // A timestamp that this node drew from a wrong clock must not spread to other scopes.
+    long last =
+        HybridTime.observe(
+            table.timestamp(scope), lastTimestamp, clock.millis(), maxSkew.toMillis());
     SettingsTable before = table;
     SettingsTable after =
         table.with(scope, message.changes(), HybridTime.next(last, clock.millis()));

@@ -48,8 +48,10 @@ public record HintSetup(
    *     current time minus the tombstone grace period
    */
   public record Outdated(boolean isCopied, LongSupplier beforeMillis) {
-    boolean includes(Hint hint) {
-      return hint.sinceMillis() < beforeMillis.getAsLong();
+    /** A hint that is dated far ahead is outdated too, because its age is unknown. */
+    boolean includes(Hint hint, NodeClock clock) {
+      return hint.sinceMillis() < beforeMillis.getAsLong()
+          || hint.sinceMillis() > clock.horizonMillis();
     }
   }
 }

@@ -345,7 +345,7 @@ public final class HintStore
         new byte[0],
         null,
         (id, hint, bytes) -> {
-          if (setup.outdated().includes(hint)) {
+          if (setup.outdated().includes(hint, setup.clock())) {
             pending.delete(id, hint, hint.siblings().digest());
           }
           return true;

@@ -471,7 +471,7 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
               e.getMessage());
     }
     int found = hints.size();
-    if (hints.removeIf(old -> setup.outdated().includes(old.hint()))) {
+    if (hints.removeIf(old -> setup.outdated().includes(old.hint(), setup.clock()))) {
       getContext()
           .getLog()
           .warn(

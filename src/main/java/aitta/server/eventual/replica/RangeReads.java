@@ -5,6 +5,7 @@ import aitta.core.merkle.MerkleTree;
 import aitta.core.model.Key;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
+import aitta.core.version.Version;
 import aitta.server.cluster.peer.Chunk;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
@@ -20,6 +21,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the requests of anti-entropy and tombstone garbage collection from a replica's Merkle tree
@@ -39,6 +41,30 @@ public record RangeReads(TableId table, RowStore store, MerkleTree tree) {
    * list of keys fits into one message.
    */
   private static final long MAX_DEAD_KEY_BYTES = Chunk.BYTES / 2;
+
+  /**
+   * The dates at which versions may be garbage-collected, in ms since 1970.
+   *
+   * @param before a version that was deleted or expired by this time has had its grace period
+   * @param horizon a tombstone with a later date is one of the {@link MisdatedTombstones}
+   */
+  record DeadDates(long before, long horizon) {
+    boolean includeAllOf(Siblings held) {
+      return !held.isEmpty() && held.versions().stream().allMatch(this::include);
+    }
+
+    private boolean include(Version version) {
+      long written = version.lastModifiedMillis();
+      return version.deleted() ? written <= before || written > horizon : !version.isLive(before);
+    }
+  }
+
+  /**
+   * The keys found in one page of the index of deleted and expiring keys.
+   *
+   * @param next the first index row of the next page, or null after the last page
+   */
+  record DeadPage(List<DeadKey> keys, byte @Nullable [] next) {}
 
   /**
    * Compares a peer's Merkle root with the local one. If the roots differ, the response includes
@@ -171,24 +197,20 @@ public record RangeReads(TableId table, RowStore store, MerkleTree tree) {
   /**
    * Decides which keys of a proposed round of tombstone garbage collection may be removed. A key is
    * approved if this replica has exactly the proposed versions and no pending write to the key.
-   *
-   * @param deadBefore every version must have been deleted or have expired by this time, in ms on
-   *     this node's clock
    */
   RangeMessage.Approved approve(
-      RangeMessage.ApproveCollection approve, long deadBefore, Predicate<Key> isPending) {
+      RangeMessage.ApproveCollection approve, DeadDates dates, Predicate<Key> isPending) {
     List<DeadKey> keys = approve.keys();
     return new RangeMessage.Approved(
         approve.id(),
         IntStream.range(0, keys.size())
-            .filter(i -> !isPending.test(keys.get(i).key()) && isDead(keys.get(i), deadBefore))
+            .filter(i -> !isPending.test(keys.get(i).key()) && isDead(keys.get(i), dates))
             .toArray());
   }
 
-  private boolean isDead(DeadKey dead, long before) {
+  private boolean isDead(DeadKey dead, DeadDates dates) {
     Siblings held = stored(RowNames.of(dead.key()));
-    long from = KeyIndex.deadFrom(held);
-    return from != KeyIndex.NEVER && from <= before && held.digest().equals(dead.digest());
+    return dates.includeAllOf(held) && held.digest().equals(dead.digest());
   }
 
   /**
@@ -197,27 +219,45 @@ public record RangeReads(TableId table, RowStore store, MerkleTree tree) {
    * included even if it exceeds these size limits.
    */
   public List<DeadKey> deadKeys(long before, int max) {
-    if (before < 0) {
-      return List.of();
-    }
+    return before < 0
+        ? List.of()
+        : deadPage(RowNames.deadKeys(), RowNames.dead(before, NONE), max, held -> true).keys();
+  }
+
+  /**
+   * Searches one page of the index for deleted keys that are dated beyond the horizon.
+   *
+   * @param from the first index row of the page, or null for the first page
+   */
+  DeadPage misdatedKeys(byte @Nullable [] from, DeadDates dates, int max) {
+    return deadPage(
+        from == null ? RowNames.dead(dates.horizon(), NONE) : from,
+        RowNames.endOf(RowNames.deadKeys()),
+        max,
+        dates::includeAllOf);
+  }
+
+  private DeadPage deadPage(byte[] from, byte[] to, int max, Predicate<Siblings> wanted) {
     List<DeadKey> dead = new ArrayList<>();
     long readBytes = 0;
     long keyBytes = 0;
-    try (RowScan scan = store.scan(table, RowNames.deadKeys(), RowNames.dead(before, NONE))) {
-      while (dead.size() < max
-          && readBytes < MAX_DEAD_READ_BYTES
-          && keyBytes < MAX_DEAD_KEY_BYTES
-          && scan.next()) {
+    try (RowScan scan = store.scan(table, from, to)) {
+      for (int read = 0; scan.next(); read++) {
+        if (read == max || readBytes >= MAX_DEAD_READ_BYTES || keyBytes >= MAX_DEAD_KEY_BYTES) {
+          return new DeadPage(dead, scan.row());
+        }
         byte[] row = RowNames.keyRowOfDead(scan.row());
         byte[] value = store.get(table, row);
         Siblings held = decode(value);
-        dead.add(new DeadKey(RowNames.keyOf(row), held.digest()));
+        if (wanted.test(held)) {
+          dead.add(new DeadKey(RowNames.keyOf(row), held.digest()));
+        }
         int bytes = value == null ? 0 : value.length;
         readBytes += bytes;
         // This is an upper bound for the size of the digest.
         keyBytes += row.length + bytes - held.valueBytes();
       }
     }
-    return dead;
+    return new DeadPage(dead, null);
   }
 }

@@ -36,6 +36,7 @@ final class RangeRequests {
   private final ChangeFeed feed;
   private final ActorRef<RangeReplica.Report> parent;
   private final RangeReads reads;
+  private final MisdatedTombstones misdated;
   private long collections;
   private long skippedCollections;
 
@@ -62,6 +63,7 @@ final class RangeRequests {
     this.feed = feed;
     this.parent = parent;
     this.reads = new RangeReads(table.id(), setup.store(), table.tree());
+    this.misdated = new MisdatedTombstones(reads, setup.clock(), setup.grace());
     this.collections = collections;
     this.skippedCollections = collections;
   }
@@ -180,14 +182,17 @@ final class RangeRequests {
 
   /**
    * Lists keys that were deleted or expired longer ago than the grace period; see {@link
-   * RangeReads#deadKeys}.
+   * RangeReads#deadKeys} and {@link MisdatedTombstones}.
    */
   List<DeadKey> deadKeys(int max) {
-    return reads.deadKeys(deadBefore(), max);
+    RangeReads.DeadDates dates = deadDates();
+    List<DeadKey> due = misdated.next(dates, max);
+    return due.isEmpty() ? reads.deadKeys(dates.before(), max) : due;
   }
 
-  private long deadBefore() {
-    return setup.clock().millis() - setup.grace().toMillis();
+  private RangeReads.DeadDates deadDates() {
+    return new RangeReads.DeadDates(
+        setup.clock().millis() - setup.grace().toMillis(), setup.clock().horizonMillis());
   }
 
   private PeerResponse approve(RangeMessage.ApproveCollection approve) {
@@ -201,7 +206,7 @@ final class RangeRequests {
       return refusal;
     }
     return approve.number() == collections + 1
-        ? reads.approve(approve, deadBefore(), pending::contains)
+        ? reads.approve(approve, deadDates(), pending::contains)
         : otherCollections(approve.id());
   }
 

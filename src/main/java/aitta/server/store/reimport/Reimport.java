@@ -188,7 +188,8 @@ final class Reimport {
               one.siblings(),
               collections.getOrDefault(range, 0L),
               known.collections(),
-              setup.keptSinceMillis().getAsLong());
+              setup.keptSinceMillis().getAsLong(),
+              shared.clock().horizonMillis());
       if (offer == ReimportDecision.WANTED) {
         wanted.add(new RestoreBatch.Entry(one.key(), held));
       } else if (offer == ReimportDecision.UNPROVEN) {

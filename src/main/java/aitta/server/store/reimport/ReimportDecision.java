@@ -1,6 +1,5 @@
 package aitta.server.store.reimport;
 
-import aitta.core.version.HybridTime;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import java.util.List;
@@ -35,9 +34,15 @@ enum ReimportDecision {
    * @param collections the same number for the current owner; it must be fetched after {@code
    *     known}
    * @param keptSinceMillis all tombstones written after this time still exist
+   * @param horizonMillis a version with a later date has an unknown age, because a clock was wrong
    */
   static ReimportDecision of(
-      Siblings held, Siblings known, long oldCollections, long collections, long keptSinceMillis) {
+      Siblings held,
+      Siblings known,
+      long oldCollections,
+      long collections,
+      long keptSinceMillis,
+      long horizonMillis) {
     if (held.isEmpty() || known.digest().includes(held.digest())) {
       return KNOWN;
     }
@@ -47,7 +52,8 @@ enum ReimportDecision {
             .toList();
     boolean isYoung =
         missing.stream()
-            .allMatch(version -> HybridTime.millis(version.timestamp()) > keptSinceMillis);
+            .map(Version::lastModifiedMillis)
+            .allMatch(millis -> millis > keptSinceMillis && millis <= horizonMillis);
     return isYoung || oldCollections == collections ? WANTED : UNPROVEN;
   }
 }

@@ -63,6 +63,14 @@ public final class NodeClock {
   }
 
   /**
+   * Returns the latest time, in ms since 1970, that a clock within the allowed skew can show now. A
+   * later date comes from a wrong clock, so it says nothing about the age of the dated data.
+   */
+  public long horizonMillis() {
+    return millis() + maxAheadMillis;
+  }
+
+  /**
    * Returns how far the hybrid clock is ahead of the wall clock. A large value means that some
    * node's clock is wrong.
    */

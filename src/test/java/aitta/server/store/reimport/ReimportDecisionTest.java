@@ -18,6 +18,7 @@ class ReimportDecisionTest {
   private static final long OTHER = 2;
   private static final long THIRD = 3;
   private static final long KEPT_SINCE = 1_000_000;
+  private static final long HORIZON = 2_000_000;
   private static final long OLD = KEPT_SINCE - 10;
   private static final long YOUNG = KEPT_SINCE + 10;
 
@@ -37,7 +38,7 @@ class ReimportDecisionTest {
 
   private static ReimportDecision offer(
       Siblings held, Siblings known, long oldCollections, long collections) {
-    return ReimportDecision.of(held, known, oldCollections, collections, KEPT_SINCE);
+    return ReimportDecision.of(held, known, oldCollections, collections, KEPT_SINCE, HORIZON);
   }
 
   @Test
@@ -86,5 +87,11 @@ class ReimportDecisionTest {
     Siblings gone = deleted(old, new Dot(CUT_OFF, 1), OLD);
     assertThat(offer(gone, old, 3, 4)).isEqualTo(ReimportDecision.WANTED);
     assertThat(offer(gone, Siblings.EMPTY, 3, 4)).isEqualTo(ReimportDecision.WANTED);
+  }
+
+  @Test
+  void versionThatIsDatedFarAheadDoesNotCountAsYoung() {
+    Siblings misdated = written(Siblings.EMPTY, new Dot(OTHER, 1), HORIZON + 1);
+    assertThat(offer(misdated, Siblings.EMPTY, 3, 4)).isEqualTo(ReimportDecision.UNPROVEN);
   }
 }

@@ -10,6 +10,7 @@ import aitta.core.model.Key;
 import aitta.core.ring.AcceptorState;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Dot;
+import aitta.core.version.HybridTime;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import aitta.server.cluster.peer.message.PeerMessage;
@@ -240,6 +241,20 @@ class WholeRangeTest extends ReplicaFixture {
     assertThat(last.keys()).isEqualTo(dead);
     // Applying the same round of garbage collection again succeeds.
     assertThat(apply(1, dead)).isInstanceOf(PeerMessage.Stored.class);
+  }
+
+  @Test
+  void tombstoneThatIsDatedYearsAheadIsGarbageCollected() {
+    long future = System.currentTimeMillis() + Duration.ofDays(3000).toMillis();
+    Version tombstone = Version.tombstone(new Dot(PEER, 1), HybridTime.ofMillis(future), false);
+    get(replica.store(KEY, Siblings.of(tombstone)));
+    Key live = Key.of("bucket", "live");
+    get(replica.assign(Writes.until(Writes.put(live, "v"), future)).stored());
+    List<DeadKey> dead = awaitDead();
+    assertThat(dead).extracting(DeadKey::key).containsExactly(KEY);
+    assertThat(approve(1, dead).held()).containsExactly(0);
+    assertThat(approve(1, List.of(new DeadKey(live, replica.fetch(live).digest()))).held())
+        .isEmpty();
   }
 
   @Test
@@ -497,8 +512,7 @@ class WholeRangeTest extends ReplicaFixture {
 
   /** Waits until the replica offers keys for tombstone garbage collection, and returns them. */
   private List<DeadKey> awaitDead() {
-    await().until(() -> !dead().isEmpty());
-    return dead();
+    return await().until(this::dead, dead -> !dead.isEmpty());
   }
 
   private RangeMessage.Approved approve(long number, List<DeadKey> keys) {
