@@ -47,7 +47,7 @@ public final class KeyExplainer {
     }
     Route route = routes.of(key);
     int millis = (int) timeout.toMillis();
-    long expiryMillis = bucket.expiryMillis(System.currentTimeMillis());
+    long expiryMillis = bucket.expiryMillis(peers.clusterClock().millis());
     return (bucket.strong()
             ? strong.of(route, key, millis)
             : Explanation.of(peers, route, key, millis))

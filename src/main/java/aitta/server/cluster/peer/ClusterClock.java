@@ -19,13 +19,10 @@ import java.util.concurrent.TimeUnit;
  * Nodes of release 1.0.0 send no readings. This class is thread-safe.
  */
 public final class ClusterClock {
-  /** Clocks that differ by at most this much are considered to agree. */
-  public static final long AGREEMENT_MILLIS = 250;
-
   /** The longest time for which a clock that has jumped waits for newer readings of the others. */
   private static final long SETTLE_MILLIS = 5_000;
 
-  /** A peer that has been silent for longer does not count in {@link #millis()}. */
+  /** A peer that has been silent for longer does not count in {@link NodeClock#millis}. */
   private static final long SILENT_MILLIS = 60_000;
 
   private static final long NEVER = Long.MIN_VALUE;
@@ -38,7 +35,7 @@ public final class ClusterClock {
    */
   private record Reading(long aheadMillis, long takenAtMillis, long jumpedAtMillis) {
     Reading followedBy(Reading next) {
-      boolean hasJumped = Math.abs(next.aheadMillis - aheadMillis) > AGREEMENT_MILLIS;
+      boolean hasJumped = Math.abs(next.aheadMillis - aheadMillis) > NodeClock.AGREEMENT_MILLIS;
       return new Reading(
           next.aheadMillis, next.takenAtMillis, hasJumped ? next.takenAtMillis : jumpedAtMillis);
     }
@@ -55,7 +52,7 @@ public final class ClusterClock {
 
   /** Reads this node's own wall clock, in epoch milliseconds. */
   public long ownMillis() {
-    long millis = clock.millis();
+    long millis = clock.ownMillis();
     record(self, millis);
     return millis;
   }
@@ -68,8 +65,10 @@ public final class ClusterClock {
    *     is no other
    */
   public void received(NodeId peer, long wallMillis, long lateMillis) {
-    if (wallMillis != 0 && (lateMillis <= AGREEMENT_MILLIS || !readings.containsKey(peer))) {
+    if (wallMillis != 0
+        && (lateMillis <= NodeClock.AGREEMENT_MILLIS || !readings.containsKey(peer))) {
       record(peer, wallMillis);
+      publish();
     }
   }
 
@@ -78,16 +77,21 @@ public final class ClusterClock {
     readings.merge(node, new Reading(wallMillis - now, now, NEVER), Reading::followedBy);
   }
 
+  /** Lets the node's clock follow the peers that are in contact with this node. */
+  private synchronized void publish() {
+    long now = monotonicMillis();
+    List<Reading> recent =
+        readings.entrySet().stream()
+            .filter(entry -> !entry.getKey().equals(self))
+            .map(Map.Entry::getValue)
+            .filter(reading -> now - reading.takenAtMillis() <= SILENT_MILLIS)
+            .toList();
+    clock.follow(recent.stream().mapToLong(Reading::aheadMillis).toArray(), now + SILENT_MILLIS);
+  }
+
   /** Returns the time on which the nodes that are in contact with this node agree. */
   public long millis() {
-    long own = ownMillis();
-    long now = monotonicMillis();
-    long[] times =
-        readings.values().stream()
-            .filter(reading -> now - reading.takenAtMillis() <= SILENT_MILLIS)
-            .mapToLong(reading -> now + reading.aheadMillis())
-            .toArray();
-    return median(times, own, own);
+    return clock.millis();
   }
 
   /**
@@ -126,7 +130,7 @@ public final class ClusterClock {
     long low = times[(times.length - 1) / 2];
     long high = times[times.length / 2];
     long median = expected - low <= high - expected ? low : high;
-    return Math.abs(own - median) <= AGREEMENT_MILLIS ? own : median;
+    return Math.abs(own - median) <= NodeClock.AGREEMENT_MILLIS ? own : median;
   }
 
   private long monotonicMillis() {

@@ -84,7 +84,7 @@ final class ApiRoutes extends ApiDirectives {
       OpenFeeds openFeeds,
       Telemetry telemetry) {
     super(guard, store::notReadyBecause);
-    LongSupplier clock = System::currentTimeMillis;
+    LongSupplier clock = store::clusterMillis;
     fields = new FieldHandlers(store, settings, storeCall);
     objects = new ObjectHandlers(store, settings, bodies, storeCall, fields, clock);
     batches = new BatchHandlers(store, settings, bodies, storeCall, fields, clock);

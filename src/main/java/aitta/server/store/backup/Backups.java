@@ -20,6 +20,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -55,10 +58,11 @@ public final class Backups {
     this.settings = settings;
     this.control = control;
     this.intake = intake;
-    backup = new NodeBackup(root, identity, source, Clock.systemUTC());
+    InstantSource agreed = () -> Instant.ofEpochMilli(intake.peers().clusterClock().millis());
+    Clock clock = agreed.withZone(ZoneOffset.UTC);
+    backup = new NodeBackup(root, identity, source, clock);
     continuous =
-        new ContinuousBackup(
-            root, identity, settings.current()::backupSchedule, source, Clock.systemUTC());
+        new ContinuousBackup(root, identity, settings.current()::backupSchedule, source, clock);
     coordinator =
         new BackupCoordinator(
             control,
@@ -80,7 +84,7 @@ public final class Backups {
             continuous,
             settings.current()::backupSchedule,
             threads::submit,
-            Clock.systemUTC());
+            clock);
     control.on(BackupCatalog.TOPIC, document -> catalog.respond());
     control.on(RestoreIntake.SECRETS, document -> storeSecrets(system, keeper, document));
   }

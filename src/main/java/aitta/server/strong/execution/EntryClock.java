@@ -51,7 +51,7 @@ public final class EntryClock {
       millis = Math.max(millis, wall + offsetMillis);
     }
     long measured = millis - wall;
-    if (measured <= ClusterClock.AGREEMENT_MILLIS) {
+    if (measured <= NodeClock.AGREEMENT_MILLIS) {
       offsetMillis = 0;
     } else if (Math.abs(measured - offsetMillis) > MIN_STEP_MILLIS) {
       offsetMillis = measured;

@@ -2,6 +2,8 @@ package aitta.server.support.clock;
 
 import aitta.core.version.HybridTime;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
@@ -10,11 +12,24 @@ import java.util.function.LongSupplier;
  * thread-safe.
  */
 public final class NodeClock {
+  /** Clocks that differ by at most this much are considered to agree. */
+  public static final long AGREEMENT_MILLIS = 250;
+
+  /** The arguments of {@link #follow}, with the readings in ascending order. */
+  private record PeerClocks(long[] aheadMillis, long untilMillis) {
+    /** Of the two middle clocks of an even number, returns the one closer to {@code own}. */
+    long medianWith(long own) {
+      int half = aheadMillis.length / 2;
+      return Math.max(aheadMillis[half - 1], Math.min(own, aheadMillis[aheadMillis.length - half]));
+    }
+  }
+
   private final LongSupplier wallMillis;
   private final LongSupplier monotonicNanos;
   private final long maxAheadMillis;
   private final AtomicLong hybrid = new AtomicLong();
   private final AtomicLong notAdopted = new AtomicLong();
+  private volatile PeerClocks peers = new PeerClocks(new long[0], 0);
 
   /**
    * Creates a clock from the given time sources.
@@ -32,9 +47,34 @@ public final class NodeClock {
     return new NodeClock(System::currentTimeMillis, BootClock.OF_THIS_MACHINE, maxAhead);
   }
 
-  /** Returns the wall-clock time in milliseconds since the Unix epoch. */
+  /**
+   * Returns the wall-clock time on which most nodes agree, in milliseconds since the Unix epoch.
+   * That is the median of the clocks that this node {@linkplain #follow follows} and its own.
+   */
   public long millis() {
+    long own = ownMillis();
+    PeerClocks known = peers;
+    if (known.aheadMillis().length < 2) {
+      return own;
+    }
+    long now = TimeUnit.NANOSECONDS.toMillis(nanos());
+    long median = now > known.untilMillis() ? own : now + known.medianWith(own - now);
+    return Math.abs(own - median) <= AGREEMENT_MILLIS ? own : median;
+  }
+
+  /** Reads this machine's wall clock, in milliseconds since the Unix epoch. */
+  public long ownMillis() {
     return wallMillis.getAsLong();
+  }
+
+  /**
+   * Sets the readings of the other nodes' clocks, which can outvote this node's clock.
+   *
+   * @param aheadMillis each node's wall clock minus this node's monotonic clock
+   * @param untilMillis the time on the monotonic clock after which the readings are ignored
+   */
+  public void follow(long[] aheadMillis, long untilMillis) {
+    peers = new PeerClocks(Arrays.stream(aheadMillis).sorted().toArray(), untilMillis);
   }
 
   /**
@@ -71,11 +111,19 @@ public final class NodeClock {
   }
 
   /**
-   * Returns how far the hybrid clock is ahead of the wall clock. A large value means that some
-   * node's clock is wrong.
+   * Returns how far the hybrid clock or another node's clock is ahead of this machine's wall clock.
+   * A large value means that some node's clock is wrong.
    */
   public long aheadMillis() {
-    return Math.max(0, HybridTime.millis(hybrid()) - millis());
+    PeerClocks known = peers;
+    long now = TimeUnit.NANOSECONDS.toMillis(nanos());
+    long highest = HybridTime.millis(hybrid());
+    if (now <= known.untilMillis()) {
+      for (long ahead : known.aheadMillis()) {
+        highest = Math.max(highest, now + ahead);
+      }
+    }
+    return Math.max(0, highest - ownMillis());
   }
 
   /**
