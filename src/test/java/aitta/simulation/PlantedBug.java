@@ -400,7 +400,7 @@ enum PlantedBug implements Supplier<BugHooks> {
    * A tombstone is garbage-collected only because it is old, without checking that every owner has
    * it.
    */
-  COLLECTED_BY_AGE(TombstoneBugs::collectedByAge, Check.COPIES_KEPT, "deletes:1986"),
+  COLLECTED_BY_AGE(TombstoneBugs::collectedByAge, Check.COPIES_KEPT, "deletes:58757"),
   /** A tombstone is garbage-collected although a node still stores a hint for the same key. */
   COLLECTION_IGNORES_HINTS(
       TombstoneBugs::collectionIgnoresHints,
