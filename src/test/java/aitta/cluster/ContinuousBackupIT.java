@@ -103,6 +103,7 @@ class ContinuousBackupIT {
    * all data.
    */
   private void checkBackupWhileANodeJoins(TestCluster cluster, Random random) throws IOException {
+    cluster.allowGrowth();
     Path saved = cluster.home().resolve("backups").resolve("grows");
     CommandLineRun aitta = new CommandLineRun(cluster.node(0).url());
     assertThat(aitta.run("backup grows --every 2s --progress none")).as(aitta.err()).isZero();

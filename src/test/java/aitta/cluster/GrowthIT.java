@@ -36,6 +36,7 @@ class GrowthIT {
     for (int i = 0; i < KEYS; i++) {
       cluster.client(0).put(path(i), value(i)).expect(204);
     }
+    cluster.allowGrowth();
     TestNode first = cluster.node(0);
     TestNode second = cluster.addNode("n2");
     second.env().put("AITTA_ZONE", "north");

@@ -181,6 +181,14 @@ final class TestCluster implements AutoCloseable {
     return node;
   }
 
+  /** Restarts the node of a single-node cluster with the setting that lets other nodes join it. */
+  void allowGrowth() {
+    TestNode only = nodes.get(0);
+    only.term();
+    only.env().put("AITTA_INITIAL_NODES", "0");
+    only.startAndAwaitReady();
+  }
+
   private List<String> command(int index) {
     List<String> command = new ArrayList<>();
     if (network != null) {

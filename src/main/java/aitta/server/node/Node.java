@@ -10,6 +10,7 @@ import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.join.JoinTimeouts;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.ExitReason;
+import aitta.server.cluster.membership.view.Founders;
 import aitta.server.cluster.membership.view.LocalNode;
 import aitta.server.cluster.membership.view.Readiness;
 import aitta.server.cluster.membership.view.RestartHistory;
@@ -141,7 +142,7 @@ public final class Node extends AbstractBehavior<Node.Command> {
     ActorRef<RingBootstrap.Command> bootstrap =
         context.spawn(
             RingBootstrap.create(
-                self, wiring.settings().cluster().initialNodes(), directory, membership, keeper),
+                self, Founders.of(wiring.settings().cluster()), directory, membership, keeper),
             RingBootstrap.NAME,
             DispatcherSelector.blocking());
     BucketSnapshot snapshot = new BucketSnapshot();

@@ -4,12 +4,14 @@ import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Ring;
 import aitta.server.cluster.NodeContext;
+import aitta.server.cluster.membership.AddressForwarder;
 import aitta.server.cluster.membership.directory.ConfigCompatibility;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.directory.MemberRoles;
 import aitta.server.cluster.membership.join.JoinTimeouts;
 import aitta.server.cluster.membership.view.Addresses;
 import aitta.server.cluster.membership.view.ExitReason;
+import aitta.server.cluster.membership.view.Founders;
 import aitta.server.cluster.membership.view.LocalNode;
 import aitta.server.cluster.membership.view.RestartHistory;
 import aitta.server.persistence.state.table.StorageException;
@@ -38,7 +40,6 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.remote.RemoteTransportException;
-import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -134,6 +135,10 @@ public final class NodeLoop {
       if (directory.hasLeft()) {
         return alreadyLeft();
       }
+      Optional<String> secondCluster = directory.secondCluster();
+      if (secondCluster.isPresent()) {
+        return inSecondCluster(secondCluster.get());
+      }
       requireReadableMetadata();
       requireMatchingRing();
       orphanIfRemoved(false);
@@ -160,6 +165,10 @@ public final class NodeLoop {
       if (reason.equals(ExitReason.left())) {
         directory.markLeft();
       }
+      if (reason instanceof ExitReason.SecondCluster) {
+        directory.markSecondCluster(reason.reason());
+        return inSecondCluster(reason.reason());
+      }
       return reason instanceof ExitReason.Exit exit ? exit : (ExitReason.Exit) stopRequested.join();
     } catch (IOException | UncheckedIOException | StorageException e) {
       return new ExitReason.Exit(1, "cannot use the data directory: " + e.getMessage());
@@ -180,6 +189,18 @@ public final class NodeLoop {
             + " file "
             + directory.path().resolve(DataDirectory.LEFT)
             + " and start it again");
+  }
+
+  /**
+   * Returns the result of running a node that another cluster counts as a member. The finding is
+   * stored, because a supervisor would otherwise restart the node and let it serve again.
+   */
+  private ExitReason.Exit inSecondCluster(String explanation) {
+    return new ExitReason.Exit(
+        1,
+        explanation
+            + ". To keep this node's data instead, stop the other cluster for good and delete the file "
+            + directory.path().resolve(DataDirectory.SECOND_CLUSTER));
   }
 
   /**
@@ -288,7 +309,9 @@ public final class NodeLoop {
             directory.nextStart(),
             directory.ring().map(Ring::id).orElse(""),
             directory.id(),
-            FeatureLevel.NEWEST.number());
+            FeatureLevel.NEWEST.number(),
+            settings.cluster().port(),
+            Founders.of(settings.cluster()).isOnly(settings.cluster().address()));
     CompletableFuture<ExitReason> exitRequested = new CompletableFuture<>();
     Node.Wiring wiring =
         new Node.Wiring(
@@ -303,6 +326,8 @@ public final class NodeLoop {
     ActorSystem<Node.Command> system = open(wiring, roles, ports);
     port = Addresses.of(Cluster.get(system).selfMember().address()).port();
     onRefusal(system, exitRequested);
+    Optional<ActorSystem<Void>> forwarder =
+        port == roles.port() ? Optional.empty() : openForwarder(roles);
     ExitReason reason =
         (ExitReason)
             CompletableFuture.anyOf(
@@ -315,11 +340,31 @@ public final class NodeLoop {
                             done -> ExitReason.restart("the actor system terminated unexpectedly")))
                 .join();
     LOG.info("Stopping the actor system: {}", reason.reason());
-    close(
-        system,
-        crashed,
-        reason instanceof ExitReason.Exit ? TERMINATION_TIMEOUT : RESTART_TERMINATION_TIMEOUT);
+    Duration limit =
+        reason instanceof ExitReason.Restart ? RESTART_TERMINATION_TIMEOUT : TERMINATION_TIMEOUT;
+    forwarder.ifPresent(ActorSystem::terminate);
+    close(system, crashed, limit);
+    forwarder.ifPresent(second -> awaitTermination(second, limit));
     return reason;
+  }
+
+  /** Listens on the configured port while the node runs on a fallback port. */
+  private Optional<ActorSystem<Void>> openForwarder(MemberRoles roles) {
+    try {
+      return Optional.of(
+          ActorSystem.create(
+              AddressForwarder.create(
+                  probe -> context.ifPresent(node -> node.membership().tell(probe))),
+              Addresses.SYSTEM,
+              setup(SystemConfig.ofForwarder(settings, roles))));
+    } catch (RemoteTransportException e) {
+      LOG.warn(
+          "Cannot listen on the configured port {}, so nodes that know only that port"
+              + " cannot find this node. Free the port and restart the node: {}",
+          roles.port(),
+          e.getMessage());
+      return Optional.empty();
+    }
   }
 
   /**
@@ -380,16 +425,20 @@ public final class NodeLoop {
   }
 
   private ActorSystemSetup setup(Part dataPlane, MemberRoles roles, int candidate) {
-    Config config = SystemConfig.of(settings, roles, candidate, dataPlane.pekkoSettings());
-    ActorSystemSetup setup = ActorSystemSetup.create(BootstrapSetup.create(config));
-    if (parts.peers().isPresent()) {
-      SSLEngineProvider peers = parts.peers().get();
-      setup = setup.withSetup(SSLEngineProviderSetup.create(system -> peers));
-    }
+    ActorSystemSetup setup =
+        setup(SystemConfig.of(settings, roles, candidate, dataPlane.pekkoSettings()));
     for (Setup one : dataPlane.setups()) {
       setup = setup.withSetup(one);
     }
     return setup;
+  }
+
+  private ActorSystemSetup setup(Config config) {
+    ActorSystemSetup setup = ActorSystemSetup.create(BootstrapSetup.create(config));
+    return parts
+        .peers()
+        .map(peers -> setup.withSetup(SSLEngineProviderSetup.create(system -> peers)))
+        .orElse(setup);
   }
 
   private LocalNode self(ActorSystem<?> system, MemberRoles roles) {
@@ -430,8 +479,12 @@ public final class NodeLoop {
           STOP_TIMEOUT);
     }
     system.terminate();
+    awaitTermination(system, limit);
+  }
+
+  private static void awaitTermination(ActorSystem<?> system, Duration limit) {
     try {
-      terminated.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+      system.getWhenTerminated().toCompletableFuture().get(limit.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       LOG.warn("The actor system did not terminate within {}", limit);
     } catch (InterruptedException e) {

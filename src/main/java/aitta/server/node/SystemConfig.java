@@ -62,4 +62,18 @@ final class SystemConfig {
         .withFallback(ConfigFactory.defaultReference())
         .resolve();
   }
+
+  /**
+   * Returns the configuration for the actor system of an {@link
+   * aitta.server.cluster.membership.AddressForwarder}. The system does not log, because it also
+   * receives, and drops, the messages for an earlier member at its address.
+   */
+  static Config ofForwarder(Settings settings, MemberRoles roles) {
+    return ConfigFactory.parseMap(
+            Map.of(
+                "pekko.actor.provider", "remote",
+                "pekko.loglevel", "OFF",
+                "pekko.remote.artery.advanced.inbound-lanes", 1))
+        .withFallback(of(settings, roles, roles.port(), Map.of()));
+  }
 }

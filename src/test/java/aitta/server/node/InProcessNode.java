@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -32,9 +33,6 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * unless {@link #withData} supplies one.
  */
 public final class InProcessNode implements AutoCloseable {
-  private static final JoinTimeouts TIMES =
-      new JoinTimeouts(100, 1500, 500, 1500, 500, 4000, 5000, 2000, 20_000, 500);
-
   private static final String PEKKO =
       """
       pekko.cluster {
@@ -56,6 +54,7 @@ public final class InProcessNode implements AutoCloseable {
   private final Path home;
   private BiFunction<Settings, DataDirectory, Part> dataPlane = (settings, directory) -> NOTHING;
   private String config = PEKKO;
+  private long seedWaitMillis = 500;
   private NodeLoop loop;
   private volatile ActorSystem<?> system;
   private CompletableFuture<ExitReason.Exit> exit;
@@ -75,6 +74,14 @@ public final class InProcessNode implements AutoCloseable {
     return this;
   }
 
+  /**
+   * Sets how long the node listens for an existing cluster if it is the first seed and has no data.
+   */
+  InProcessNode listeningFor(Duration time) {
+    seedWaitMillis = time.toMillis();
+    return this;
+  }
+
   /** Gives the node a data plane and additional HOCON configuration. */
   InProcessNode withData(String config, BiFunction<Settings, DataDirectory, Part> dataPlane) {
     this.config = PEKKO + config;
@@ -85,6 +92,8 @@ public final class InProcessNode implements AutoCloseable {
   /** Starts the node. A node that has stopped can be started again. */
   InProcessNode start() {
     Settings settings = settings();
+    JoinTimeouts times =
+        new JoinTimeouts(100, 1500, seedWaitMillis, 1500, 500, 4000, 5000, 2000, 20_000, 500);
     exit = new CompletableFuture<>();
     CompletableFuture<NodeLoop> made = new CompletableFuture<>();
     Thread thread =
@@ -102,7 +111,7 @@ public final class InProcessNode implements AutoCloseable {
                         settings,
                         directory,
                         new Parts((s, d) -> new SystemKept(), dataPlane, credentials.peers()),
-                        TIMES);
+                        times);
                 made.complete(one);
                 ended = one.run();
               } catch (IOException | RuntimeException e) {

@@ -84,7 +84,9 @@ class IncompatibleNodeTest {
             1,
             "",
             "its-directory",
-            1);
+            1,
+            0,
+            false);
     Config config =
         ConfigFactory.parseString(difference)
             .withFallback(SystemConfig.of(settings, roles, 0, Map.of()));

@@ -2,10 +2,11 @@ package aitta.server.cluster.membership;
 
 import aitta.core.model.NodeId;
 import aitta.server.cluster.membership.directory.RingVote;
+import aitta.server.cluster.membership.view.Founders;
+import aitta.server.cluster.membership.view.ObservedMember;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 
 /**
  * The rules of the vote that creates a cluster's first ring. All members of the proposed ring must
@@ -59,15 +60,17 @@ public final class BootstrapVote {
   }
 
   /**
-   * Returns whether {@code self} should propose the first ring: enough nodes are present, none has
-   * a ring, and {@code self} has the lowest id.
+   * Returns whether these members may create a ring: they include all founders, and no ring is
+   * known to exist. The proposer and each voter check this against their own settings.
    *
-   * @param present the ids of all reachable members that are up, including {@code self}
-   * @param anyHasRing whether any of these members is known to have a ring
+   * @param present the members of the proposed ring, which are reachable and up
+   * @param ringExists whether any peer has reported a ring to this node
    */
-  public static boolean shouldPropose(
-      NodeId self, SortedSet<NodeId> present, boolean anyHasRing, int initialNodes) {
-    return !anyHasRing && present.size() >= initialNodes && present.first().equals(self);
+  public static boolean mayCreateRing(
+      Founders founders, Collection<ObservedMember> present, boolean ringExists) {
+    return !ringExists
+        && present.stream().allMatch(member -> member.roles().ring().isEmpty())
+        && founders.obstacle(present).isEmpty();
   }
 
   /** Returns whether all members have voted for the ring, which makes the decision final. */

@@ -11,6 +11,7 @@ import aitta.server.cluster.membership.join.SplitDetector;
 import aitta.server.cluster.membership.view.Addresses;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.ExitReason;
+import aitta.server.cluster.membership.view.Founders;
 import aitta.server.cluster.membership.view.LocalNode;
 import aitta.server.cluster.membership.view.MemberDirectory;
 import aitta.server.cluster.membership.view.NodeStatus;
@@ -24,6 +25,7 @@ import aitta.server.support.config.ClusterSettings;
 import aitta.server.support.config.HostPort;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -51,12 +53,19 @@ import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
 public final class Membership extends AbstractBehavior<Membership.Command> {
   public static final String NAME = "membership";
 
+  /** How many distinct problems with other nodes are remembered, so that each is logged once. */
+  private static final int MAX_LOGGED_PROBLEMS = 256;
+
   public sealed interface Command {}
 
   /**
    * Requests the status of a node. The response is a {@link StatusResponse} with the same nonce.
+   *
+   * @param missing the id of the member of the sender's ring that is configured at the probed
+   *     address and is not reachable, or empty.
    */
-  public record Probe(long nonce, NodeStatus from) implements Command, RemoteMessage {}
+  public record Probe(long nonce, NodeStatus from, String missing)
+      implements Command, RemoteMessage {}
 
   public record StatusResponse(long nonce, NodeStatus from) implements Command, RemoteMessage {}
 
@@ -116,6 +125,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   private final SplitDetector split;
   private final PeerProbes probes;
   private final Joiner joiner;
+  private final Founders founders;
+  private final Set<String> loggedProblems = new HashSet<>();
 
   private Optional<RingState> state;
   private List<byte[]> secrets;
@@ -166,10 +177,17 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     this.knownPeers = new PeerDirectory(self.node(), data.peers());
     this.views = new ViewPublisher(self, data, setup.board(), knownPeers);
     this.split = new SplitDetector(self.node(), settings.seeds());
-    this.probes =
-        new PeerProbes(context.getSystem(), self.at(), times, settings.seeds(), knownPeers);
+    this.probes = new PeerProbes(context.getSystem(), self, times, settings.seeds(), knownPeers);
     this.joiner = new Joiner(cluster, self.at(), context.getLog(), nowMillis());
     this.plan = JoinPlan.of(self, settings, state, claims, times);
+    this.founders = Founders.of(settings);
+    if (self.roles().foundsAlone() && RingState.membersOf(state).size() > 1) {
+      context
+          .getLog()
+          .warn(
+              "This node would create a second cluster if it lost its disk; restart it with"
+                  + " AITTA_INITIAL_NODES=0");
+    }
     subscribe();
     timers.startTimerWithFixedDelay(
         Tick.INSTANCE, Duration.ZERO, Duration.ofMillis(times.probeEvery()));
@@ -230,7 +248,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   private void join() {
     long now = nowMillis();
     Set<HostPort> candidates = probes.candidates();
-    probes.ask(candidates, status(), now);
+    probes.askAll(candidates, status(), now);
     JoinPlan.Step step =
         plan.next(
             new JoinPlan.Progress(
@@ -245,14 +263,31 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   private Behavior<Command> onProbe(Probe message) {
     NodeStatus from = message.from();
     NodeStatus own = status();
+    Optional<String> secondCluster = SplitDetector.secondCluster(own, from, message.missing());
+    if (secondCluster.isPresent()) {
+      // Do not respond, because the other cluster might then take itself for the mistaken one.
+      end(new ExitReason.SecondCluster(secondCluster.get()));
+      return this;
+    }
+    if (!message.missing().isEmpty() || from.ringMembers().contains(self.node())) {
+      noteRing(from);
+    }
     probes.answer(message, own);
     String refusal = JoinPlan.refusal(from, own);
     if (refusal.isEmpty()) {
       probes.addCandidate(from.at());
-    } else if (!from.joined()) {
+    } else if (!from.joined() && isNewProblem(from.node() + ": " + refusal)) {
       getContext().getLog().warn("Node {} at {} cannot join: {}", from.node(), from.at(), refusal);
     }
     return this;
+  }
+
+  /** Returns whether a problem has not been logged yet. A refused node asks many times a second. */
+  private boolean isNewProblem(String problem) {
+    if (loggedProblems.size() > MAX_LOGGED_PROBLEMS) {
+      loggedProblems.clear();
+    }
+    return loggedProblems.add(problem);
   }
 
   private Behavior<Command> onStatusResponse(StatusResponse message) {
@@ -265,7 +300,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         .ifPresent(duplicate -> probes.addCandidate(duplicate.at()));
     if (accepted.isPresent() && watch.isUp()) {
       watch.directory().provenOver(accepted.get()).forEach(this::down);
-      follow(split.onProbeResponse(status(), accepted.get()));
+      if (probes.isFromSplitCheck(message)) {
+        follow(split.onProbeResponse(status(), accepted.get()));
+      }
     }
     return this;
   }
@@ -294,7 +331,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     if (finding instanceof SplitDetector.GiveUp giveUp && setup.history().mayMerge(nowMillis())) {
       end(new ExitReason.Restart(ExitReason.Port.SAME, true, giveUp.reason()));
     } else if (finding instanceof SplitDetector.Foreign foreign) {
-      getContext().getLog().error("{}", foreign.reason());
+      if (isNewProblem(foreign.reason())) {
+        getContext().getLog().error("{}", foreign.reason());
+      }
       if (foreign.ends()) {
         end(ExitReason.failure(foreign.reason()));
       }
@@ -356,7 +395,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 watch.directory(),
                 state.isPresent(),
                 settled,
-                setup.settings().initialNodes(),
+                ringExists,
+                founders,
                 probes.candidates()));
   }
 

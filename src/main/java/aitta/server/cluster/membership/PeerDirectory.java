@@ -17,6 +17,8 @@ import aitta.server.cluster.membership.view.Peer;
 import aitta.server.cluster.membership.view.RingState;
 import aitta.server.support.config.HostPort;
 import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,7 @@ import java.util.TreeMap;
 final class PeerDirectory {
   private final NodeId self;
   private final Map<NodeId, KnownPeer> known = new TreeMap<>();
+  private final Set<NodeId> observed = new HashSet<>();
   private Set<NodeId> relayed = Set.of();
 
   PeerDirectory(NodeId self, List<KnownPeer> remembered) {
@@ -47,6 +50,7 @@ final class PeerDirectory {
                 : before.seen(member.roles(), member.at());
         changed |= !after.equals(before);
         known.put(member.node(), after);
+        observed.add(member.node());
       }
     }
     return changed;
@@ -59,6 +63,22 @@ final class PeerDirectory {
 
   List<KnownPeer> peers() {
     return List.copyOf(known.values());
+  }
+
+  /**
+   * Returns the ring members whose configured address is known to be current, by that address. An
+   * address from an earlier run counts only if it is a seed, because the cluster may have moved,
+   * and another cluster may use its old addresses.
+   */
+  Map<HostPort, NodeId> membersByAddress(Set<NodeId> ringMembers, List<HostPort> seeds) {
+    Map<HostPort, NodeId> members = new LinkedHashMap<>();
+    for (KnownPeer peer : known.values()) {
+      if (ringMembers.contains(peer.id())
+          && (observed.contains(peer.id()) || seeds.contains(peer.configuredAt()))) {
+        members.put(peer.configuredAt(), peer.id());
+      }
+    }
+    return members;
   }
 
   /**

@@ -1,7 +1,9 @@
 package aitta.server.cluster.membership;
 
+import aitta.core.model.NodeId;
 import aitta.server.cluster.membership.join.JoinTimeouts;
 import aitta.server.cluster.membership.view.Addresses;
+import aitta.server.cluster.membership.view.LocalNode;
 import aitta.server.cluster.membership.view.MemberDirectory;
 import aitta.server.cluster.membership.view.NodeStatus;
 import aitta.server.cluster.membership.view.ObservedMember;
@@ -23,25 +25,25 @@ final class PeerProbes {
   /** The maximum number of addresses probed in one round. */
   private static final int MAX_PROBES = 64;
 
-  /** The maximum number of addresses that this node learns from incoming probes. */
+  /** The maximum number of addresses learned from incoming probes. The oldest is dropped first. */
   private static final int MAX_DISCOVERED = 64;
 
   private final ActorSystem<?> system;
-  private final HostPort self;
+  private final LocalNode self;
   private final JoinTimeouts times;
   private final List<HostPort> seeds;
   private final PeerDirectory knownPeers;
   private final Set<HostPort> discovered = new LinkedHashSet<>();
   private final Map<HostPort, ReceivedAnswer> answers = new HashMap<>();
 
-  private long absentAskedAtMillis = Long.MIN_VALUE / 2;
+  private long splitCheckedAtMillis = Long.MIN_VALUE / 2;
 
   /** The latest response from one address, and when it arrived. */
   private record ReceivedAnswer(NodeStatus status, long atMillis) {}
 
   PeerProbes(
       ActorSystem<?> system,
-      HostPort self,
+      LocalNode self,
       JoinTimeouts times,
       List<HostPort> seeds,
       PeerDirectory knownPeers) {
@@ -54,13 +56,14 @@ final class PeerProbes {
 
   /**
    * Returns the addresses to probe: seeds, known peers, and nodes that probed this node. This
-   * node's own address is excluded.
+   * node's own addresses are excluded.
    */
   Set<HostPort> candidates() {
     Set<HostPort> all = new LinkedHashSet<>(seeds);
     all.addAll(knownPeers.addresses());
     all.addAll(discovered);
-    all.remove(self);
+    all.remove(self.at());
+    all.remove(self.roles().configuredAt(self.at()));
     if (all.size() <= MAX_PROBES) {
       return all;
     }
@@ -71,30 +74,51 @@ final class PeerProbes {
 
   /** Remembers the address of a node that may belong to this cluster. */
   void addCandidate(HostPort address) {
-    if (discovered.size() < MAX_DISCOVERED) {
-      discovered.add(address);
+    discovered.remove(address);
+    discovered.add(address);
+    if (discovered.size() > MAX_DISCOVERED) {
+      discovered.remove(discovered.iterator().next());
     }
   }
 
-  void ask(Collection<HostPort> addresses, NodeStatus own, long nowMillis) {
-    Membership.Probe probe = new Membership.Probe(nowMillis, own);
-    addresses.forEach(at -> send(at, probe));
+  /** Probes these addresses, and names the ring member that is expected at each of them. */
+  void askAll(Collection<HostPort> addresses, NodeStatus own, long nowMillis) {
+    Map<HostPort, NodeId> expected = knownPeers.membersByAddress(own.ringMembers(), seeds);
+    for (HostPort at : addresses) {
+      String missing = expected.containsKey(at) ? expected.get(at).value() : "";
+      send(at, new Membership.Probe(nowMillis, own, missing));
+    }
   }
 
   /**
-   * Periodically probes the known addresses that are not reachable members of this cluster, in
-   * order to detect split clusters.
+   * Probes addresses outside this cluster, and is called on every tick.
+   *
+   * <p>Each missing member of the ring is probed on every call, so that a replacement with an empty
+   * disk hears of this cluster before it creates another. Once per split check, all other known
+   * addresses that are not reachable members are probed too.
    */
   void askAbsent(MemberDirectory members, NodeStatus own, long nowMillis) {
-    if (nowMillis >= absentAskedAtMillis + times.splitCheckEvery()) {
-      absentAskedAtMillis = nowMillis;
-      Set<HostPort> absent = candidates();
-      members.current().values().stream()
-          .filter(ObservedMember::reachable)
-          .map(ObservedMember::at)
-          .forEach(absent::remove);
-      ask(absent, own, nowMillis);
+    Set<HostPort> absent =
+        new LinkedHashSet<>(knownPeers.membersByAddress(own.ringMembers(), seeds).keySet());
+    if (nowMillis >= splitCheckedAtMillis + times.splitCheckEvery()) {
+      splitCheckedAtMillis = nowMillis;
+      absent.addAll(candidates());
     }
+    for (ObservedMember member : members.current().values()) {
+      if (member.reachable()) {
+        absent.remove(member.at());
+        absent.remove(member.configuredAt());
+      }
+    }
+    askAll(absent, own, nowMillis);
+  }
+
+  /**
+   * Returns whether this is a response to the latest split check. The checks are seconds apart, so
+   * that gossip can deliver a recent join between two of them.
+   */
+  boolean isFromSplitCheck(Membership.StatusResponse answer) {
+    return answer.nonce() == splitCheckedAtMillis;
   }
 
   void answer(Membership.Probe probe, NodeStatus own) {

@@ -7,6 +7,7 @@ import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.directory.DirectoryClaims;
 import aitta.server.cluster.membership.directory.RingVote;
 import aitta.server.cluster.membership.view.Addresses;
+import aitta.server.cluster.membership.view.Founders;
 import aitta.server.cluster.membership.view.LocalNode;
 import aitta.server.cluster.membership.view.MemberDirectory;
 import aitta.server.cluster.membership.view.ObservedMember;
@@ -103,7 +104,7 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
   }
 
   private final LocalNode self;
-  private final int initialNodes;
+  private final Founders founders;
   private final DataDirectory directory;
   private final ActorRef<Membership.Command> membership;
   private final ActorRef<RingKeeper.Command> keeper;
@@ -121,7 +122,7 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
 
   public static Behavior<Command> create(
       LocalNode self,
-      int initialNodes,
+      Founders founders,
       DataDirectory directory,
       ActorRef<Membership.Command> membership,
       ActorRef<RingKeeper.Command> keeper) {
@@ -130,14 +131,14 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
             Behaviors.withTimers(
                 timers ->
                     new RingBootstrap(
-                        context, timers, self, initialNodes, directory, membership, keeper)));
+                        context, timers, self, founders, directory, membership, keeper)));
   }
 
   private RingBootstrap(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       LocalNode self,
-      int initialNodes,
+      Founders founders,
       DataDirectory directory,
       ActorRef<Membership.Command> membership,
       ActorRef<RingKeeper.Command> keeper)
@@ -145,7 +146,7 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
     super(context);
     context.setLoggerName(RingBootstrap.class);
     this.self = self;
-    this.initialNodes = initialNodes;
+    this.founders = founders;
     this.directory = directory;
     this.membership = membership;
     this.keeper = keeper;
@@ -243,9 +244,9 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
     List<ObservedMember> present = members.present();
     SortedSet<NodeId> ids =
         present.stream().map(ObservedMember::node).collect(Collectors.toCollection(TreeSet::new));
-    boolean anyHasRing =
-        ringExists || present.stream().anyMatch(peer -> !peer.roles().ring().isEmpty());
-    if (!BootstrapVote.shouldPropose(self.node(), ids, anyHasRing, initialNodes)) {
+    // Only the member with the lowest id proposes.
+    if (!BootstrapVote.mayCreateRing(founders, present, ringExists)
+        || !ids.first().equals(self.node())) {
       if (proposal != null && !proposal.decided()) {
         proposal = null;
       }
@@ -271,6 +272,11 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
         BootstrapVote.decideVote(
             self.node(), bound, vote, message.proposer(), ids, message.granted());
     if (answer == BootstrapVote.VoteResult.GRANTED) {
+      List<ObservedMember> proposed =
+          members.present().stream().filter(peer -> ids.contains(peer.node())).toList();
+      if (!BootstrapVote.mayCreateRing(founders, proposed, ringExists)) {
+        return this; // The proposer asks again, and this node's readiness says what it waits for.
+      }
       RingVote next = new RingVote(message.proposer(), message.ring().id());
       if (!vote.equals(Optional.of(next))) {
         try {

@@ -8,11 +8,12 @@
  * A node keeps its id permanently, whereas a Pekko member is the actor system in which the node
  * currently runs.
  *
- * <p>Invariants: two rings never share a founding member ({@code BootstrapVote}). Clusters merge
- * only if they have the same ring ({@code SplitMergeRule}). No member is downed by a timer. A
- * member is downed only if a newer incarnation runs on the same data directory, if it is
- * unreachable and another directory holds its node id, or if it is unreachable and was removed from
- * the ring ({@code MemberDirectory}).
+ * <p>Invariants: two rings never share a founding member ({@code BootstrapVote}), and no ring is
+ * created while one of its {@code Founders} still has an earlier ring. Clusters merge only if they
+ * have the same ring ({@code SplitMergeRule}). No member is downed by a timer. A member is downed
+ * only if a newer incarnation runs on the same data directory, if it is unreachable and another
+ * directory holds its node id, or if it is unreachable and was removed from the ring ({@code
+ * MemberDirectory}).
  *
  * <p>The node that receives a leave or remove request validates it against its own ring, and
  * notifies all other nodes before it confirms. If two concurrent requests would leave too few
@@ -25,6 +26,7 @@
  * every node also probes the known addresses outside its cluster.
  *
  * <p>While any member is unreachable, Pekko does not admit a new member at the address of an old
- * one. A node that restarts while another node is down therefore rejoins on a fallback port.
+ * one. A node that restarts while another node is down therefore rejoins on a fallback port, and an
+ * {@code AddressForwarder} answers at its configured address.
  */
 package aitta.server.cluster.membership;

@@ -13,9 +13,9 @@ import java.util.Optional;
  *     brackets
  * @param bind the address to listen on, in the same form; it may be a wildcard
  * @param port the port for connections from peers
- * @param seeds the distinct seed nodes in configured order, or only this node if none are
- *     configured
- * @param initialNodes the number of members that a new cluster waits for before it creates its ring
+ * @param seeds the distinct seed nodes in configured order; empty if none are configured
+ * @param initialNodes the number of members that a new cluster waits for before it creates its
+ *     ring, or 0 if this node only joins existing clusters
  * @param fallbackPorts the ports to try if the node cannot rejoin on its configured port; empty
  *     means any free port
  * @param joinTimeout how long the node tries to join on its configured port before it tries a
@@ -51,8 +51,6 @@ public record ClusterSettings(
           seed,
           "must be an address at which this node reaches the seed");
     }
-    InvalidSettingException.unless(
-        !seeds.isEmpty(), "aitta.cluster.seeds", "", "must name at least one seed");
   }
 
   /**
@@ -67,7 +65,7 @@ public record ClusterSettings(
     String host = HostPort.canonical(reader.text("aitta.cluster.host"));
     checkHost("aitta.cluster.host", host);
     int port = reader.port("aitta.cluster.port");
-    List<HostPort> seeds = seeds(reader, new HostPort(host, port));
+    List<HostPort> seeds = seeds(reader);
     return new ClusterSettings(
         reader.name("aitta.cluster.name"),
         host,
@@ -75,15 +73,15 @@ public record ClusterSettings(
         port,
         seeds,
         reader.isAuto("aitta.cluster.initial-nodes")
-            ? seeds.size()
-            : reader.integer("aitta.cluster.initial-nodes", 1, 1000),
+            ? Math.max(1, seeds.size())
+            : reader.integer("aitta.cluster.initial-nodes", 0, 1000),
         reader.text("aitta.cluster.fallback-ports").equals(ANY)
             ? Optional.empty()
             : Optional.of(reader.as("aitta.cluster.fallback-ports", PortRange::parse)),
         reader.duration("aitta.cluster.join-timeout", "1s", "60s"));
   }
 
-  private static List<HostPort> seeds(SettingReader reader, HostPort itself) {
+  private static List<HostPort> seeds(SettingReader reader) {
     List<HostPort> seeds = new ArrayList<>();
     for (String word : reader.words("aitta.cluster.seeds")) {
       try {
@@ -92,7 +90,7 @@ public record ClusterSettings(
         throw new InvalidSettingException("aitta.cluster.seeds", word, e.getMessage());
       }
     }
-    return seeds.isEmpty() ? List.of(itself) : seeds.stream().distinct().toList();
+    return seeds.stream().distinct().toList();
   }
 
   private static void checkHost(String setting, String host) {

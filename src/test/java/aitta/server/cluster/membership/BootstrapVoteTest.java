@@ -1,12 +1,15 @@
 package aitta.server.cluster.membership;
 
+import static aitta.server.cluster.membership.MembershipSamples.addresses;
 import static aitta.server.cluster.membership.MembershipSamples.id;
 import static aitta.server.cluster.membership.MembershipSamples.ids;
+import static aitta.server.cluster.membership.MembershipSamples.up;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.NodeId;
 import aitta.server.cluster.membership.BootstrapVote.VoteResult;
 import aitta.server.cluster.membership.directory.RingVote;
+import aitta.server.cluster.membership.view.Founders;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,11 +57,19 @@ class BootstrapVoteTest {
   }
 
   @Test
-  void nodeWithTheLowestIdProposesTheFirstRingOnceEnoughNewNodesArePresent() {
-    assertThat(BootstrapVote.shouldPropose(id(1), ids(1, 2, 3), false, 3)).isTrue();
-    assertThat(BootstrapVote.shouldPropose(id(2), ids(1, 2, 3), false, 3)).isFalse();
-    assertThat(BootstrapVote.shouldPropose(id(1), ids(1, 2), false, 3)).isFalse();
-    assertThat(BootstrapVote.shouldPropose(id(1), ids(1, 2, 3), true, 3)).isFalse();
+  void ringIsCreatedOnlyByEnoughNewNodesThatIncludeAllFounders() {
+    Founders founders = new Founders(addresses(1, 2), 3);
+    assertThat(BootstrapVote.mayCreateRing(founders, List.of(up(1), up(2), up(5)), false)).isTrue();
+    assertThat(BootstrapVote.mayCreateRing(founders, List.of(up(1), up(2)), false)).isFalse();
+    assertThat(BootstrapVote.mayCreateRing(founders, List.of(up(1), up(4), up(5)), false))
+        .isFalse();
+    assertThat(BootstrapVote.mayCreateRing(founders, List.of(up(1), up(2), up(5)), true)).isFalse();
+  }
+
+  @Test
+  void nodeWithoutInitialNodesNeverCreatesARing() {
+    assertThat(BootstrapVote.mayCreateRing(new Founders(List.of(), 0), List.of(up(1)), false))
+        .isFalse();
   }
 
   /**

@@ -41,7 +41,9 @@ public final class MembershipSamples {
         start,
         ring,
         "dir" + number,
-        1);
+        1,
+        0,
+        false);
   }
 
   public static MemberRoles onDirectory(MemberRoles roles, String directory) {
@@ -53,7 +55,9 @@ public final class MembershipSamples {
         roles.start(),
         roles.ring(),
         directory,
-        roles.level());
+        roles.level(),
+        roles.port(),
+        roles.foundsAlone());
   }
 
   /** Returns node {@code number} as a member that is up and reachable after its first start. */

@@ -43,7 +43,7 @@ class MembershipSerializerTest {
   static Stream<Object> messages() {
     NodeStatus status = joined(1, "r", up(1), gone(2));
     return Stream.of(
-        new Membership.Probe(77, status),
+        new Membership.Probe(77, status, ""),
         new Membership.StatusResponse(77, status),
         new RingBootstrap.Propose(id(1), at(1), RING, ids(2)),
         new RingBootstrap.Voted(id(2), "r", BootstrapVote.VoteResult.BOUND),
@@ -52,14 +52,20 @@ class MembershipSerializerTest {
         RingRegistry.EMPTY.with(STATE));
   }
 
-  private static String sample(String manifest) throws IOException {
-    Properties samples = new Properties();
-
-    try (InputStream file =
-        MembershipSerializerTest.class.getResourceAsStream("messages-3.properties")) {
+  private static Properties samples(String name, Properties defaults) throws IOException {
+    Properties samples = new Properties(defaults);
+    try (InputStream file = MembershipSerializerTest.class.getResourceAsStream(name)) {
       samples.load(file);
     }
-    return samples.getProperty(manifest);
+    return samples;
+  }
+
+  private static Properties firstRelease() throws IOException {
+    return samples("messages-3.properties", null);
+  }
+
+  private static String sample(String manifest) throws IOException {
+    return samples("messages-3-extended.properties", firstRelease()).getProperty(manifest);
   }
 
   @ParameterizedTest
@@ -69,6 +75,14 @@ class MembershipSerializerTest {
     String sample = sample(manifest);
     assertThat(HexFormat.of().formatHex(serializer.toBinary(message))).isEqualTo(sample);
     assertThat(serializer.fromBinary(HexFormat.of().parseHex(sample), manifest)).isEqualTo(message);
+  }
+
+  @ParameterizedTest
+  @MethodSource("messages")
+  void messagesOfTheFirstReleaseAreStillRead(Object message) throws IOException {
+    String manifest = serializer.manifest(message);
+    byte[] sample = HexFormat.of().parseHex(firstRelease().getProperty(manifest));
+    assertThat(serializer.fromBinary(sample, manifest)).isEqualTo(message);
   }
 
   @Test

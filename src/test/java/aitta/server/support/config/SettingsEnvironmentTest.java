@@ -31,7 +31,7 @@ class SettingsEnvironmentTest {
                 "127.0.0.1",
                 "127.0.0.1",
                 7600,
-                List.of(itself),
+                List.of(),
                 1,
                 Optional.empty(),
                 Duration.ofSeconds(10)));
@@ -181,7 +181,7 @@ class SettingsEnvironmentTest {
           AITTA_SEEDS           | 0.0.0.0:7600 | reaches the seed
           AITTA_SEEDS           | my_host:7600 | of letters, digits, - and .
           AITTA_HOST            | my_host      | of letters, digits, - and .
-          AITTA_INITIAL_NODES   | 0            | must be from 1 to 1000
+          AITTA_INITIAL_NODES   | -1           | must be from 0 to 1000
           AITTA_PORT            | 99999999999  | is too large
           AITTA_INITIAL_NODES   | all          | must be a whole number
           AITTA_FALLBACK_PORTS  | 7799-7700    | the lower one first

@@ -7,6 +7,7 @@ import aitta.server.persistence.journal.segment.DirectoryLock;
 import aitta.server.support.io.Folders;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -43,6 +44,12 @@ public final class DataDirectory implements Closeable {
    * start while the file exists.
    */
   public static final String LEFT = "left";
+
+  /**
+   * The name of the text file which records that another cluster counts this node as a member. The
+   * node does not start while the file exists.
+   */
+  public static final String SECOND_CLUSTER = "second-cluster";
 
   private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
   private static final String IDENTITY = "identity";
@@ -442,6 +449,19 @@ public final class DataDirectory implements Closeable {
 
   public void markLeft() throws IOException {
     Folders.force(Files.write(path.resolve(LEFT), new byte[0]));
+    Folders.force(path);
+  }
+
+  /** Returns the explanation that {@link #markSecondCluster} has stored, if there is one. */
+  public Optional<String> secondCluster() throws IOException {
+    Path file = path.resolve(SECOND_CLUSTER);
+    return Files.exists(file)
+        ? Optional.of(new String(Files.readAllBytes(file), StandardCharsets.UTF_8))
+        : Optional.empty();
+  }
+
+  public void markSecondCluster(String explanation) throws IOException {
+    Folders.force(Files.writeString(path.resolve(SECOND_CLUSTER), explanation));
     Folders.force(path);
   }
 

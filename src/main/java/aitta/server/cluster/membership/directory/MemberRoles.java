@@ -18,6 +18,8 @@ import java.util.TreeSet;
  * @param directory the id of the node's data directory
  * @param level the number of the newest {@link aitta.core.codec.FeatureLevel} that the node
  *     supports
+ * @param port the node's configured port for peers, or 0 if its version does not announce the port
+ * @param foundsAlone whether the node would create a cluster by itself if its directory were empty
  */
 public record MemberRoles(
     NodeId node,
@@ -27,11 +29,18 @@ public record MemberRoles(
     long start,
     String ring,
     String directory,
-    int level) {
+    int level,
+    int port,
+    boolean foundsAlone) {
 
   private static final String NONE = "none";
   private static final Set<String> NAMES =
       Set.of("node", "zone", "weight", "http", "start", "ring", "dir", "level");
+
+  /** Returns the configured address of the node that currently listens at {@code at}. */
+  public HostPort configuredAt(HostPort at) {
+    return port == 0 ? at : new HostPort(at.host(), port);
+  }
 
   public Set<String> toRoles() {
     Set<String> roles = new TreeSet<>();
@@ -43,6 +52,8 @@ public record MemberRoles(
     roles.add("ring=" + (ring.isEmpty() ? NONE : ring));
     roles.add("dir=" + directory);
     roles.add("level=" + level);
+    roles.add("port=" + port);
+    roles.add("founds-alone=" + foundsAlone);
     return roles;
   }
 
@@ -69,7 +80,9 @@ public record MemberRoles(
               Long.parseLong(named.get("start")),
               ring.equals(NONE) ? "" : ring,
               named.get("dir"),
-              Integer.parseInt(named.get("level"))));
+              Integer.parseInt(named.get("level")),
+              Integer.parseInt(named.getOrDefault("port", "0")),
+              Boolean.parseBoolean(named.get("founds-alone"))));
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }

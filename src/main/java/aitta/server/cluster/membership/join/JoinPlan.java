@@ -5,6 +5,7 @@ import aitta.core.model.NodeId;
 import aitta.server.cluster.membership.directory.ConfigCompatibility;
 import aitta.server.cluster.membership.directory.DirectoryClaims;
 import aitta.server.cluster.membership.view.ExitReason;
+import aitta.server.cluster.membership.view.Founders;
 import aitta.server.cluster.membership.view.LocalNode;
 import aitta.server.cluster.membership.view.NodeStatus;
 import aitta.server.cluster.membership.view.ObservedMember;
@@ -26,7 +27,8 @@ import java.util.stream.Collectors;
  *
  * @param directory the id of this node's data directory
  * @param at this node's current address
- * @param configuredAt this node's address on the configured port
+ * @param isFirstFounder whether this node starts the membership of a new cluster; see {@link
+ *     Founders}
  * @param seeds the configured seed addresses
  * @param ring the id of this node's ring, or empty
  * @param ringMembers the ids of the ring's members
@@ -38,7 +40,7 @@ public record JoinPlan(
     String directory,
     ConfigCompatibility compat,
     HostPort at,
-    HostPort configuredAt,
+    boolean isFirstFounder,
     List<HostPort> seeds,
     String ring,
     SortedSet<NodeId> ringMembers,
@@ -57,7 +59,7 @@ public record JoinPlan(
         self.roles().directory(),
         self.compat(),
         self.at(),
-        settings.address(),
+        Founders.of(settings).isFirst(settings.address()),
         settings.seeds(),
         RingState.idOf(ring),
         RingState.membersOf(ring),
@@ -149,7 +151,7 @@ public record JoinPlan(
       return follow(best(suitable), suitable, progress);
     }
     for (NodeStatus peer : joined) {
-      if (!hasRing() || seeds.contains(peer.at())) {
+      if (!hasRing() || seeds.contains(peer.configuredAt())) {
         return new End(refusal(peer));
       }
     }
@@ -188,6 +190,14 @@ public record JoinPlan(
           "node %s belongs to ring %s, but the cluster of node %s at %s has ring %s; correct"
               + " AITTA_SEEDS, or start with an empty AITTA_DATA_DIR",
           joining, ring, peer.node(), peer.at(), peer.ring());
+    }
+    if (ring.isEmpty() && peer.roles().foundsAlone() && !peer.ringMembers().contains(joining)) {
+      return String.format(
+          "the cluster cannot grow while node %1$s at %2$s is configured to create a"
+              + " cluster by itself, because the loss of its disk would then create a second"
+              + " cluster; restart %1$s with AITTA_INITIAL_NODES=0, and then start node %3$s"
+              + " again",
+          peer.node(), peer.at(), joining);
     }
     return "";
   }
@@ -275,12 +285,7 @@ public record JoinPlan(
           || progress.candidates().isEmpty()
           || progress.quietFor() >= times.waitOfRank(rank);
     }
-    if (!seeds.get(0).equals(configuredAt)) {
-      return false;
-    }
-    Set<HostPort> heard =
-        progress.answers().stream().map(NodeStatus::at).collect(Collectors.toSet());
-    return seeds.stream().allMatch(seed -> seed.equals(configuredAt) || heard.contains(seed))
-        || progress.quietFor() >= times.seedWait();
+    // Even if all seeds have responded, members that are not seeds need time to contact this node.
+    return isFirstFounder && (seeds.isEmpty() || progress.quietFor() >= times.seedWait());
   }
 }

@@ -6,9 +6,11 @@ import java.time.Duration;
  * The timeouts of a node that is looking for its cluster, in milliseconds. A node's rank is its
  * position among the ring members, sorted by id.
  *
- * @param probeEvery the interval between probes before the node has joined
+ * @param probeEvery the interval between probes before the node has joined, and between probes of
+ *     missing ring members afterwards
  * @param answerLifetime how long a probe response counts as evidence that a peer is alive
- * @param seedWait how long a first seed without data looks for a cluster before it forms one
+ * @param seedWait how long a first seed without data looks and listens for a cluster before it
+ *     forms one
  * @param rankBase how long the node with rank 0 looks for the other members of its ring
  * @param rankStep the additional wait per rank
  * @param rankCap the maximum wait for any rank
@@ -36,7 +38,7 @@ public record JoinTimeouts(
    */
   public static JoinTimeouts of(Duration joinTimeout) {
     return new JoinTimeouts(
-        200, 2500, 2500, 4000, 2000, 16_000, joinTimeout.toMillis(), 4000, 22_000, 5000);
+        200, 2500, 2000, 4000, 2000, 16_000, joinTimeout.toMillis(), 4000, 22_000, 5000);
   }
 
   /**

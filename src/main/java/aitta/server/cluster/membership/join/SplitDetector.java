@@ -6,6 +6,7 @@ import aitta.server.support.config.HostPort;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Detects that the nodes have formed separate clusters. A single probe response may be stale, for
@@ -62,7 +63,7 @@ public final class SplitDetector {
           false);
     }
     if (here.hasRing() && there.hasRing() && !here.ring().equals(there.ring())) {
-      return foreignRing(here, there, ours, theirs);
+      return foreignRing(here, there);
     }
     if (SplitMergeRule.loses(ours, theirs) && SplitMergeRule.movesNext(self, ours)) {
       return new GiveUp(
@@ -80,19 +81,57 @@ public final class SplitDetector {
    * node keeps running if a majority of its ring is reachable, because the seed's address may have
    * been reassigned to another cluster.
    */
-  private Finding foreignRing(
-      NodeStatus here, NodeStatus there, SplitMergeRule.Side ours, SplitMergeRule.Side theirs) {
-    int size = Integer.compare(ours.nodes().size(), theirs.nodes().size());
-    boolean weaker = size < 0 || size == 0 && here.ring().compareTo(there.ring()) > 0;
+  private Finding foreignRing(NodeStatus here, NodeStatus there) {
     // A ring that has only ever had one member may have been created by mistake, so its majority
     // does not keep the node running.
     boolean hadOthers = here.ringMembers().size() > 1 || !here.removed().isEmpty();
-    boolean serves = hadOthers && 2 * ours.nodes().size() > here.ringMembers().size();
+    boolean serves =
+        hadOthers && 2 * SplitMergeRule.Side.of(here).nodes().size() > here.ringMembers().size();
     return new Foreign(
         String.format(
             "this node belongs to ring %s, but node %s at %s belongs to ring %s; correct AITTA_SEEDS, or"
                 + " start with an empty AITTA_DATA_DIR",
             here.ring(), there.node(), there.at(), there.ring()),
-        weaker && !serves && seeds.contains(there.at()));
+        isWeaker(here, there) && !serves && seeds.contains(there.configuredAt()));
+  }
+
+  /**
+   * Returns why this node must stop serving, if a node with another ring counts it as a member.
+   * That ring had a member with this node's id at this node's address, so this node has lost its
+   * disk and helped to create a second cluster.
+   *
+   * <p>If each ring counts the other node, an old data directory has come back. Only the weaker
+   * side stops then, so that a single forgotten disk cannot stop a cluster that was rebuilt on
+   * purpose.
+   *
+   * @param missing the id of the member that {@code there} looks for at this node's configured
+   *     address, or empty
+   */
+  public static Optional<String> secondCluster(NodeStatus here, NodeStatus there, String missing) {
+    boolean counted =
+        missing.equals(here.node().value())
+            && here.hasRing()
+            && !here.ring().equals(there.ring())
+            && here.compat().cluster().equals(there.compat().cluster());
+    boolean mutual = here.ringMembers().contains(there.node());
+    if (!counted || mutual && !isWeaker(here, there)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        String.format(
+            "there are two clusters: this node's data belongs to ring %1$s, but node %2$s"
+                + " at %3$s counts %4$s as a member of ring %5$s. To rejoin ring %5$s, move this"
+                + " node's data aside, and start it with an empty AITTA_DATA_DIR and"
+                + " AITTA_INITIAL_NODES=0",
+            here.ring(), there.node(), there.at(), here.node(), there.ring()));
+  }
+
+  /** Returns whether {@code here} has fewer running nodes, or as many and the younger ring. */
+  private static boolean isWeaker(NodeStatus here, NodeStatus there) {
+    int size =
+        Integer.compare(
+            SplitMergeRule.Side.of(here).nodes().size(),
+            SplitMergeRule.Side.of(there).nodes().size());
+    return size < 0 || size == 0 && here.ring().compareTo(there.ring()) > 0;
   }
 }

@@ -19,6 +19,12 @@ public sealed interface ExitReason {
   record Exit(int code, String reason) implements ExitReason {}
 
   /**
+   * The process exits, because another cluster counts this node as a member. The node does not
+   * start on the same data again until an operator has decided between the two clusters.
+   */
+  record SecondCluster(String reason) implements ExitReason {}
+
+  /**
    * The process starts a new actor system.
    *
    * @param port the port on which the new actor system listens for its peers

@@ -65,6 +65,11 @@ public record NodeStatus(
     return roles.node();
   }
 
+  /** Returns the node's address on its configured port, even if it runs on a fallback port. */
+  public HostPort configuredAt() {
+    return roles.configuredAt(at);
+  }
+
   public boolean hasRing() {
     return !ring.isEmpty();
   }

@@ -18,6 +18,11 @@ public record ObservedMember(
     return roles.node();
   }
 
+  /** Returns the member's address on its configured port, even if it runs on a fallback port. */
+  public HostPort configuredAt() {
+    return roles.configuredAt(at);
+  }
+
   /** Returns a copy that is marked unreachable, for a member whose process has exited. */
   public ObservedMember ended() {
     return new ObservedMember(roles, at, uid, status, age, false);

@@ -1,6 +1,5 @@
 package aitta.server.cluster.membership.view;
 
-import aitta.core.model.NodeId;
 import aitta.server.support.config.HostPort;
 import java.util.Collection;
 import java.util.List;
@@ -19,6 +18,7 @@ public record Readiness(boolean ready, String reason) {
    * Determines readiness from the membership state only.
    *
    * @param status this node's member status, or empty if it has not joined
+   * @param ringExists whether a peer has reported a ring
    * @param asked the addresses through which the node is trying to join
    */
   public static Readiness ofMembership(
@@ -26,29 +26,34 @@ public record Readiness(boolean ready, String reason) {
       MemberDirectory members,
       boolean hasRing,
       boolean settled,
-      int initialNodes,
+      boolean ringExists,
+      Founders founders,
       Collection<HostPort> asked) {
     if (status.isEmpty()) {
       return not(
-          "joining the cluster; asking "
+          (hasRing || founders.nodes() > 0
+                  ? "joining the cluster; asking "
+                  : "waiting for an existing cluster, because AITTA_INITIAL_NODES is 0; asking ")
               + (asked.isEmpty() ? "no peers, because none are known" : words(asked)));
     }
     if (!status.get().isUp()) {
       return not("joining the cluster; admitted, but not up yet");
     }
     if (!hasRing) {
-      List<NodeId> present = members.present().stream().map(ObservedMember::node).toList();
-      return present.size() < initialNodes
-          ? not(
-              String.format(
-                  "waiting for the initial nodes: %s of %s are present: %s",
-                  present.size(), initialNodes, words(present)))
-          : not("creating the first ring with " + words(present));
+      List<ObservedMember> present = members.present();
+      return not(
+          ringExists
+              ? "waiting for the ring of an existing cluster"
+              : founders
+                  .obstacle(present)
+                  .orElse(
+                      "creating the first ring with "
+                          + words(present.stream().map(ObservedMember::node).toList())));
     }
     return settled ? READY : not("waiting until every initial node has the ring on disk");
   }
 
-  private static String words(Collection<?> things) {
+  static String words(Collection<?> things) {
     return things.stream().map(Object::toString).collect(Collectors.joining(", "));
   }
 

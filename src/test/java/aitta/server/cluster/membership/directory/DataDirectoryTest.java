@@ -424,6 +424,18 @@ class DataDirectoryTest {
   }
 
   @Test
+  void configuredAddressOfAPeerIsKeptHoweverOftenItChangesItsPort() {
+    MemberRoles roles =
+        new MemberRoles(id(2), "default", 1, at(80), 1, "", "dir2", 1, at(2).port(), false);
+    KnownPeer peer = KnownPeer.of(roles, at(10));
+    for (int i = 11; i <= 20; i++) {
+      peer = peer.seen(roles, at(i));
+    }
+    assertThat(peer.addresses()).containsExactly(at(20), at(2));
+    assertThat(peer.configuredAt()).isEqualTo(at(2));
+  }
+
+  @Test
   void onlyTheMostRecentAddressesOfAPeerAreKept() {
     KnownPeer peer = KnownPeer.of(roles(2, 1, ""), at(1));
     for (int i = 2; i <= 9; i++) {

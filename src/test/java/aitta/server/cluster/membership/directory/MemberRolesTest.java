@@ -14,7 +14,16 @@ class MemberRolesTest {
   void nodeMetadataSurvivesARoundTripThroughPekkoClusterRoles() {
     MemberRoles roles =
         new MemberRoles(
-            new NodeId("a.b_c-1"), "rack-1", 2.5, HostPort.parse("[::1]:8080"), 7, "0af3", "d1", 2);
+            new NodeId("a.b_c-1"),
+            "rack-1",
+            2.5,
+            HostPort.parse("[::1]:8080"),
+            7,
+            "0af3",
+            "d1",
+            2,
+            7600,
+            true);
     assertThat(roles.toRoles())
         .containsExactlyInAnyOrder(
             "node=a.b_c-1",
@@ -24,7 +33,9 @@ class MemberRolesTest {
             "start=7",
             "ring=0af3",
             "dir=d1",
-            "level=2");
+            "level=2",
+            "port=7600",
+            "founds-alone=true");
     assertThat(MemberRoles.of(roles.toRoles())).contains(roles);
   }
 
@@ -32,6 +43,14 @@ class MemberRolesTest {
   void nodeWithoutARingAdvertisesItsRingIdAsNone() {
     assertThat(roles(1, 1, "").toRoles()).contains("ring=none");
     assertThat(MemberRoles.of(roles(1, 1, "").toRoles())).contains(roles(1, 1, ""));
+  }
+
+  @Test
+  void rolesOfTheFirstReleaseHaveNoConfiguredPort() {
+    List<String> roles = new ArrayList<>(roles(1, 1, "").toRoles());
+    roles.removeIf(role -> role.startsWith("port=") || role.startsWith("founds-alone="));
+    HostPort at = HostPort.parse("a:7711");
+    assertThat(MemberRoles.of(roles).orElseThrow().configuredAt(at)).isEqualTo(at);
   }
 
   @Test

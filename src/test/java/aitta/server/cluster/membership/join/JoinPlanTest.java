@@ -40,7 +40,7 @@ class JoinPlanTest {
         "dir" + number,
         COMPAT,
         at(number),
-        at(number),
+        number == 1,
         SEEDS,
         "",
         ids(),
@@ -59,7 +59,7 @@ class JoinPlanTest {
         "dir" + number,
         COMPAT,
         at(number),
-        at(number),
+        number == 1,
         SEEDS,
         "r",
         ids(1, 2, 3),
@@ -80,7 +80,8 @@ class JoinPlanTest {
   void firstSeedFormsAClusterIfNoneExists() {
     assertThat(fresh(1).next(after(0))).isEqualTo(JoinPlan.Wait.INSTANCE);
     assertThat(fresh(1).next(after(0, alone(2, ""), alone(3, ""))))
-        .isEqualTo(JoinPlan.FormAlone.INSTANCE);
+        .as("a member that is no seed may not have been heard yet")
+        .isEqualTo(JoinPlan.Wait.INSTANCE);
     assertThat(fresh(1).next(after(TIMES.seedWait()))).isEqualTo(JoinPlan.FormAlone.INSTANCE);
   }
 

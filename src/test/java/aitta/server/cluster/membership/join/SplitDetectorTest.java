@@ -100,6 +100,27 @@ class SplitDetectorTest {
   }
 
   @Test
+  void nodeStopsOnlyIfAnotherRingLooksForItsIdAtItsAddress() {
+    NodeStatus survivor = joined(4, "q", up(4));
+    assertThat(SplitDetector.secondCluster(large, survivor, "n1"))
+        .get()
+        .asString()
+        .contains("ring r", "ring q", "empty AITTA_DATA_DIR");
+    assertThat(SplitDetector.secondCluster(large, survivor, "")).isEmpty();
+    assertThat(SplitDetector.secondCluster(large, survivor, "n2")).isEmpty();
+    assertThat(SplitDetector.secondCluster(large, joined(4, "r", up(4)), "n1")).isEmpty();
+    assertThat(SplitDetector.secondCluster(MembershipSamples.alone(1, ""), survivor, "n1"))
+        .isEmpty();
+  }
+
+  @Test
+  void oldDiskOfAMemberStopsItselfRatherThanARebuiltCluster() {
+    NodeStatus oldDisk = joined(3, "q", up(3));
+    assertThat(SplitDetector.secondCluster(large, oldDisk, "n1")).isEmpty();
+    assertThat(SplitDetector.secondCluster(oldDisk, large, "n3")).isPresent();
+  }
+
+  @Test
   void nodeKeepsRunningIfAPeerFromADifferentRingIsNotASeed() {
     NodeStatus stranger = joined(9, "q", up(8), up(9));
     SplitDetector detector = detector(3);
