@@ -66,8 +66,8 @@
     <google-java-format.version>1.28.0</google-java-format.version>
     <!-- Pekko and RocksDB need access to these JDK packages. The jar's manifest opens the same ones. -->
     <jvm.opens>--add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.base/java.nio=ALL-UNNAMED</jvm.opens>
-    <!-- Two tags select the tier of a test. The profiles with the same names each invert one condition. -->
-    <tests.external>!external</tests.external>
+    <!-- Three tags select the tier of a test. The profiles with the same names change these conditions. -->
+    <tests.tier>!extended &amp; !external</tests.tier>
     <tests.endurance>!endurance</tests.endurance>
     <!-- Unit tests finish before the optimizing JIT compiler would pay off. Override this for long simulations. -->
     <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm>
@@ -332,7 +332,7 @@
           <forkCount>2</forkCount>
           <argLine>${jvm.opens} ${test.jvm} -Daitta.fork=${surefire.forkNumber}</argLine>
           <trimStackTrace>false</trimStackTrace>
-          <groups>${tests.external} &amp; ${tests.endurance}</groups>
+          <groups>(${tests.tier}) &amp; ${tests.endurance}</groups>
         </configuration>
       </plugin>
       <!--
@@ -348,7 +348,7 @@
           <runOrder>reversealphabetical</runOrder>
           <argLine>${jvm.opens} -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Daitta.fork=${surefire.forkNumber}</argLine>
           <trimStackTrace>false</trimStackTrace>
-          <groups>${tests.external} &amp; ${tests.endurance}</groups>
+          <groups>(${tests.tier}) &amp; ${tests.endurance}</groups>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <systemPropertyVariables>
             <aitta.jar>${project.build.directory}/${project.build.finalName}.jar</aitta.jar>
@@ -654,10 +654,25 @@
       </build>
     </profile>
     <profile>
+      <!-- Runs the tests that need nothing but a JDK, and are too slow for the default tier. -->
+      <id>extended</id>
+      <properties>
+        <tests.tier>extended &amp; !external</tests.tier>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Runs the tests that take minutes each. It precedes `external`, which overrides the tier if both are active. -->
+      <id>endurance</id>
+      <properties>
+        <tests.tier>!external</tests.tier>
+        <tests.endurance>endurance</tests.endurance>
+      </properties>
+    </profile>
+    <profile>
       <!-- Runs the tests that need other software or root: a browser, programs written for Redis, network namespaces. -->
       <id>external</id>
       <properties>
-        <tests.external>external</tests.external>
+        <tests.tier>external</tests.tier>
       </properties>
       <dependencies>
         <!-- Drives the installed browser in the console tests. It does not download a browser. -->
@@ -945,13 +960,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <!-- Runs the tests that take minutes each: long fault schedules, every kind of corruption, large data sets. -->
-      <id>endurance</id>
-      <properties>
-        <tests.endurance>endurance</tests.endurance>
-      </properties>
     </profile>
     <profile>
       <!-- The formatter uses the JDK compiler's internals, so formatting is checked only on JDK 17. -->

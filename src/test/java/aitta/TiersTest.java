@@ -18,9 +18,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that every test runs in exactly one tier. The tags {@code external} and {@code endurance}
- * divide the tests without overlap, so what remains to check is that no test escapes all tiers.
- * This class reads the sources, because some of them compile only in the profile {@code external}.
+ * Checks that every test runs in exactly one tier. The tags {@code extended}, {@code external} and
+ * {@code endurance} divide the tests without overlap, so what remains to check is that no test
+ * escapes all tiers. This class reads the sources, because some of them compile only in the profile
+ * {@code external}.
  */
 class TiersTest {
   private static final Path ROOT = Path.of("src", "test", "java");
@@ -50,7 +51,7 @@ class TiersTest {
 
   @Test
   void everyTagNamesATier() {
-    assertThat(files((file, code) -> has(code, "@Tag\\((?!\"(external|endurance)\"\\))")))
+    assertThat(files((file, code) -> has(code, "@Tag\\((?!\"(extended|external|endurance)\"\\))")))
         .isEmpty();
   }
 
