@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -176,11 +177,12 @@ final class ClassArchiveCommand extends Subcommand {
     List<String> command = new ArrayList<>(List.of(java.command()));
     command.addAll(options);
     command.addAll(words);
-    return new ProcessBuilder(command)
+    ProcessBuilder jvm =
+        new ProcessBuilder(command)
             .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(work.resolve("said").toFile()))
-            .start()
-            .waitFor()
-        == 0;
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(work.resolve("said").toFile()));
+    try (ChildProcesses children = new ChildProcesses(Duration.ZERO)) {
+      return children.run(jvm, process -> {}) == 0;
+    }
   }
 }

@@ -18,6 +18,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -102,13 +103,14 @@ final class WatchCommand extends ClientSubcommand {
     WatchOptions options =
         new WatchOptions(names.parse(prefix, this), since(), values, part, !once);
     CountDownLatch isOver = new CountDownLatch(1);
-    try (Changes changes = client.changes(validBucket(bucket), options)) {
+    try (Changes changes = client.changes(validBucket(bucket), options);
+        ChildProcesses children = new ChildProcesses(Duration.ofSeconds(SHUTDOWN_WAIT_SECONDS))) {
       Thread ending = new Thread(() -> end(changes, isOver), "end-watch");
       Runtime.getRuntime().addShutdownHook(ending);
       try {
-        return follow(changes);
+        return follow(changes, children);
       } finally {
-        removeHook(ending);
+        ChildProcesses.removeHook(ending);
       }
     } catch (CursorExpiredException e) {
       String what = cursorFile == null ? "the last cursor" : "the cursor in " + cursorFile;
@@ -142,15 +144,7 @@ final class WatchCommand extends ClientSubcommand {
     }
   }
 
-  private static void removeHook(Thread ending) {
-    try {
-      Runtime.getRuntime().removeShutdownHook(ending);
-    } catch (IllegalStateException e) {
-      return; // The JVM is shutting down, so the hook is already running.
-    }
-  }
-
-  private int follow(Changes changes) throws IOException {
+  private int follow(Changes changes, ChildProcesses children) throws IOException {
     Printer printer = printer(OutputFormat.JSON);
     if (command == null) {
       printer.begin(
@@ -167,7 +161,7 @@ final class WatchCommand extends ClientSubcommand {
         saveCursor(mark);
       } else if (command == null) {
         print(printer, (FeedEvent.Change) event);
-      } else if (!runCommand((FeedEvent.Change) event)) {
+      } else if (!runCommand((FeedEvent.Change) event, children)) {
         return ExitCodes.FAILED;
       }
       if (console().isClosed()) {
@@ -203,16 +197,14 @@ final class WatchCommand extends ClientSubcommand {
   }
 
   /** Runs the {@code --exec} command for one change and returns whether the command succeeded. */
-  private boolean runCommand(FeedEvent.Change change) throws IOException {
-    Process process =
+  private boolean runCommand(FeedEvent.Change change, ChildProcesses children) throws IOException {
+    ProcessBuilder shell =
         new ProcessBuilder("sh", "-c", command)
             .redirectOutput(ProcessBuilder.Redirect.INHERIT)
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
-    writeInput(process, change);
+            .redirectError(ProcessBuilder.Redirect.INHERIT);
     int code;
     try {
-      code = process.waitFor();
+      code = children.run(shell, process -> writeInput(process, change));
     } catch (InterruptedException e) {
       throw new IOException("interrupted while waiting for the --exec command", e);
     }

@@ -163,6 +163,31 @@ class CommandLineIT {
     }
   }
 
+  @Test
+  void watchStopsItsCommandAndTheCommandsDescendantsAfterSigterm() throws Exception {
+    try (ScriptedNode node =
+        ScriptedNode.answering(
+            ScriptedResponse.of(200)
+                .with("Content-Type", "application/x-ndjson")
+                .body("{\"key\":\"rye\"}\n{\"cursor\":\"c1\"}\n"))) {
+      // The shell exits with 0 on SIGTERM, and its child ignores that signal.
+      String command = "trap 'exit 0' TERM; (trap '' TERM; touch begun; exec sleep 100) & wait";
+      Map<String, String> url = Map.of("AITTA_URL", node.url());
+      Process watch = start(List.of(), url, "watch", "b", "--since", "cursor", "--exec", command);
+      await().until(() -> Files.exists(folder.resolve("begun")));
+      List<ProcessHandle> family = watch.descendants().toList();
+      try {
+        watch.destroy();
+        assertThat(watch.waitFor()).isEqualTo(143);
+        // A process that has exited but has not been reaped is alive, but has no command.
+        assertThat(family).isNotEmpty().allMatch(process -> process.info().command().isEmpty());
+        assertThat(folder.resolve("cursor")).doesNotExist();
+      } finally {
+        family.forEach(ProcessHandle::destroyForcibly);
+      }
+    }
+  }
+
   private int run(Map<String, String> environment, String... args)
       throws IOException, InterruptedException {
     return run(List.of(), environment, args);
