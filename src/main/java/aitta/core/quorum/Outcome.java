@@ -9,6 +9,11 @@ import java.util.Set;
 
 /** The result of a {@link Request}. Every request gets exactly one outcome before its timeout. */
 public sealed interface Outcome {
+  /** Returns whether this is the failure of a write that has taken effect, or still may. */
+  default boolean failedWithPossibleEffect() {
+    return this instanceof QuorumNotMet notMet && notMet.effect() != QuorumNotMet.Effect.NONE;
+  }
+
   /**
    * A read succeeded.
    *

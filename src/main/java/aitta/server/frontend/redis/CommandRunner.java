@@ -114,6 +114,12 @@ record CommandRunner(
             reply -> {
               long nanos = call.hasWaited() ? -1 : System.nanoTime() - begunNanos;
               session.traffic().ended(family, reply, nanos);
+              if (reply instanceof Reply.Error error
+                  && error.isFailure()
+                  && call.isOnDeposedMaster()) {
+                // Another Sentinel may have sent the client here before it noticed the failure.
+                session.end();
+              }
               return reply;
             });
   }
@@ -206,7 +212,8 @@ record CommandRunner(
     if (cause instanceof RedisError) {
       String text = cause.getMessage();
       int space = text.indexOf(' ');
-      boolean saysNothingDone = NOTHING_DONE.contains(text.substring(0, space));
+      boolean saysNothingDone =
+          NOTHING_DONE.contains(text.substring(0, space)) || text.contains("; nothing was done");
       return new Reply.Error(
           saysNothingDone && call.hasWritten()
               ? "ERR the command was only partially applied: "

@@ -226,6 +226,7 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
         completeStage();
         return;
       }
+      isClosing |= session.isDismissed();
       begin();
       if (writer.size() > 0 && isAvailable(out)) {
         sending = writer.size();

@@ -124,10 +124,10 @@ final class ConnectionCommands {
     }
     session.protocol(protocol);
     session.name(name == null ? session.name() : name);
-    return greeting(session).now();
+    return greeting(session, call.isOnDeposedMaster() ? "replica" : "master").now();
   }
 
-  private static Reply greeting(Session session) {
+  private static Reply greeting(Session session, String role) {
     return out -> {
       out.map(7);
       out.bulk("server");
@@ -141,7 +141,7 @@ final class ConnectionCommands {
       out.bulk("mode");
       out.bulk(ServerCommands.mode(session));
       out.bulk("role");
-      out.bulk("master");
+      out.bulk(role);
       out.bulk("modules");
       out.array(0);
     };

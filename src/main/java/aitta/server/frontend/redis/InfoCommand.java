@@ -38,7 +38,7 @@ final class InfoCommand {
     SECTIONS.put("Memory", call -> now(memory(call)));
     SECTIONS.put("Persistence", call -> now(persistence(call)));
     SECTIONS.put("Stats", call -> now(statistics(call)));
-    SECTIONS.put("Replication", call -> now(List.of("role:master", "connected_slaves:0")));
+    SECTIONS.put("Replication", call -> now(replication(call)));
     SECTIONS.put("CPU", call -> now(processor()));
     SECTIONS.put(
         "Cluster",
@@ -98,6 +98,12 @@ final class InfoCommand {
         "server_time_usec:" + System.currentTimeMillis() * 1000,
         "uptime_in_seconds:" + seconds,
         "uptime_in_days:" + seconds / 86_400);
+  }
+
+  private static List<String> replication(Invocation call) {
+    return call.isOnDeposedMaster()
+        ? List.of("role:slave", "master_link_status:down", "connected_slaves:0")
+        : List.of("role:master", "connected_slaves:0");
   }
 
   private static List<String> clients(Invocation call) {

@@ -66,6 +66,15 @@ final class Invocation extends Arguments {
     return runner.sentinel();
   }
 
+  /** Returns whether a Sentinel client must leave this node; see {@link Sentinel#isDeposed}. */
+  boolean isOnDeposedMaster() {
+    if (session.isClusterPort() || !sentinel().isDeposed()) {
+      return false;
+    }
+    sentinel().refresh(); // The node may have reached a majority again.
+    return sentinel().isDeposed();
+  }
+
   Store store() {
     return runner.store();
   }
@@ -287,8 +296,8 @@ final class Invocation extends Arguments {
         .thenApply(
             outcome -> {
               if (!isRead
-                  && (outcome instanceof Outcome.CommandsDone
-                      || outcome instanceof Outcome.QuorumNotMet)) {
+                  && (outcome instanceof Outcome.CommandsDone done && done.reply()[0] != '-'
+                      || outcome.failedWithPossibleEffect())) {
                 hasWritten.set(true);
               }
               if (outcome instanceof Outcome.CommandsDone done) {

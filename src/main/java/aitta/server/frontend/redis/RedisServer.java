@@ -124,6 +124,7 @@ public final class RedisServer {
           traffic.sample();
           if (store.notReadyBecause() == null) {
             sentinel.refresh();
+            dismissClientsIfDeposed(sentinel, traffic);
           }
           if (tokens != null && known.getAndSet(tokens.get()) != known.get()) {
             // The tokens have changed, so a subscriber may have lost its permission.
@@ -134,6 +135,24 @@ public final class RedisServer {
         system.scheduler().scheduleWithFixedDelay(SAMPLED, SAMPLED, sample, system.dispatcher());
     system.registerOnTermination(server::close);
     return new RedisServer(system, server, open, traffic, sampling);
+  }
+
+  /**
+   * Makes the Sentinel clients of a deposed master look for the new one. They cannot be told apart
+   * from other clients of the port. A connection that is opened later stays open, for diagnosis,
+   * until a command fails or it subscribes.
+   */
+  private static void dismissClientsIfDeposed(Sentinel sentinel, RedisTraffic traffic) {
+    long deposedNanos = sentinel.deposedNanos();
+    if (!sentinel.isDeposed()) {
+      return;
+    }
+    for (Session session : traffic.sessions()) {
+      if (!session.isClusterPort()
+          && (session.wasOpenedBefore(deposedNanos) || !session.subscriptions().isEmpty())) {
+        session.dismiss();
+      }
+    }
   }
 
   private static Flow<ByteString, ByteString, NotUsed> commands(

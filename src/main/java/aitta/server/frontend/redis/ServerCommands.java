@@ -24,12 +24,7 @@ final class ServerCommands {
   private ServerCommands() {}
 
   static void addTo(CommandTable table) {
-    table.add(
-        "ROLE",
-        1,
-        Access.ANY_TOKEN,
-        KeySpec.NONE,
-        call -> Reply.array(Reply.of("master"), Reply.of(0), Reply.array()).now());
+    table.add("ROLE", 1, Access.ANY_TOKEN, KeySpec.NONE, call -> role(call).now());
     table.add(
         "TIME",
         1,
@@ -45,6 +40,14 @@ final class ServerCommands {
   /** Returns the Redis server mode that is reported to this client. */
   static String mode(Session session) {
     return session.isClusterPort() ? "cluster" : "standalone";
+  }
+
+  /** A deposed master replies like a replica that knows no master and is not connected to one. */
+  private static Reply role(Invocation call) {
+    return call.isOnDeposedMaster()
+        ? Reply.array(
+            Reply.of("slave"), Reply.of("?"), Reply.of(0), Reply.of("connect"), Reply.of(-1))
+        : Reply.array(Reply.of("master"), Reply.of(0), Reply.array());
   }
 
   private static Reply time(long now) {

@@ -54,12 +54,13 @@ final class Session {
   private volatile Command last; // the last command; null if it was unknown or there was none
   private volatile long lastNanos = openedNanos;
   private volatile boolean isKilled;
+  private volatile boolean isDismissed;
   private final Subscriptions subscriptions;
   private final Map<ByteBuffer, Watched> watched = new LinkedHashMap<>(); // indexed by Redis key
   private HeldMemory.Loan watchedLoan; // null while no key is watched
   private String watchedBucket; // the bucket of all watched keys
   private volatile Transactions.QueuedCommands queuedCommands; // null outside of a transaction
-  private boolean isOver;
+  private volatile boolean isOver;
   private final BlockingState blockingState = new BlockingState();
 
   /**
@@ -162,6 +163,26 @@ final class Session {
   void kill() {
     isKilled = true;
     wake.run();
+  }
+
+  /**
+   * Closes the connection once the running commands have their replies, or at once if the client is
+   * blocked. May be called from any thread.
+   */
+  void dismiss() {
+    isDismissed = true;
+    if (blockingState.isBlocked()) {
+      isKilled = true;
+    }
+    wake.run();
+  }
+
+  boolean wasOpenedBefore(long nanos) {
+    return openedNanos - nanos < 0;
+  }
+
+  boolean isDismissed() {
+    return isDismissed;
   }
 
   boolean isKilled() {

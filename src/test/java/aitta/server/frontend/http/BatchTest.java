@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -495,5 +496,22 @@ class BatchTest {
     assertThat(http.send("GET /v1/batch").status()).isEqualTo(405);
     http.backend.notReady = "starting";
     assertThat(post("", "{\"operations\":[]}").status()).isEqualTo(503);
+  }
+
+  @Test
+  void appliedIncrementReportsItsResultEvenIfReadsHaveFilledTheResponse() throws Exception {
+    http.backend.makeStrong("b");
+    byte[] large = new byte[24_000];
+    http.backend.script =
+        request ->
+            CompletableFuture.completedFuture(
+                request instanceof Request.Read
+                    ? FakeStore.valueOf(large)
+                    : http.backend.execute(request));
+    List<String> operations = new ArrayList<>(Collections.nCopies(700, get("k")));
+    operations.add(operation("add", "k", "\"number\":\"1\""));
+    JsonNode results = batch(operations.toArray(String[]::new));
+    assertThat(statuses(results).subList(699, 701)).containsExactly("413", "200");
+    assertThat(results.get(700).get("value").binaryValue()).asString().isEqualTo("1");
   }
 }

@@ -30,6 +30,8 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
   final CommandStore store = new CommandStore();
   final ConnectedChannels channels = new ConnectedChannels(1);
   volatile Sentinel.View sentinelView = new Sentinel.View(new NodeId("n0"), List.of(), 1, 1);
+  final Sentinel sentinel =
+      new Sentinel("mymaster", () -> sentinelView, channels.of(0)::announceMaster);
   final RedisServer server;
   final RedisTraffic traffic;
 
@@ -61,7 +63,7 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
               () -> channels.of(0),
               protection,
               nodes,
-              new Sentinel("mymaster", () -> sentinelView, channels.of(0)::announceMaster),
+              sentinel,
               traffic);
     } catch (IOException e) {
       throw new IllegalStateException(e);

@@ -3,11 +3,14 @@ package aitta.server.frontend.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.NodeId;
+import aitta.core.quorum.Outcome;
 import aitta.server.frontend.redis.sentinel.Sentinel;
 import aitta.server.frontend.redis.sentinel.Sentinel.Endpoint;
 import aitta.server.support.config.HostPort;
 import aitta.server.support.security.Protection;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -25,6 +28,7 @@ class SentinelTest {
 
   private static void reach(Endpoint... endpoints) {
     REDIS.sentinelView = new Sentinel.View(B.node(), List.of(endpoints), endpoints.length, 3);
+    REDIS.sentinel.refresh();
   }
 
   private static String ask(String... command) {
@@ -63,7 +67,7 @@ class SentinelTest {
     ask("SENTINEL", "MASTERS");
     try (RespClient subscriber = REDIS.connect()) {
       subscriber.ask("SUBSCRIBE", "+switch-master");
-      reach(B, C);
+      REDIS.sentinelView = new Sentinel.View(B.node(), List.of(B, C), 2, 3);
       assertThat(subscriber.read())
           .isEqualTo("[\"message\", \"+switch-master\", \"mymaster 10.0.0.1 6379 10.0.0.2 6380\"]");
     }
@@ -88,5 +92,55 @@ class SentinelTest {
     assertThat(ask("PUBLISH", "+switch-master", "x")).startsWith("-NOPERM");
     assertThat(ask("EVAL", "return redis.call('PUBLISH', '+switch-master', 'x')", "0"))
         .startsWith("-NOPERM");
+  }
+
+  @Test
+  void masterThatIsCutOffReportsThatItIsAReplicaUntilItReachesAMajorityAgain() {
+    reach(B, C);
+    try (RespClient idle = REDIS.connect()) {
+      assertThat(idle.ask("ROLE")).startsWith("[\"master\"");
+      reach(B);
+      assertThat(idle.read()).isEqualTo("end");
+    }
+    try (RespClient operator = REDIS.connect()) {
+      assertThat(operator.ask("ROLE")).startsWith("[\"slave\"");
+      assertThat(operator.ask("INFO", "replication")).contains("role:slave");
+      assertThat(operator.ask("HELLO")).contains("\"replica\"");
+      reach(A, B, C);
+      assertThat(operator.ask("ROLE")).startsWith("[\"master\"");
+    }
+  }
+
+  /**
+   * The other Sentinels may name the old master for a moment after it has closed its connections.
+   */
+  @Test
+  void clientThatReturnsToACutOffMasterIsDisconnectedAfterItsFirstFailure() {
+    reach(B, C);
+    try (RespClient idle = REDIS.connect()) {
+      idle.ask("PING");
+      reach(B);
+      assertThat(idle.read()).isEqualTo("end");
+    }
+    REDIS.backend.script =
+        request -> CompletableFuture.completedFuture(new Outcome.QuorumNotMet(2, 0, "no leader"));
+    try (RespClient writer = REDIS.connect();
+        RespClient subscriber = REDIS.connect()) {
+      assertThat(writer.ask("SET", "k", "v")).isEqualTo("-ERR no leader");
+      assertThat(writer.read()).isEqualTo("end");
+      subscriber.ask("SUBSCRIBE", "news");
+      assertThat(subscriber.read()).isEqualTo("end");
+    }
+  }
+
+  @Test
+  void nodeThatWasNeverTheMasterKeepsItsClientsWhenItIsCutOff() {
+    AtomicReference<Sentinel.View> view =
+        new AtomicReference<>(new Sentinel.View(B.node(), List.of(A, B, C), 3, 3));
+    Sentinel sentinel = new Sentinel("mymaster", view::get, message -> {});
+    sentinel.refresh();
+    view.set(new Sentinel.View(B.node(), List.of(B), 1, 3));
+    sentinel.refresh();
+    assertThat(sentinel.isDeposed()).isFalse();
   }
 }

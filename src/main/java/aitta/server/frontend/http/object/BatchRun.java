@@ -53,10 +53,7 @@ final class BatchRun {
   /** The approximate size in bytes of one JSON result, excluding its value. */
   private static final int RESULT_OVERHEAD_BYTES = 320;
 
-  /**
-   * A result of up to this many bytes, such as a counter's new value, is returned even if the
-   * memory limit is reached.
-   */
+  /** A result of up to this many bytes is returned even if the memory limit is reached. */
   private static final int SMALL_RESULT_BYTES = 1024;
 
   /**
@@ -105,7 +102,7 @@ final class BatchRun {
         AccessGuard.admitOperation(call, operations.get(i).requiredRole(), key.bucket());
         keys[i] = key;
       } catch (Refusal refusal) {
-        recordResult(i, BatchResponse.Result.of(refusal.problem()));
+        recordResult(i, false, BatchResponse.Result.of(refusal.problem()));
       }
     }
     Set<Key> named = new HashSet<>(Arrays.asList(keys));
@@ -198,7 +195,8 @@ final class BatchRun {
     if (!others.isEmpty()) {
       ready.addFirst(others.poll());
     }
-    recordResult(step.index(), failure == null ? result : failed(step, failure));
+    boolean isRead = step.operation().kind() == BatchItem.Kind.GET;
+    recordResult(step.index(), isRead, failure == null ? result : failed(step, failure));
   }
 
   private static BatchResponse.Result failed(Step step, Throwable failure) {
@@ -211,12 +209,14 @@ final class BatchRun {
   }
 
   /**
-   * Records the result of one operation. A value that would exceed the response size limit or the
-   * memory limit is replaced with an error. The status of a write is always recorded.
+   * Records the result of one operation. The result of a read is replaced with an error if its
+   * value would exceed the response size limit or the memory limit. The result of a write is small
+   * and is always kept, because an error would claim that nothing was done.
    */
-  private synchronized void recordResult(int index, BatchResponse.Result result) {
+  private synchronized void recordResult(int index, boolean isRead, BatchResponse.Result result) {
     long size = size(result);
-    boolean shows = result.value() != null || result.siblings() != null || result.fields() != null;
+    boolean shows =
+        isRead && (result.value() != null || result.siblings() != null || result.fields() != null);
     BatchResponse.Result kept = result;
     if (shows && responseBytes + size > maxResponseBytes) {
       kept = BatchResponse.Result.of(responseTooLarge());

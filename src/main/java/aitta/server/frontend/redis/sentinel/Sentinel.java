@@ -13,7 +13,8 @@ import java.util.function.Supplier;
  * <p>The master is the oldest reachable member that has a Redis port. A restarted node becomes the
  * youngest member, so after the master crashes, clients switch once and do not switch back. A node
  * that cannot reach a majority of the cluster reports no master, which makes clients ask another
- * node.
+ * node. If that node has been the master, it is also <em>deposed</em>: Sentinel clients may still
+ * be connected to it, and they look for the new master only when their connection is closed.
  *
  * <p>This class is thread-safe.
  */
@@ -53,6 +54,9 @@ public final class Sentinel {
   private final Supplier<View> views;
   private final Consumer<String> announce;
   private Optional<HostPort> lastMaster = Optional.empty();
+  private boolean hasBeenMaster;
+  private volatile boolean isDeposed;
+  private volatile long deposedNanos;
 
   /**
    * Creates the Sentinel of a node.
@@ -65,6 +69,19 @@ public final class Sentinel {
     this.masterName = masterName;
     this.views = views;
     this.announce = announce;
+  }
+
+  /**
+   * Returns whether this node has been the master and reached no majority at the last {@link
+   * #refresh}.
+   */
+  public boolean isDeposed() {
+    return isDeposed;
+  }
+
+  /** Returns the {@link System#nanoTime} at which a deposed node was deposed. */
+  public long deposedNanos() {
+    return deposedNanos;
   }
 
   public String masterName() {
@@ -83,6 +100,11 @@ public final class Sentinel {
           last -> announce.accept(masterName + " " + words(last) + " " + words(master.get())));
       lastMaster = master;
     }
+    hasBeenMaster |= view.master().filter(one -> one.node().equals(view.self())).isPresent();
+    if (!isDeposed) {
+      deposedNanos = System.nanoTime();
+    }
+    isDeposed = hasBeenMaster && view.reachable() < view.quorum();
     return view;
   }
 
