@@ -216,4 +216,9 @@ class BugHooks {
       PeerMessage.PeerResponse reply) {
     return reply;
   }
+
+  /** Rewrites the deadline of a peer request, on the clock of the receiving node. */
+  long deadline(PeerMessage.PeerRequest request, long deadlineNanos) {
+    return deadlineNanos;
+  }
 }

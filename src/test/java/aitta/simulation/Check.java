@@ -83,7 +83,10 @@ enum Check {
    * Restoring the continuous backup yields the same data that the owners have, including deletes.
    */
   BACKUP_RESTORES(Guarantee.DURABILITY, Guarantee.NO_RESURRECTION),
-  /** A write takes no further effect after it was acknowledged or its client gave up. */
+  /**
+   * A write to an eventual bucket takes no further effect after it was acknowledged or its client
+   * gave up. A write to a strong bucket never follows a write that began after its deadline.
+   */
   NO_LATE_WRITE(Guarantee.NO_LATE_WRITES),
   /**
    * The responses of a strong bucket all report the same order of writes, and that order agrees

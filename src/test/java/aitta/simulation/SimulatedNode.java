@@ -97,6 +97,10 @@ final class SimulatedNode {
     }
   }
 
+  long missedNanos() {
+    return missedNanos;
+  }
+
   boolean isFrozen() {
     return machine.lane().isFrozen();
   }

@@ -77,7 +77,7 @@ final class SimulatedPeerHandlers implements LocalHandlers {
       all.answer(
           from,
           request,
-          deadlineNanos,
+          cluster.bug().deadline(request, deadlineNanos),
           DirectRef.of(
               answer -> {
                 if (!dead.getAsBoolean()) {

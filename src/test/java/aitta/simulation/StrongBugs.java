@@ -87,6 +87,15 @@ final class StrongBugs {
                 : request);
   }
 
+  static BugHooks leaderIgnoresDeadline() {
+    return new BugHooks() {
+      @Override
+      long deadline(PeerMessage.PeerRequest request, long deadlineNanos) {
+        return request instanceof PeerMessage.ForwardToLeader ? Long.MAX_VALUE / 2 : deadlineNanos;
+      }
+    };
+  }
+
   static BugHooks refusalBeforeCommit() {
     return new EarlyRefusals();
   }

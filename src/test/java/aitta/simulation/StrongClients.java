@@ -82,7 +82,11 @@ final class StrongClients {
     this.sameRangeKey = sameRangeKey;
     this.objects = StrongScenarios.objects(sameRangeKey);
     this.executor = cluster.strongExecutor();
-    this.history = new StrongHistory(executor::request, cluster.audit());
+    this.history =
+        new StrongHistory(
+            executor::request,
+            () -> cluster.nodes().stream().mapToLong(SimulatedNode::missedNanos).sum(),
+            cluster.audit());
   }
 
   void act(Plan.Action action, SplittableRandom random) {
@@ -130,20 +134,22 @@ final class StrongClients {
     Consumer<Outcome> availabilityCheck = cluster.availability().onRequest(node, sent);
     cluster.log(() -> "client of " + node.id + ": " + request);
     node.run(
-        () ->
-            process.submit(
-                sent,
-                () -> true,
-                outcome -> {
-                  cluster
-                      .audit()
-                      .require(
-                          Check.ONE_RESPONSE,
-                          waiting.remove(request) != null,
-                          () -> "a request received two responses: " + request);
-                  answered(node, request, known, outcome);
-                  availabilityCheck.accept(outcome);
-                }));
+        () -> {
+          history.begun(request, cluster.timeline().now());
+          process.submit(
+              sent,
+              () -> true,
+              outcome -> {
+                cluster
+                    .audit()
+                    .require(
+                        Check.ONE_RESPONSE,
+                        waiting.remove(request) != null,
+                        () -> "a request received two responses: " + request);
+                answered(node, request, known, outcome);
+                availabilityCheck.accept(outcome);
+              });
+        });
   }
 
   private Request requestOf(Kind kind, Key key, int number, Seen shown, Expiry end) {

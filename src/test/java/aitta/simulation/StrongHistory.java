@@ -2,10 +2,13 @@ package aitta.simulation;
 
 import aitta.core.strong.row.LogTime;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
 
 /**
  * Checks the responses of a strong bucket for linearizability. Each response reports the order of
@@ -43,15 +46,35 @@ final class StrongHistory {
    */
   record Known(int writes, long ended) {}
 
+  /** When a node started a request, and when the request's timeout ends, in simulated time. */
+  private record Lifetime(long begunNanos, long deadlineNanos, long stoppedNanos) {}
+
   private final IntFunction<StrongRequest> requests;
+  private final LongSupplier stoppedNanos;
   private final Audit audit;
   private final Set<Integer> refused = new HashSet<>(); // requests that must never be executed
+  private final Map<Integer, Lifetime> lifetimes = new HashMap<>();
   private String longest = "";
   private Known known = new Known(0, 0);
 
-  StrongHistory(IntFunction<StrongRequest> requests, Audit audit) {
+  /**
+   * Creates an empty history.
+   *
+   * @param stoppedNanos the total time for which the monotonic clocks of nodes have stood still.
+   *     Deadlines are measured on these clocks, so that time does not count
+   */
+  StrongHistory(IntFunction<StrongRequest> requests, LongSupplier stoppedNanos, Audit audit) {
+    this.stoppedNanos = stoppedNanos;
     this.requests = requests;
     this.audit = audit;
+  }
+
+  /** Records that a node has started a request. */
+  void begun(StrongRequest request, long nanos) {
+    lifetimes.put(
+        request.number(),
+        new Lifetime(
+            nanos, nanos + request.request().timeout().toNanos(), stoppedNanos.getAsLong()));
   }
 
   Known known() {
@@ -140,6 +163,8 @@ final class StrongHistory {
     List<Write> writes = new ArrayList<>();
     Set<Integer> numbers = new HashSet<>();
     long millis = 0;
+    long stopped = stoppedNanos.getAsLong();
+    long lastBegunNanos = Long.MIN_VALUE;
     for (String text : reportedWrites.isEmpty() ? new String[0] : reportedWrites.split(" ")) {
       Write write = Write.parse(text);
       writes.add(write);
@@ -156,6 +181,12 @@ final class StrongHistory {
           write.time().millis() >= millis,
           () -> "log time moved back in the writes " + reportedWrites);
       millis = write.time().millis();
+      Lifetime lifetime = lifetimes.get(write.number());
+      audit.require(
+          Check.NO_LATE_WRITE,
+          lifetime.deadlineNanos() + stopped - lifetime.stoppedNanos() >= lastBegunNanos,
+          () -> requests.apply(write.number()) + " follows a write that began after its deadline");
+      lastBegunNanos = Math.max(lastBegunNanos, lifetime.begunNanos());
     }
     return writes;
   }

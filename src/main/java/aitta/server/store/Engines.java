@@ -118,7 +118,7 @@ public final class Engines {
       waitingClients.tell(
           new BlockingCommandTracker.Submit((Request.RunCommands) request, caller, replyTo));
     } else {
-      actorFor(request.key()).tell(new RequestActor.Submit(request, caller, replyTo));
+      actorFor(request.key()).tell(submission(request, caller, replyTo));
     }
   }
 
@@ -138,7 +138,7 @@ public final class Engines {
                 scheduler)
             : AskPattern.ask(
                 actorFor(request.key()),
-                replyTo -> new RequestActor.Submit(request, caller, replyTo),
+                replyTo -> submission(request, caller, replyTo),
                 request.timeout().plus(RequestActor.LOST_AFTER),
                 scheduler);
     // The stage returned by ask runs dependent stages on the common pool. A direct executor avoids
@@ -146,6 +146,18 @@ public final class Engines {
     return asked.handleAsync(
         (outcome, failure) -> failure == null ? outcome : RequestActor.aborted(eventual.self()),
         Runnable::run);
+  }
+
+  /**
+   * Fixes the deadline of a strong write now, so that a wait in an actor's mailbox cannot postpone
+   * it.
+   */
+  private RequestActor.Submit submission(
+      Request request, Caller caller, ActorRef<Outcome> replyTo) {
+    boolean isStrongWrite = !request.isRead() && isStrong.test(request.key().bucket());
+    long deadlineNanos = eventual.clock().nanos() + request.timeout().toNanos();
+    return new RequestActor.Submit(
+        request, isStrongWrite ? caller.until(deadlineNanos) : caller, replyTo);
   }
 
   private ActorRef<RequestActor.Command> actorFor(Key key) {

@@ -5,20 +5,24 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Estimates the delay of a peer's messages without synchronized clocks. The fastest recent message
- * is assumed to have no delay, and other messages are measured against this baseline. This detects
- * messages that were stuck in a paused process or a full queue. For a peer that has just started,
- * the {@link Handshake} provides the baseline. Not thread-safe.
+ * Estimates the delay of a peer's messages without synchronized clocks. This detects messages that
+ * were stuck in the network, a paused process or a full queue. Not thread-safe.
+ *
+ * <p>A message's receive time minus its send time is its delay plus the offset between the two
+ * monotonic clocks. A faster message lowers the assumed offset, but only a {@link Handshake} raises
+ * it. Slow messages alone never do, because a link may delay all messages for any length of time.
  *
  * <p>A new history begins each time the peer restarts, because its clock may have been adjusted in
  * between.
  */
 public final class MessageDelayEstimate {
   /**
-   * The length of a measurement window. Only two windows are kept, so that the estimate adapts
-   * after a clock is adjusted.
+   * If all messages within this time appear to be delayed by more than {@link #DRIFT_MILLIS}, the
+   * handshake is repeated to check whether the clocks have drifted apart.
    */
   private static final long WINDOW_MILLIS = 60_000;
+
+  private static final long DRIFT_MILLIS = 5;
 
   private static final int MAX_STARTS = 4;
 
@@ -30,37 +34,29 @@ public final class MessageDelayEstimate {
 
   private static final class History {
     private final Handshake handshake = new Handshake();
-    private final long firstMillis;
+    // When a message last appeared to be on time, or the drift was last checked.
     private long windowStart;
-    private long
-        // The smallest difference between receive time and send time in the current window.
-        quickest;
-    // The smallest difference between receive time and send time in the previous window.
-    private long quickestBefore;
+    // The smallest difference between receive time and send time since the offset was last raised.
+    private long quickest;
     // The send time of the first message after the peer's clock was paused.
     private long resumedMillis = Long.MIN_VALUE;
     private long quickestUntilThen = Long.MAX_VALUE;
 
     private History(long difference, long receivedMillis) {
-      firstMillis = receivedMillis;
       windowStart = receivedMillis;
       quickest = difference;
-      quickestBefore = difference;
     }
 
     /**
      * Applies the lower bound on the clock offset that the handshake has measured. If earlier
-     * messages showed a smaller offset, the peer's clock must have been paused since they were
-     * sent. In that case, the delay of all later messages is measured against the bound.
+     * messages showed a smaller offset, the peer's clock must have drifted or been paused since
+     * they were sent. In that case, the delay of all later messages is measured against the bound.
      */
-    private void atLeast(long bound, long sentMillis, long receivedMillis) {
-      long none = Math.min(quickest, quickestBefore);
-      if (bound > none) {
-        quickestUntilThen = Math.min(quickestUntilThen, none);
+    private void atLeast(long bound, long sentMillis) {
+      if (bound > quickest) {
+        quickestUntilThen = Math.min(quickestUntilThen, quickest);
         resumedMillis = sentMillis;
-        windowStart = receivedMillis;
         quickest = bound;
-        quickestBefore = bound;
       }
     }
 
@@ -69,17 +65,19 @@ public final class MessageDelayEstimate {
         // Clamp the delay to 0, because this node's clock may also have been paused.
         return Math.max(0, difference - quickestUntilThen);
       }
-      if (receivedMillis - windowStart > WINDOW_MILLIS || receivedMillis < windowStart) {
-        windowStart = receivedMillis;
-        quickestBefore = quickest;
-        quickest = difference;
-      }
       quickest = Math.min(quickest, difference);
-      boolean isNew = handshake.isAnswered() && receivedMillis - firstMillis <= 2 * WINDOW_MILLIS;
-      long none = Math.min(quickest, quickestBefore);
-      // Use the smaller of the two clock offsets. If a clock has jumped since the handshake, recent
-      // messages may show a smaller offset than the handshake did.
-      return difference - (isNew ? Math.min(handshake.minClockOffset(), none) : none);
+      // Use the smaller of the two clock offsets. If this node's clock has fallen behind since the
+      // handshake, messages show a smaller offset than the handshake did.
+      long offset =
+          handshake.isAnswered() ? Math.min(handshake.minClockOffset(), quickest) : quickest;
+      long late = difference - offset;
+      if (late <= DRIFT_MILLIS) {
+        windowStart = receivedMillis;
+      } else if (receivedMillis - windowStart > WINDOW_MILLIS) {
+        windowStart = receivedMillis;
+        handshake.renew();
+      }
+      return late;
     }
   }
 
@@ -102,7 +100,7 @@ public final class MessageDelayEstimate {
     long peerMillis = reply.startMillis() + reply.sentMillis();
     List<Envelope> released =
         history.handshake.replied(reply.message().id(), peerMillis, receivedMillis);
-    history.atLeast(history.handshake.lastClockOffset(), reply.sentMillis(), receivedMillis);
+    history.atLeast(history.handshake.lastClockOffset(), reply.sentMillis());
     return released;
   }
 

@@ -165,8 +165,26 @@ public final class Peers {
    * @param budgetMillis how long the caller waits for the response; 0 if it expects none
    */
   public void ask(NodeId to, PeerMessage.PeerRequest peerRequest, int budgetMillis) {
+    ask(to, peerRequest, budgetMillis, clock.nanos());
+  }
+
+  /**
+   * Like {@link #ask}, for a request that must not be executed after a time on this node's
+   * monotonic clock. A pause of this process cannot postpone that deadline, because the budget and
+   * the send time come from one reading of the clock. A request without time left is not sent.
+   */
+  public void askUntil(NodeId to, PeerMessage.PeerRequest peerRequest, long deadlineNanos) {
+    long nowNanos = clock.nanos();
+    long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - nowNanos);
+    if (leftMillis > 0) {
+      ask(to, peerRequest, (int) Math.min(leftMillis, Integer.MAX_VALUE), nowNanos);
+    }
+  }
+
+  private void ask(
+      NodeId to, PeerMessage.PeerRequest peerRequest, int budgetMillis, long nowNanos) {
     if (to.equals(self)) {
-      askSelf(peerRequest, budgetMillis, responderFor(self));
+      askSelfUntil(peerRequest, deadline(budgetMillis, 0, nowNanos), responderFor(self));
     } else if (!knows(to, peerRequest)) {
       deliver(
           to,
@@ -174,7 +192,7 @@ public final class Peers {
               peerRequest.id(),
               "node " + to + " runs an older version that does not support this request"));
     } else {
-      send(to, new Envelope(self, startMillis, upMillis(), budgetMillis, peerRequest));
+      send(to, new Envelope(self, startMillis, upMillis(nowNanos), budgetMillis, peerRequest));
     }
   }
 
@@ -208,7 +226,7 @@ public final class Peers {
             ? reply
             : notUnderstood(
                 reply.id(), "the response needs a newer version of Aitta on the requesting node");
-    send(to, new Envelope(self, startMillis, upMillis(), 0, known));
+    send(to, new Envelope(self, startMillis, upMillis(clock.nanos()), 0, known));
   }
 
   private boolean knows(NodeId peer, PeerMessage message) {
@@ -234,9 +252,12 @@ public final class Peers {
     long peerRequest = 0;
     List<Envelope> released = List.of();
     long late;
+    long deadlineNanos;
     synchronized (estimate) {
-      long now = startMillis + upMillis();
+      long nowNanos = clock.nanos();
+      long now = startMillis + upMillis(nowNanos);
       late = estimate.of(envelope.startMillis(), envelope.sentMillis(), now);
+      deadlineNanos = deadline(envelope.budgetMillis(), late, nowNanos);
       Handshake handshake = estimate.handshake(envelope.startMillis());
       if (!handshake.isComplete()) {
         if (envelope.message() instanceof PeerMessage.PeerResponse) {
@@ -254,12 +275,12 @@ public final class Peers {
       ask(from, new PeerMessage.Greet(peerRequest, level), Handshake.RESPONSE_TIMEOUT_MILLIS);
     }
     if (!waits) {
-      take(envelope, late);
+      take(envelope, late, deadlineNanos);
     }
     released.forEach(this::arrived);
   }
 
-  private void take(Envelope envelope, long lateMillis) {
+  private void take(Envelope envelope, long lateMillis, long deadlineNanos) {
     NodeId from = envelope.from();
     if (envelope.message() instanceof PeerMessage.Greeted greeted) {
       levels.put(from, greeted.level());
@@ -285,8 +306,7 @@ public final class Peers {
       tell(from, notUnderstood(peerRequest.id(), "node " + self + " got " + unreadable.why()));
       return;
     }
-    local.answer(
-        from, peerRequest, deadline(envelope.budgetMillis(), lateMillis), responderFor(from));
+    local.answer(from, peerRequest, deadlineNanos, responderFor(from));
   }
 
   /** Sends a request to this node. The response goes straight to {@code replyTo}. */
@@ -294,7 +314,15 @@ public final class Peers {
       PeerMessage.PeerRequest peerRequest,
       int budgetMillis,
       ActorRef<PeerMessage.PeerResponse> replyTo) {
-    local.answer(self, peerRequest, deadline(budgetMillis, 0), replyTo);
+    askSelfUntil(peerRequest, deadline(budgetMillis, 0, clock.nanos()), replyTo);
+  }
+
+  /** Like {@link #askSelf}, with a deadline on this node's monotonic clock. */
+  public void askSelfUntil(
+      PeerMessage.PeerRequest peerRequest,
+      long deadlineNanos,
+      ActorRef<PeerMessage.PeerResponse> replyTo) {
+    local.answer(self, peerRequest, deadlineNanos, replyTo);
   }
 
   private ActorRef<PeerMessage.PeerResponse> responderFor(NodeId node) {
@@ -337,8 +365,8 @@ public final class Peers {
    * Returns the time since startup. It uses the monotonic clock, because the wall clock may be
    * adjusted.
    */
-  private long upMillis() {
-    return TimeUnit.NANOSECONDS.toMillis(clock.nanos() - startNanos);
+  private long upMillis(long nowNanos) {
+    return TimeUnit.NANOSECONDS.toMillis(nowNanos - startNanos);
   }
 
   /**
@@ -346,12 +374,12 @@ public final class Peers {
    * was sent before this node started is always treated as expired, because the data may have
    * changed while the node was down.
    */
-  private long deadline(int budgetMillis, long lateMillis) {
-    if (lateMillis > upMillis()) {
+  private long deadline(int budgetMillis, long lateMillis, long nowNanos) {
+    if (lateMillis > upMillis(nowNanos)) {
       return startNanos - 1;
     }
     long budget = budgetMillis == 0 ? NO_DEADLINE_MILLIS : budgetMillis;
-    return clock.nanos() + TimeUnit.MILLISECONDS.toNanos(budget - lateMillis);
+    return nowNanos + TimeUnit.MILLISECONDS.toNanos(budget - lateMillis);
   }
 
   private void deliver(NodeId from, PeerMessage.PeerResponse reply) {

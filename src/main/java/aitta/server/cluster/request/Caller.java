@@ -2,6 +2,7 @@ package aitta.server.cluster.request;
 
 import aitta.core.model.NodeId;
 import java.util.Arrays;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -10,10 +11,21 @@ import java.util.function.BooleanSupplier;
  * @param isWaiting returns whether the client is still waiting for the outcome; may be called on
  *     any thread and must not block. A coordinator checks this after determining which versions a
  *     write replaces, so that a write that the client has abandoned never replaces newer data.
+ * @param deadlineNanos when the request's timeout ends, on the node's monotonic clock. If it is
+ *     empty, the timeout starts when an actor receives the request
  */
-public record Caller(RequestTrace trace, BooleanSupplier isWaiting) {
+public record Caller(RequestTrace trace, BooleanSupplier isWaiting, OptionalLong deadlineNanos) {
   /** The caller of requests that this node issues itself. It always waits for the outcome. */
   public static final Caller THIS_NODE = new Caller(RequestTrace.NONE, () -> true);
+
+  public Caller(RequestTrace trace, BooleanSupplier isWaiting) {
+    this(trace, isWaiting, OptionalLong.empty());
+  }
+
+  /** Returns a copy with the given deadline. */
+  public Caller until(long nanos) {
+    return new Caller(trace, isWaiting, OptionalLong.of(nanos));
+  }
 
   /**
    * Records the steps of one request with timestamps, for the slow request log. Only the first

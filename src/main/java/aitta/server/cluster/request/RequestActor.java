@@ -192,7 +192,8 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
     if (!setup.admission().enter()) {
       return false;
     }
-    RunningRequest request = new RunningRequest(this, caller, nanos() + timeout.toNanos(), respond);
+    long deadlineNanos = caller.deadlineNanos().orElse(nanos() + timeout.toNanos());
+    RunningRequest request = new RunningRequest(this, caller, deadlineNanos, respond);
     running.add(request);
     if (!timers.isTimerActive(Sweep.INSTANCE)) { // an idle actor has no timer
       sweepAfter(SWEEP_NANOS);
@@ -356,6 +357,14 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
       setup.peers().askSelf(peerRequest, budgetMillis, ownNodeResponses);
     } else {
       setup.peers().ask(to, peerRequest, budgetMillis);
+    }
+  }
+
+  void sendUntil(NodeId to, PeerMessage.PeerRequest peerRequest, long deadlineNanos) {
+    if (to.equals(setup.peers().self())) {
+      setup.peers().askSelfUntil(peerRequest, deadlineNanos, ownNodeResponses);
+    } else {
+      setup.peers().askUntil(to, peerRequest, deadlineNanos);
     }
   }
 

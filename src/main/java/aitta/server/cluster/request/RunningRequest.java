@@ -69,6 +69,11 @@ public final class RunningRequest {
     actor.send(to, request, budgetMillis);
   }
 
+  /** Sends a request that the receiver drops after a time on this node's monotonic clock. */
+  public void sendUntil(NodeId to, PeerMessage.PeerRequest request, long nanos) {
+    actor.sendUntil(to, request, nanos);
+  }
+
   /**
    * Returns the {@code replyTo} for requests to local actors that have their own response types.
    */

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The clients that are blocked at the leader of a range in commands such as {@code BLPOP}. When a
@@ -30,7 +31,11 @@ import java.util.function.LongConsumer;
  * a client on a dead node is lost. The leader therefore serves a client only if the client's node
  * has sent a message very recently. Otherwise the leader first performs a <em>liveness check</em>:
  * it asks the node to resend the command, and later clients wait for the result. Clients on
- * unreachable nodes are skipped. Only the replica's actor may use this class.
+ * unreachable nodes are skipped.
+ *
+ * <p>A command that writes is not executed after the deadline of its latest request, because its
+ * client may have left although its node is alive. The leader then performs a liveness check that
+ * only a resend of this command completes. Only the replica's actor may use this class.
  */
 final class BlockedClientQueue {
   /** Maximum number of blocked clients per range. */
@@ -76,6 +81,7 @@ final class BlockedClientQueue {
   // The keys that have changed since the leader last tried to serve the clients blocked on them.
   private final Set<Key> changed = new LinkedHashSet<>();
   private long bytes;
+  private @Nullable Long probedClient; // the client whose command the probed node must resend
 
   /**
    * Creates an empty queue.
@@ -119,17 +125,51 @@ final class BlockedClientQueue {
    * for the local node.
    */
   boolean isBeingProbed(NodeId node) {
-    return probed.contains(node);
+    return probedClient == null && probed.contains(node);
+  }
+
+  /** Records that a request has arrived from a node, which may complete a liveness check. */
+  void heard(LeaderRequest request) {
+    heardNanos.put(request.from(), clock.nanos());
+    unreachable.remove(request.from());
+    if (probedClient == null) {
+      probed.remove(request.from());
+    }
+    if (request.request() instanceof Request.RunCommands run && run.waiter() != null) {
+      BlockedClient blocked = byClient.get(run.waiter().id());
+      if (blocked != null && run.waiter().number() >= blocked.run().waiter().number()) {
+        update(blocked, request, run);
+      }
+    }
   }
 
   /**
-   * Records that a message has arrived from a node, which completes any liveness check of that
-   * node.
+   * Applies a newer request of a blocked client at once, because the client could otherwise be
+   * served before that request is executed.
    */
-  void heard(NodeId node) {
-    heardNanos.put(node, clock.nanos());
-    probed.remove(node);
-    unreachable.remove(node);
+  private void update(BlockedClient blocked, LeaderRequest request, Request.RunCommands run) {
+    if (run.commands().length == 0 || run.waiter().number() > blocked.run().waiter().number()) {
+      remove(blocked);
+    } else if (request.isLate(clock.nanos())) {
+      return;
+    } else {
+      LeaderRequest resent = request.as(blocked.request().id());
+      BlockedClient renewed =
+          new BlockedClient(resent, blocked.run(), blocked.sinceNanos(), blocked.keys());
+      byClient.put(run.waiter().id(), renewed);
+      for (Key key : blocked.keys()) {
+        byKey.get(key).remove(blocked);
+        byKey.get(key).add(renewed);
+      }
+    }
+    if (probedClient != null && probedClient == run.waiter().id()) {
+      endLivenessCheck();
+    }
+  }
+
+  private void endLivenessCheck() {
+    probed.clear();
+    probedClient = null;
   }
 
   /** Handles a change in the set of reachable nodes. */
@@ -149,7 +189,7 @@ final class BlockedClientQueue {
         giveUp(blocked);
       }
     }
-    probed.clear();
+    endLivenessCheck();
   }
 
   private void giveUp(BlockedClient blocked) {
@@ -296,8 +336,10 @@ final class BlockedClientQueue {
         blocked = queue.higher(blocked);
         continue;
       }
-      if (!isAlive(node)) {
+      boolean isLate = !blocked.run().isRead() && blocked.request().isLate(clock.nanos());
+      if (isLate || !isAlive(node)) {
         probed.add(node);
+        probedClient = isLate ? blocked.run().waiter().id() : null;
         blocked.request().redirect(self);
         startLivenessTimer.accept(LIVENESS_TIMEOUT_MILLIS);
         return false;
@@ -336,7 +378,7 @@ final class BlockedClientQueue {
     byClient.clear();
     byKey.clear();
     changed.clear();
-    probed.clear();
+    endLivenessCheck();
     heardNanos.clear();
     bytes = 0;
     all.forEach(blocked -> blocked.request().redirect(leader));

@@ -170,7 +170,7 @@ public final class LeaderExecution {
       waiting.add(request);
     }
     if (request.from() != null) {
-      blockedClients.heard(request.from());
+      blockedClients.heard(request);
     }
     resumeHeld();
   }
@@ -320,6 +320,10 @@ public final class LeaderExecution {
    * Executes as many queued requests as fit into one Raft entry. Expired objects are deleted either
    * together with other changes or in a separate entry, so that cleanup never makes a read-only
    * batch wait for the disk.
+   *
+   * <p>The caller fixes {@code position} first and then calls {@link #redirectExpired}. A pause
+   * after that check is harmless: the entry can be committed only at this position, which precedes
+   * that of every request that begins later.
    *
    * @param position the Raft log position of the entry, if an entry is needed
    * @param rows the state after all earlier entries

@@ -261,8 +261,7 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
       return this;
     }
     blocked.isAsking = false;
-    blocked.mayBeServed |=
-        outcome instanceof Outcome.Blocked || outcome instanceof Outcome.QuorumNotMet;
+    blocked.mayBeServed |= outcome instanceof Outcome.Blocked || outcome.failedWithPossibleEffect();
     if (outcome instanceof Outcome.Blocked blockedOutcome) {
       blocked.hasWaited = true;
       blocked.hasFailed = false;
@@ -287,9 +286,8 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
     if (blocked.hasWaited) {
       cancelAtLeader(blocked.request);
     }
-    if (!blocked.mayBeServed
-        || blocked.request.isRead()
-        || outcome instanceof Outcome.QuorumNotMet) {
+    boolean mayBeServed = blocked.mayBeServed || blocked.isAsking;
+    if (!mayBeServed || blocked.request.isRead() || outcome.failedWithPossibleEffect()) {
       end(blocked, outcome);
       return;
     }
@@ -313,7 +311,9 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
       blocked.failedNanos = clock.nanos();
     }
     return blocked.hasWaited && !blocked.isLast
-        || (blocked.mayBeServed || outcome instanceof Outcome.Busy)
+        || (blocked.mayBeServed
+                || outcome instanceof Outcome.QuorumNotMet
+                || outcome instanceof Outcome.Busy)
             && clock.nanos() - blocked.failedNanos < RETRY_NANOS;
   }
 
@@ -431,7 +431,7 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
 
   private Behavior<Command> onEnd() {
     for (BlockedCommand blocked : List.copyOf(waiting.values())) {
-      end(blocked, new Outcome.NotReady("this node is stopping"));
+      fail(blocked, new Outcome.NotReady("this node is stopping"));
     }
     return this;
   }

@@ -101,7 +101,11 @@ final class LeaderCoordinator implements Coordinator {
             ? known != null && route.isOwner(known) && route.reachable().contains(known)
             : route.reachable().contains(leader) || mayAskAnother();
     NodeId asked = isUsableLeader ? known : search.next(route, shared.health()::isSilent);
-    if (asked == null || isAbandoned()) {
+    // The longer wait for a long-running script does not allow a later attempt at a write.
+    long lastAttemptNanos = request.isRead() ? deadlineNanos : running.deadlineNanos();
+    boolean isLate = shared.clock().nanos() - lastAttemptNanos >= 0;
+    if (asked == null || isLate || isAbandoned()) {
+      deadlineNanos = lastAttemptNanos;
       pause(route);
       return;
     }
@@ -109,7 +113,6 @@ final class LeaderCoordinator implements Coordinator {
     trace.add("asked as leader", asked);
     running.close(id);
     id = running.open();
-    int budget = running.millisUntil(deadlineNanos);
     Request sent =
         isRepeatedChange() ? ((Request.RunCommands) request).at(dedupId().repeated()) : request;
     Confirmation confirmation =
@@ -120,9 +123,9 @@ final class LeaderCoordinator implements Coordinator {
       // The leader later wakes a blocked client by sending a second response to the same replyTo,
       // under an id that BlockingCommandTracker has registered with Peers. So the request must go
       // through Peers even if the leader is this node.
-      shared.peers().ask(asked, message, budget);
+      shared.peers().askUntil(asked, message, lastAttemptNanos);
     } else {
-      running.send(asked, message, budget);
+      running.sendUntil(asked, message, lastAttemptNanos);
     }
     phase = new Asking(route, asked);
     wakeAfter(CHECK_INTERVAL.toNanos());
@@ -170,7 +173,7 @@ final class LeaderCoordinator implements Coordinator {
     Outcome outcome = outcomeOf(reply);
     if (outcome != null) {
       shared.leaders().learn(phase.route.range(), from);
-      end(isRepeatedChange() ? unlessRefused(outcome) : outcome);
+      end(isRepeated && isChange ? unlessRefused(outcome) : outcome);
     } else if (reply instanceof PeerMessage.InProgress) {
       extendDeadline();
     } else {
@@ -200,6 +203,7 @@ final class LeaderCoordinator implements Coordinator {
    */
   private Outcome unlessRefused(Outcome outcome) {
     if (outcome instanceof Outcome.CommandsDone
+        || outcome instanceof Outcome.Blocked
         || outcome instanceof Outcome.QuorumNotMet notMetOutcome && notMetOutcome.received() > 0) {
       return outcome;
     }

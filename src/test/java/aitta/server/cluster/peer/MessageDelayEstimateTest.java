@@ -2,6 +2,8 @@ package aitta.server.cluster.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.core.model.NodeId;
+import aitta.server.cluster.peer.message.PeerMessage;
 import org.junit.jupiter.api.Test;
 
 class MessageDelayEstimateTest {
@@ -22,12 +24,24 @@ class MessageDelayEstimateTest {
   }
 
   @Test
-  void estimatedDelayReturnsToZeroAboutTwoMinutesAfterAClockJump() {
+  void delayThatLastsForMinutesIsNotMistakenForAClockOffset() {
     delay.of(0, 0, 0);
-    assertThat(delay.of(0, 1_000, 11_000)).isEqualTo(10_000);
-    delay.of(0, 60_000, 70_000);
-    delay.of(0, 121_000, 131_000);
-    assertThat(delay.of(0, 122_000, 132_000)).isZero();
+    for (long sent = 1_000; sent < 600_000; sent += 1_000) {
+      assertThat(delay.of(0, sent, sent + 10_000)).isEqualTo(10_000);
+    }
+  }
+
+  /** The peer's clock falls behind by 1 ms every 10 s. */
+  @Test
+  void handshakesCorrectTheDriftOfAClock() {
+    NodeId peer = new NodeId("peer");
+    for (long now = 0; now < 3_600_000; now += 1_000) {
+      long sent = now - now / 10_000;
+      assertThat(delay.of(0, sent, now)).isLessThan(20);
+      if (delay.handshake(0).ask(now, now)) {
+        delay.replied(new Envelope(peer, 0, sent, 0, new PeerMessage.Proceed(now)), now);
+      }
+    }
   }
 
   /** The peer's clock was an hour ahead, and was corrected before the peer restarted. */

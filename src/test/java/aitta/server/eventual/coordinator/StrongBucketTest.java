@@ -15,6 +15,7 @@ import aitta.core.quorum.PartRange;
 import aitta.core.quorum.Request;
 import aitta.core.quorum.Request.Content;
 import aitta.core.quorum.Request.Supersedes;
+import aitta.core.version.ClientContext;
 import aitta.core.version.Precondition;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.Caller;
@@ -200,6 +201,36 @@ class StrongBucketTest {
         new PeerMessage.Refused(requests.get(0).id(), PeerMessage.Reason.INTERNAL_ERROR, "bug"));
     assertThat(cluster.get(outcome)).isEqualTo(new Outcome.Failed("bug"));
     assertThat(requests).hasSize(1);
+  }
+
+  /** Node d is paused while a redirect is on its way, or after a script has announced itself. */
+  @ParameterizedTest
+  @CsvSource({"false", "true"})
+  void writeIsNotResentAfterItsDeadline(boolean isLongRunning) {
+    List<PeerMessage> requests = holdRequests();
+    CompletableFuture<Outcome> outcome = d.submit(REDIS_WRITE);
+    cluster.passUntil(() -> requests.size() == 1);
+    long id = requests.get(0).id();
+    if (isLongRunning) {
+      respond(new PeerMessage.InProgress(id, 0, ClientContext.NOTHING));
+      cluster.pass(Duration.ZERO);
+    }
+    cluster.skip(TIMEOUT.plusMillis(1));
+    respond(new PeerMessage.LeaderHint(id, List.of(new NodeId("b"))));
+    assertThat(((Outcome.QuorumNotMet) cluster.get(outcome)).leavesEffectUnknown()).isTrue();
+    assertThat(requests).hasSize(1);
+  }
+
+  /** The first attempt may still pop an element. */
+  @Test
+  void refusalOfAResentBlockingCommandHasAnUnknownEffect() {
+    List<PeerMessage> requests = holdRequests();
+    Request.Waiter client = new Request.Waiter(1, 1, Request.Waiter.FOR_EVER);
+    CompletableFuture<Outcome> outcome =
+        d.submit(new Request.RunCommands(STRONG_KEY, new byte[] {1}, false, TIMEOUT, client));
+    cluster.passUntil(() -> requests.size() == 2);
+    respond(new PeerMessage.Forwarded(requests.get(1).id(), new Outcome.Overloaded("full")));
+    assertThat(cluster.get(outcome)).isInstanceOf(Outcome.QuorumNotMet.class);
   }
 
   /** Keeps requests from reaching any leader, and returns the list to which they are added. */

@@ -63,9 +63,52 @@ class BlockedClientQueueTest {
   }
 
   private void ask(long id, NodeId from, Request request) {
+    ask(id, from, request, Long.MAX_VALUE / 2);
+  }
+
+  private void ask(long id, NodeId from, Request request, long deadlineNanos) {
     replica.tell(
         new RaftReplica.Execute(
-            new LeaderRequest(id, from, request, Long.MAX_VALUE / 2, DirectRef.of(replies::add))));
+            new LeaderRequest(id, from, request, deadlineNanos, DirectRef.of(replies::add))));
+  }
+
+  /** Blocks a client, lets the deadline of its request pass, and then pushes an element. */
+  private void pushAfterTheDeadlineOf(Request pop) throws InterruptedException {
+    replica.run(command(null, "DEL", "jobs")); // waits until the replica is the leader
+    ask(1, SELF, pop, System.nanoTime() + TimeUnit.MINUTES.toNanos(1));
+    assertThat(next()).isEqualTo("1 nothing yet");
+    replica.aheadNanos.set(TimeUnit.MINUTES.toNanos(2));
+    replica.run(command(null, "RPUSH", "jobs", "a"));
+    assertThat(next()).isEqualTo("11 ask again");
+  }
+
+  /** The client has left, but the message that cancels its wait was lost. Its node is alive. */
+  @Test
+  void nothingIsPoppedForARequestAfterItsDeadline() throws InterruptedException {
+    pushAfterTheDeadlineOf(command(waiter(5, 11), "BLPOP", "jobs", "0"));
+    assertThat(text(replica.run(command(null, "LLEN", "jobs")))).isEqualTo(":1\r\n");
+    assertThat(text(replica.run(command(waiter(6, 12), "BLPOP", "jobs", "0")))).endsWith("\na\r\n");
+  }
+
+  @Test
+  void clientThatStillWaitsIsServedOnceItsNodeHasResentTheRequest() throws InterruptedException {
+    Request pop = command(waiter(5, 11), "BLPOP", "jobs", "0");
+    pushAfterTheDeadlineOf(pop);
+    assertThat(text(replica.run(pop))).endsWith("\na\r\n");
+    assertThat(text(replica.run(command(null, "LLEN", "jobs")))).isEqualTo(":0\r\n");
+  }
+
+  @Test
+  void cancellationIsNotMistakenForASignThatTheClientStillWaits() throws InterruptedException {
+    replica.run(command(null, "DEL", "jobs")); // waits until the replica is the leader
+    Request.RunCommands pop = command(waiter(5, 11), "BLPOP", "jobs", "0");
+    ask(1, OTHER, pop);
+    assertThat(next()).isEqualTo("1 nothing yet");
+    replica.aheadNanos.set(TimeUnit.SECONDS.toNanos(1));
+    replica.run(command(null, "RPUSH", "jobs", "a"));
+    assertThat(next()).isEqualTo("11 ask again");
+    ask(0, OTHER, pop.with(new byte[0]));
+    assertThat(text(replica.run(command(null, "LLEN", "jobs")))).isEqualTo(":1\r\n");
   }
 
   /** Waits for the next response and formats it as its id followed by its content. */

@@ -192,4 +192,14 @@ class BlockingCommandTrackerTest {
     peers.tell(SELF, new PeerMessage.Refused(replyId, PeerMessage.Reason.INTERNAL_ERROR, "bug"));
     assertThat(nextOutcome()).isEqualTo(new Outcome.Failed("bug"));
   }
+
+  @Test
+  void commandThatMayHavePoppedIsNeverReportedAsRefused() throws InterruptedException {
+    begin(Request.Waiter.FOR_EVER);
+    answer(BLOCKED);
+    reachable = Set.of(SELF); // The resend shows that the first response has been handled.
+    router.expectMessageClass(RequestActor.Submit.class, Duration.ofSeconds(30));
+    kit.stop(clients);
+    assertThat(((Outcome.QuorumNotMet) nextOutcome()).leavesEffectUnknown()).isTrue();
+  }
 }

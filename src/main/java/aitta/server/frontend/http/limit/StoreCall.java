@@ -39,7 +39,6 @@ public record StoreCall(InFlightRequests inFlight, Duration grace) {
             .exceptionallyCompose(StoreCall::failed)
             .thenApply(toResponse)
             .whenComplete((response, failure) -> inFlight.leave());
-    outcome.orTimeout(timeout.plus(grace).toNanos(), TimeUnit.NANOSECONDS);
     try {
       operation
           .get()
@@ -54,6 +53,8 @@ public record StoreCall(InFlightRequests inFlight, Duration grace) {
     } catch (RuntimeException e) {
       outcome.completeExceptionally(e);
     }
+    // The timer starts after the call, so that it cannot fire before the deadline of a write.
+    outcome.orTimeout(timeout.plus(grace).toNanos(), TimeUnit.NANOSECONDS);
     return answered;
   }
 
