@@ -555,6 +555,11 @@
         <version>3.12.0</version>
         <configuration>
           <java>
+            <includes>
+              <include>src/main/java/**/*.java</include>
+              <include>src/test/java/**/*.java</include>
+              <include>src/external/java/**/*.java</include>
+            </includes>
             <googleJavaFormat>
               <version>${google-java-format.version}</version>
             </googleJavaFormat>
@@ -630,28 +635,6 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <!-- These sources need the libraries of the profile `external`. -->
-              <testExcludes>
-                <exclude>**/*Benchmark.java</exclude>
-                <exclude>aitta/cluster/*Console*.java</exclude>
-                <exclude>aitta/cluster/BalancedProgramsIT.java</exclude>
-                <exclude>aitta/cluster/LockedCounter.java</exclude>
-                <exclude>aitta/cluster/PythonAndJavaScriptIT.java</exclude>
-                <exclude>aitta/cluster/RedisClients.java</exclude>
-                <exclude>aitta/cluster/RedisExamples.java</exclude>
-                <exclude>aitta/cluster/RedisListenersIT.java</exclude>
-                <exclude>aitta/cluster/RedisPrograms*.java</exclude>
-                <exclude>aitta/cluster/SentinelIT.java</exclude>
-              </testExcludes>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
     <profile>
       <!-- Runs the tests that need nothing but a JDK, and are too slow for the default tier. -->
@@ -669,7 +652,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Runs the tests that need other software or root: a browser, programs written for Redis, network namespaces. -->
+      <!-- Runs the tests that need other software or root, and adds the source root src/external. -->
       <id>external</id>
       <properties>
         <tests.tier>external</tests.tier>
@@ -728,16 +711,25 @@
         </dependency>
       </dependencies>
       <build>
+        <testResources>
+          <testResource>
+            <directory>src/test/resources</directory>
+          </testResource>
+          <testResource>
+            <directory>src/external/resources</directory>
+          </testResource>
+        </testResources>
         <plugins>
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <testExcludes combine.self="override"/>
-            </configuration>
             <executions>
               <execution>
                 <id>default-testCompile</id>
                 <configuration>
+                  <compileSourceRoots>
+                    <root>${project.basedir}/src/test/java</root>
+                    <root>${project.basedir}/src/external/java</root>
+                  </compileSourceRoots>
                   <proc combine.self="override"/>
                   <annotationProcessors>org.openjdk.jmh.generators.BenchmarkProcessor</annotationProcessors>
                 </configuration>

@@ -3,10 +3,8 @@ package aitta;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.PathMatcher;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,17 +22,19 @@ import org.junit.jupiter.api.Test;
  * {@code external}.
  */
 class TiersTest {
-  private static final Path ROOT = Path.of("src", "test", "java");
+  private static final Path EXTERNAL = Path.of("src", "external", "java");
   private static final Map<Path, String> SOURCES = new TreeMap<>();
 
   @BeforeAll
   static void read() throws IOException {
-    try (Stream<Path> files = Files.walk(ROOT)) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        SOURCES.put(ROOT.relativize(file), Files.readString(file));
+    for (Path root : List.of(Path.of("src", "test", "java"), EXTERNAL)) {
+      try (Stream<Path> files = Files.walk(root)) {
+        for (Path file : files.filter(Files::isRegularFile).toList()) {
+          SOURCES.put(file, Files.readString(file));
+        }
       }
     }
-    SOURCES.remove(Path.of("aitta", "TiersTest.java"));
+    SOURCES.keySet().removeIf(file -> file.endsWith("TiersTest.java"));
   }
 
   @Test
@@ -64,17 +64,10 @@ class TiersTest {
   }
 
   @Test
-  void classesThatOnlyTheExternalProfileCompilesAreTaggedExternal() throws IOException {
-    List<MatchResult> excludes = matches(Path.of("pom.xml"), "<exclude>(.*\\.java)</exclude>");
-    assertThat(excludes).isNotEmpty();
-    for (MatchResult exclude : excludes) {
-      PathMatcher excluded = FileSystems.getDefault().getPathMatcher("glob:" + exclude.group(1));
-      assertThat(SOURCES.keySet())
-          .as("sources like %s", exclude.group(1))
-          .anyMatch(excluded::matches);
-      assertThat(files((file, code) -> excluded.matches(file) && hasTests(code)))
-          .allMatch(file -> has(SOURCES.get(file), "\n@Tag\\(\"external\"\\)"));
-    }
+  void classesThatOnlyTheExternalProfileCompilesAreTaggedExternal() {
+    assertThat(files((file, code) -> file.startsWith(EXTERNAL) && hasTests(code)))
+        .isNotEmpty()
+        .allMatch(file -> SOURCES.get(file).contains("\n@Tag(\"external\")"));
   }
 
   @Test
@@ -83,7 +76,7 @@ class TiersTest {
         matches(Path.of("src/site/markdown/guarantees.md"), "`(\\w+IT)#(\\w+)`");
     assertThat(named).isNotEmpty();
     for (MatchResult test : named) {
-      String code = SOURCES.get(Path.of("aitta", "cluster", test.group(1) + ".java"));
+      String code = SOURCES.get(Path.of("src/test/java/aitta/cluster", test.group(1) + ".java"));
       String declaration = "void " + test.group(2) + "(";
       assertThat(code).as(test.group()).contains(declaration).doesNotContain("\n@Tag");
       int method = code.indexOf(declaration);

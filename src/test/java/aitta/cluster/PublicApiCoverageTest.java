@@ -100,10 +100,12 @@ class PublicApiCoverageTest {
 
   @BeforeAll
   static void read() throws IOException {
-    try (Stream<Path> files = Files.list(Path.of("src/test/java/aitta/cluster"))) {
-      files
-          .filter(file -> !file.endsWith(PublicApiCoverageTest.class.getSimpleName() + ".java"))
-          .forEach(SOURCES::add);
+    for (String root : List.of("test", "external")) {
+      try (Stream<Path> files = Files.list(Path.of("src", root, "java/aitta/cluster"))) {
+        files
+            .filter(file -> !file.endsWith(PublicApiCoverageTest.class.getSimpleName() + ".java"))
+            .forEach(SOURCES::add);
+      }
     }
     SOURCES.add(Path.of("src/test/java/aitta/cli/CommandLineIT.java"));
     SOURCES.add(Path.of("src/test/java/aitta/client/Examples.java"));
@@ -234,7 +236,8 @@ class PublicApiCoverageTest {
   }
 
   private static String source(String name) throws IOException {
-    return Files.readString(Path.of("src/test/java/aitta/cluster", name + ".java"));
+    return Files.readString(
+        SOURCES.stream().filter(file -> file.endsWith(name + ".java")).findAny().orElseThrow());
   }
 
   @Test

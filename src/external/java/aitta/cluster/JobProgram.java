@@ -16,7 +16,8 @@ enum JobProgram {
 
   static final int JOBS = 1000;
 
-  private static final Path SCRIPTS = Path.of("src/test/resources/aitta/cluster").toAbsolutePath();
+  private static final Path SCRIPTS =
+      Path.of("src/external/resources/aitta/cluster").toAbsolutePath();
 
   private final int fetching;
   private final String sender;

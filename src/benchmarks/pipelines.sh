@@ -7,7 +7,7 @@
 # and redis-tools. Works in target/pipelines, on ports from 18400 (or $PORT).
 set -eu -o pipefail
 [ $# -ge 2 ] || { sed -n 4p "$0"; exit 2; }
-cd "$(dirname "$0")/../../.."
+cd "$(dirname "$0")/../.."
 nodes=$1 rounds=$2 count=${3:-100000} aitta=${AITTA:-target/aitta} port=${PORT:-18400} work=target/pipelines
 rm -rf $work
 mkdir -p $work

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("external")
 class BalancedProgramsIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
-  private static final Path SCRIPTS = Path.of("src/test/resources/aitta/cluster");
+  private static final Path SCRIPTS = Path.of("src/external/resources/aitta/cluster");
 
   private final String fresh = Paths.fresh("balanced");
   private final List<LineProcess> programs = new ArrayList<>();

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 @AcceptanceTest
 @Tag("external")
 class SentinelIT {
-  private static final Path SCRIPTS = Path.of("src/test/resources/aitta/cluster");
+  private static final Path SCRIPTS = Path.of("src/external/resources/aitta/cluster");
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private final String key = Paths.fresh("sentinel");

@@ -15,7 +15,7 @@
 set -eu -o pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 [ $# = 5 ] || { sed -n '2,14s/^# \?//p' "$0" >&2; exit 2; }
-cd "$here/../../.."
+cd "$here/../.."
 lib=target/benchmarks/lib
 for part in clients cassandra; do
   [ -d $lib/$part ] || [[ $part = cassandra && $1 != *cassandra* ]] \

@@ -28,7 +28,12 @@ class ImageBuildIT {
       if (instruction.name().equals("COPY")) {
         for (String source : words.subList(0, words.size() - 1)) {
           assertThat(ignoreRules).contains("!" + source);
-          run(Path.of("."), "tar -c --exclude=src/test " + source + " | tar -x -C " + build);
+          run(
+              Path.of("."),
+              "tar -c --exclude=src/test --exclude=src/external --exclude=src/benchmarks "
+                  + source
+                  + " | tar -x -C "
+                  + build);
         }
       } else if (instruction.name().equals("RUN")) {
         run(build, instruction.text());

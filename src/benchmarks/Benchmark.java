@@ -726,7 +726,7 @@ class Cassandra extends Store {
   @Override
   void start() throws Exception {
     Path folder = emptyFolder();
-    Path here = Path.of("src", "site", "benchmarks").toAbsolutePath();
+    Path here = Path.of("src", "benchmarks").toAbsolutePath();
     Path jars = Benchmark.WORK.resolve("lib").resolve("cassandra");
     List<String> options = new ArrayList<>(List.of("java"));
     Files.readAllLines(here.resolve("jvm.options")).stream().filter(line -> !line.startsWith("#")).forEach(options::add);

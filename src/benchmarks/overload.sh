@@ -7,7 +7,7 @@
 # ports from 18500 (or $PORT).
 set -eu -o pipefail
 [ $# -eq 2 ] || { sed -n 4p "$0"; exit 2; }
-cd "$(dirname "$0")/../../.."
+cd "$(dirname "$0")/../.."
 warmup=$1 seconds=$2 aitta=${AITTA:-target/aitta} port=${PORT:-18500} work=target/overload
 rm -rf $work
 mkdir -p $work
