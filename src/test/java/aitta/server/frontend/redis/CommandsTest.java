@@ -54,6 +54,13 @@ class CommandsTest {
   }
 
   @Test
+  void findingsOfTheDifferentialTestStayFixed() {
+    try (RespClient client = REDIS.connect()) {
+      Transcript.check("findings", client, "k");
+    }
+  }
+
+  @Test
   void everyRedisCommandIsSupportedOrExplicitlyRefused() {
     CommandTable table = CommandTable.all();
     for (String line : Transcript.lines("commands")) {

@@ -73,8 +73,13 @@ public final class RespClient implements AutoCloseable {
 
   /** Sends several commands in one write. Each string is split into arguments at spaces. */
   public RespClient pipeline(List<String> commands) {
+    return sendAll(commands.stream().map(line -> List.of(line.split(" "))).toList());
+  }
+
+  /** Sends several commands in one write. */
+  public RespClient sendAll(List<List<String>> commands) {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
-    commands.forEach(line -> all.writeBytes(command(line.split(" "))));
+    commands.forEach(words -> all.writeBytes(command(words.toArray(String[]::new))));
     return send(all.toByteArray());
   }
 
@@ -94,31 +99,35 @@ public final class RespClient implements AutoCloseable {
   /** Reads one reply as text, or returns {@code "end"} if the server has closed the connection. */
   public String read() {
     try {
+      return readValue().toString();
+    } catch (UncheckedIOException e) {
+      if (e.getCause() instanceof EOFException || e.getCause() instanceof SocketException) {
+        return "end";
+      }
+      throw e;
+    }
+  }
+
+  public RespValue readValue() {
+    try {
       String line = line();
+      char type = line.charAt(0);
       String rest = line.substring(1);
-      return switch (line.charAt(0)) {
-        case '+', '-', ',' -> line;
-        case ':' -> rest;
-        case '_' -> "nil";
-        case '$' -> rest.equals("-1") ? "nil" : '"' + bulk(Integer.parseInt(rest)) + '"';
-        case '=' -> "=\"" + bulk(Integer.parseInt(rest)) + '"';
-        case '*' ->
-            rest.equals("-1")
-                ? "no array"
-                : "[" + String.join(", ", read(Integer.parseInt(rest))) + "]";
-        case '>' -> ">[" + String.join(", ", read(Integer.parseInt(rest))) + "]";
-        case '~' -> "(" + String.join(", ", read(Integer.parseInt(rest))) + ")";
-        case '%' -> {
-          List<String> pairs = new ArrayList<>();
-          for (int i = Integer.parseInt(rest); i > 0; i--) {
-            pairs.add(read() + ": " + read());
+      return switch (type) {
+        case '+', '-', ',', ':', '#' -> new RespValue(type, rest, null);
+        case '_' -> new RespValue(type, null, null);
+        case '$', '=' ->
+            new RespValue(type, rest.equals("-1") ? null : bulk(Integer.parseInt(rest)), null);
+        case '*', '>', '~', '%' -> {
+          int count = Integer.parseInt(rest) * (type == '%' ? 2 : 1);
+          List<RespValue> items = new ArrayList<>();
+          while (items.size() < count) {
+            items.add(readValue());
           }
-          yield "{" + String.join(", ", pairs) + "}";
+          yield new RespValue(type, null, count < 0 ? null : items);
         }
         default -> throw new AssertionError("unknown RESP type in reply: " + line);
       };
-    } catch (EOFException | SocketException e) {
-      return "end";
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -8,12 +8,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Replays a transcript: a file in {@code src/test/resources/aitta/server/frontend/redis} that lists
  * commands with the replies that Redis gives. Transcripts avoid commands whose replies have no
- * defined order.
+ * defined order. {@code ''} stands for an empty argument, and {@code \x20} for a byte.
  */
 public final class Transcript {
   public static final List<String> ALL =
@@ -34,6 +37,8 @@ public final class Transcript {
           "ranges");
 
   private static final String ARROW = " => ";
+  private static final Pattern UNPRINTABLE = Pattern.compile("[^ -~]");
+  private static final Pattern ESCAPE = Pattern.compile("\\\\x(\\p{XDigit}{2})");
 
   private Transcript() {}
 
@@ -48,10 +53,34 @@ public final class Transcript {
       String[] words =
           Arrays.stream(line.substring(0, arrow).split(" "))
               .map(word -> word.equals("''") ? "" : word.replaceFirst("^k:", fresh + ":"))
+              .map(Transcript::unescaped)
               .toArray(String[]::new);
       String reply = line.substring(arrow + ARROW.length()).replace("k:", fresh + ":");
-      check(name + ": " + line, client.ask(words), reply);
+      check(name + ": " + line, client.ask(words), unescaped(reply));
     }
+  }
+
+  /** Formats a command and its reply as a line of a transcript. */
+  public static String line(List<String> command, RespValue reply) {
+    return command.stream()
+            .map(word -> word.isEmpty() ? "''" : escaped(word).replace(" ", "\\x20"))
+            .collect(Collectors.joining(" "))
+        + ARROW
+        + escaped(reply.toString());
+  }
+
+  private static String escaped(String text) {
+    return UNPRINTABLE
+        .matcher(text)
+        .replaceAll(c -> "\\\\x%02x".formatted((int) c.group().charAt(0)));
+  }
+
+  private static String unescaped(String text) {
+    return ESCAPE
+        .matcher(text)
+        .replaceAll(
+            hex ->
+                Matcher.quoteReplacement(Character.toString(Integer.parseInt(hex.group(1), 16))));
   }
 
   /** Returns the lines of a transcript file, without its comments. */

@@ -41,6 +41,12 @@ public final class CommandCall extends Arguments {
   private static final int DIGITS = 38;
   private static final int DECIMALS = 17; // the precision of Redis's INCRBYFLOAT
 
+  /**
+   * The maximum length and the maximum exponent of a decimal number. The exponent is that of a long
+   * double.
+   */
+  private static final int MAX_DECIMAL_LENGTH = 4934;
+
   private final CommandRequest request;
   private final String bucket;
   private final ObjectStore objects;
@@ -386,14 +392,14 @@ public final class CommandCall extends Arguments {
   }
 
   /**
-   * Parses a decimal number of up to 40 characters. Throws a {@link RedisError} with the given
-   * message for any other input.
+   * Parses a decimal number in about the range that Redis accepts. Throws a {@link RedisError} with
+   * the given message for any other input.
    */
   public static BigDecimal decimal(byte[] text, String error) {
-    if (text.length <= DIGITS + 2) {
+    if (text.length <= MAX_DECIMAL_LENGTH) {
       try {
         BigDecimal number = new BigDecimal(new String(text, StandardCharsets.ISO_8859_1));
-        if (Math.abs((long) number.scale()) <= DIGITS) {
+        if (Math.abs((long) number.precision() - number.scale()) < MAX_DECIMAL_LENGTH) {
           return number;
         }
       } catch (NumberFormatException e) {
@@ -406,6 +412,9 @@ public final class CommandCall extends Arguments {
   /** Adds two decimal numbers and rounds the sum to 17 decimal places. */
   public static BigDecimal sum(BigDecimal before, BigDecimal number) {
     BigDecimal sum = before.add(number).round(new MathContext(DIGITS));
+    if (sum.precision() - sum.scale() >= MAX_DECIMAL_LENGTH) {
+      throw new RedisError("ERR increment would produce NaN or Infinity");
+    }
     return sum.scale() > DECIMALS ? sum.setScale(DECIMALS, RoundingMode.HALF_EVEN) : sum;
   }
 

@@ -6,6 +6,7 @@ import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -42,9 +43,9 @@ final class BitFieldCommands {
       String offset = call.text(at + 1);
       boolean isCounted = offset.startsWith("#");
       String digits = isCounted ? offset.substring(1) : offset;
-      long first = digits.matches("[0-9]{1,10}") ? Long.parseLong(digits) : -1;
+      long first = digits.matches("0|[1-9][0-9]{0,9}") ? Long.parseLong(digits) : -1;
       first *= isCounted ? bits : 1;
-      if (first < 0 || first + bits > 1L << 32) {
+      if (first < 0 || first >= 1L << 32) {
         throw new RedisError("ERR bit offset is not an integer or out of range");
       }
       return new BitField(first, bits, isSigned);
@@ -94,16 +95,25 @@ final class BitFieldCommands {
     }
 
     /**
-     * Adds two numbers and applies the overflow policy. Returns null if the sum does not fit the
-     * field and the policy is FAIL.
+     * Applies the overflow policy to a number that is set. An unsigned field reads it as unsigned.
      */
+    Long fitted(long number, Overflow overflow) {
+      BigInteger exact =
+          isSigned ? BigInteger.valueOf(number) : new BigInteger(Long.toUnsignedString(number));
+      return fitted(exact, overflow);
+    }
+
     Long sum(long number, long added, Overflow overflow) {
-      boolean isBelow = added < 0 && number < least() - added;
-      boolean isAbove = added > 0 && number > most() - added;
-      if (!isBelow && !isAbove || overflow == Overflow.WRAP) {
-        return wrapped(number + added);
+      return fitted(BigInteger.valueOf(number).add(BigInteger.valueOf(added)), overflow);
+    }
+
+    /** Returns null if the number does not fit the field and the policy is FAIL. */
+    private Long fitted(BigInteger exact, Overflow overflow) {
+      long wrapped = wrapped(exact.longValue());
+      if (overflow == Overflow.WRAP || exact.equals(BigInteger.valueOf(wrapped))) {
+        return wrapped;
       }
-      return overflow == Overflow.FAIL ? null : Long.valueOf(isBelow ? least() : most());
+      return overflow == Overflow.FAIL ? null : Long.valueOf(exact.signum() < 0 ? least() : most());
     }
   }
 
@@ -118,14 +128,10 @@ final class BitFieldCommands {
   private static Reply run(CommandCall call, boolean readsOnly) {
     byte[] found = call.value(call.key());
     byte[] value = found == null ? CommandCall.EMPTY : found.clone();
-    boolean isChanged = false;
     Overflow overflow = Overflow.WRAP;
     List<Reply> replies = new ArrayList<>();
     for (int i = 2; i < call.size(); i++) {
       String what = call.word(i);
-      if (readsOnly && !what.equals("GET")) {
-        throw new RedisError("ERR BITFIELD_RO only supports the GET subcommand");
-      }
       if (what.equals("OVERFLOW")) {
         overflow = overflow(call.word(++i));
         continue;
@@ -141,19 +147,24 @@ final class BitFieldCommands {
         continue;
       }
       long number = call.integer(++i);
+      if (readsOnly) {
+        throw new RedisError("ERR BITFIELD_RO only supports the GET subcommand");
+      }
+      // As in Redis, the string grows even if the operation then fails with an overflow.
+      if (field.end() > value.length) {
+        call.checkSize(field.end());
+        value = Arrays.copyOf(value, (int) field.end());
+      }
       boolean isSet = what.equals("SET");
-      Long after = field.sum(isSet ? 0 : before, number, overflow);
+      Long after = isSet ? field.fitted(number, overflow) : field.sum(before, number, overflow);
       if (after == null) {
         replies.add(Reply.NIL);
         continue;
       }
-      call.checkSize(field.end());
-      value = field.end() > value.length ? Arrays.copyOf(value, (int) field.end()) : value;
       field.set(value, after);
-      isChanged = true;
       replies.add(Reply.of(isSet ? before : after));
     }
-    if (isChanged) {
+    if (!Arrays.equals(value, found == null ? CommandCall.EMPTY : found)) {
       call.change(call.key(), value);
       call.emitEvent(call.key(), '$', "setbit");
     }

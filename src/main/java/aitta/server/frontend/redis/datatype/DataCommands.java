@@ -98,6 +98,7 @@ public final class DataCommands {
               + "' on the leader of this key range, which may run an older version; upgrade all nodes");
     }
     try {
+      command.blockTimeout().millis(call); // A transaction or script has not validated the timeout.
       return call.objects()
           .atomically(
               () ->

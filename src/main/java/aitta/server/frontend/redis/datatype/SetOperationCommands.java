@@ -162,6 +162,10 @@ final class SetOperationCommands {
       DoubleBinaryOperator aggregate,
       long most) {
     Map<byte[], Double> result = Dump.byName();
+    if (operation != Operation.DIFF) {
+      // Redis adds the scores in this order, which decides how the sum is rounded.
+      sources.sort(Comparator.comparingLong(source -> source.members().count()));
+    }
     if (operation == Operation.UNION) {
       for (Source source : sources) {
         for (Field member : source.members().all()) {
@@ -176,9 +180,6 @@ final class SetOperationCommands {
         }
       }
       return result;
-    }
-    if (operation == Operation.INTER) {
-      sources.sort(Comparator.comparingLong(source -> source.members().count()));
     }
     Source first = sources.get(0);
     List<Source> others = sources.subList(1, sources.size());
@@ -219,7 +220,8 @@ final class SetOperationCommands {
 
   private static Reply ranked(CommandCall call, Map<byte[], Double> members) {
     List<Map.Entry<byte[], Double>> ranked = new ArrayList<>(members.entrySet());
-    ranked.sort(Map.Entry.comparingByValue()); // a stable sort, so ties stay ordered by name
+    // The sort is stable, so ties stay ordered by name. Adding zero makes -0 and 0 a tie.
+    ranked.sort(Comparator.comparingDouble(member -> member.getValue() + 0.0));
     List<byte[]> names = ranked.stream().map(Map.Entry::getKey).toList();
     List<byte[]> options = call.from(2 + (int) call.integer(1));
     return options.stream().map(Arguments::word).anyMatch("WITHSCORES"::equals)

@@ -1,12 +1,9 @@
 package aitta.server.frontend.redis.datatype;
 
 import aitta.core.model.Key;
-import aitta.core.strong.Fields.Field;
 import aitta.core.strong.ObjectType;
 import aitta.core.strong.StoredObject;
-import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.CommandCall;
-import aitta.server.frontend.redis.command.CommandOptions;
 import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.command.Score;
@@ -25,8 +22,6 @@ import java.util.stream.Stream;
  * keys.
  */
 final class SortCommands {
-  private static final String KNOWN = "ASC DESC ALPHA LIMIT:2 BY:1";
-
   private SortCommands() {}
 
   /**
@@ -36,30 +31,39 @@ final class SortCommands {
   private record WeightedElement(byte[] element, byte[] weight) {}
 
   static void addTo(DataCommandTable table) {
-    table.write(
-        "SORT", -2, KeySpec.ONE.andAfterOption("STORE"), call -> sort(call, KNOWN + " STORE:1"));
-    table.read("SORT_RO", -2, call -> sort(call, KNOWN));
+    table.write("SORT", -2, KeySpec.ONE.andAfterOption("STORE"), call -> sort(call, true));
+    table.read("SORT_RO", -2, call -> sort(call, false));
   }
 
-  private static Reply sort(CommandCall call, String known) {
-    List<byte[]> wanted = new ArrayList<>(); // GET may be given several times
-    List<byte[]> others = new ArrayList<>(call.arguments().subList(0, 2));
+  private static Reply sort(CommandCall call, boolean mayStore) {
+    List<byte[]> wanted = new ArrayList<>();
+    byte[] by = null;
+    Key target = null;
+    boolean isDescending = false;
+    boolean isAlpha = false;
+    long skipped = 0;
+    long most = -1;
     for (int i = 2; i < call.size(); i++) {
-      if (call.word(i).equals("GET")) {
-        wanted.add(call.bytes(++i));
-      } else {
-        others.add(call.bytes(i));
+      switch (call.word(i)) {
+        case "ASC", "DESC" -> isDescending = call.word(i).equals("DESC");
+        case "ALPHA" -> isAlpha = true;
+        case "BY" -> by = call.bytes(++i);
+        case "GET" -> wanted.add(call.bytes(++i));
+        case "STORE" -> target = call.key(++i);
+        case "LIMIT" -> {
+          skipped = call.integer(++i);
+          most = call.integer(++i);
+        }
+        default -> throw new RedisError(RedisError.SYNTAX);
       }
     }
-    Arguments rest = new Arguments(others);
-    CommandOptions options = CommandOptions.of(rest, 2, known);
-    byte[] by = options.has("BY") ? rest.bytes(options.at("BY")) : null;
-    Stream<byte[]> sorted = sorted(call, by, options);
-    if (options.has("LIMIT")) {
-      long skipped = Math.max(0, rest.integer(options.at("LIMIT")));
-      long most = rest.integer(options.at("LIMIT") + 1);
-      sorted = sorted.skip(skipped).limit(most < 0 ? Long.MAX_VALUE : most);
+    if (target != null && !mayStore) {
+      throw new RedisError(RedisError.SYNTAX);
     }
+    Stream<byte[]> sorted =
+        sorted(call, by, isAlpha, isDescending)
+            .skip(Math.max(0, skipped))
+            .limit(most < 0 ? Long.MAX_VALUE : most);
     List<byte[]> found = new ArrayList<>();
     sorted.forEach(
         element -> {
@@ -68,9 +72,7 @@ final class SortCommands {
           }
           wanted.forEach(pattern -> found.add(lookUp(call, "GET", pattern, element)));
         });
-    return options.has("STORE")
-        ? store(call, call.key(rest.bytes(options.at("STORE"))), found)
-        : Reply.values(found);
+    return target == null ? Reply.values(found) : store(call, target, found);
   }
 
   private static Reply store(CommandCall call, Key to, List<byte[]> elements) {
@@ -92,9 +94,10 @@ final class SortCommands {
    * @param by the BY pattern that names the sort keys, or null to sort by the elements themselves.
    *     A pattern without {@code *} keeps the stored order
    */
-  private static Stream<byte[]> sorted(CommandCall call, byte[] by, CommandOptions options) {
+  private static Stream<byte[]> sorted(
+      CommandCall call, byte[] by, boolean isAlpha, boolean isDescending) {
     boolean isSorted = by == null || isPattern(by);
-    List<byte[]> elements = elements(call, !isSorted && options.has("DESC"));
+    List<byte[]> elements = elements(call, !isSorted && isDescending);
     if (!isSorted) {
       return elements.stream();
     }
@@ -105,7 +108,7 @@ final class SortCommands {
       byte[] weight = by == null ? element : lookUp(call, "BY", by, element);
       weighed.add(new WeightedElement(element, weight));
     }
-    if (!options.has("ALPHA")) {
+    if (!isAlpha) {
       weighed.forEach(one -> number(one.weight()));
       order = Comparator.comparingDouble(SortCommands::number);
     }
@@ -113,7 +116,7 @@ final class SortCommands {
         Comparator.comparing(WeightedElement::weight, order)
             .thenComparing(WeightedElement::element, plain);
     return weighed.stream()
-        .sorted(options.has("DESC") ? whole.reversed() : whole)
+        .sorted(isDescending ? whole.reversed() : whole)
         .map(WeightedElement::element);
   }
 
@@ -122,17 +125,16 @@ final class SortCommands {
     if (found == null) {
       return List.of();
     }
-    if (found.kind() == ObjectType.LIST) {
-      List<byte[]> all = ListCommands.read(call, call.list(), 0, found.count());
-      if (reversed) {
-        Collections.reverse(all);
-      }
-      return all;
+    List<byte[]> all =
+        switch (found.kind()) {
+          case LIST -> ListCommands.read(call, call.list(), 0, found.count());
+          case SORTED_SET -> call.names(call.sortedSet().byScore(false));
+          default -> call.names(call.fields(ObjectType.SET).all());
+        };
+    if (reversed) {
+      Collections.reverse(all);
     }
-    if (found.kind() == ObjectType.SORTED_SET) {
-      return call.read(call.sortedSet().byScore(reversed)).stream().map(Field::name).toList();
-    }
-    return call.read(call.fields(ObjectType.SET).all()).stream().map(Field::name).toList();
+    return all;
   }
 
   private static boolean isPattern(byte[] text) {
@@ -186,9 +188,10 @@ final class SortCommands {
     return value;
   }
 
+  /** Parses a weight. Adding zero turns -0 into 0, so that the two are a tie. */
   private static double number(byte[] weight) {
     return weight == null || weight.length == 0
         ? 0
-        : Score.parse(weight, "ERR One or more scores can't be converted into double");
+        : Score.parse(weight, "ERR One or more scores can't be converted into double") + 0.0;
   }
 }

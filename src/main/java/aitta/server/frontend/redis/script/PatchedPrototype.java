@@ -2,18 +2,19 @@ package aitta.server.frontend.redis.script;
 
 import java.util.Arrays;
 import org.luaj.vm2.Lua;
+import org.luaj.vm2.LuaError;
 import org.luaj.vm2.LuaString;
 import org.luaj.vm2.LuaValue;
 import org.luaj.vm2.Prototype;
 
 /**
- * A compiled function whose comparisons and table constructors behave as in Lua 5.1.
+ * A compiled function whose comparisons, arithmetic and table constructors behave as in Lua 5.1.
  *
- * <p>LuaJ differs from Lua 5.1 in two ways: it compares the bytes of strings as signed numbers, and
- * it computes a different length for tables that contain nil. Its interpreter offers no way to
- * replace either behaviour, but it calls a hook before each instruction. The affected instructions
- * are therefore rewritten to take their operands from two extra registers, which the hook fills
- * through {@link #prepare}.
+ * <p>LuaJ differs from Lua 5.1 in three ways: it compares the bytes of strings as signed numbers,
+ * it misreads numeric strings such as {@code "inf"}, and it computes a different length for tables
+ * that contain nil. Its interpreter offers no way to replace this behaviour, but it calls a hook
+ * before each instruction. The affected instructions are therefore rewritten to take their operands
+ * from two extra registers, which the hook fills through {@link #prepare}.
  */
 final class PatchedPrototype extends Prototype {
   private final int[] original;
@@ -41,7 +42,9 @@ final class PatchedPrototype extends Prototype {
     for (int pc = 0; pc < code.length; pc++) {
       int opcode = Lua.GET_OPCODE(code[pc]);
       int a = Lua.GETARG_A(code[pc]);
-      if (opcode == Lua.OP_LT || opcode == Lua.OP_LE) {
+      if (opcode == Lua.OP_LT
+          || opcode == Lua.OP_LE
+          || opcode >= Lua.OP_ADD && opcode <= Lua.OP_UNM) {
         code[pc] = instruction(opcode, a, left, right);
       } else if (opcode == Lua.OP_NEWTABLE) {
         code[pc] = instruction(Lua.OP_MOVE, a, left, 0);
@@ -76,6 +79,19 @@ final class PatchedPrototype extends Prototype {
           stack[right] = LuaValue.ZERO;
         }
       }
+      case Lua.OP_ADD, Lua.OP_SUB, Lua.OP_MUL, Lua.OP_DIV, Lua.OP_MOD, Lua.OP_POW -> {
+        LuaValue x = operand(b, stack);
+        LuaValue y = operand(c, stack);
+        // A metamethod of the other operand receives a string unchanged.
+        stack[left] = y.istable() ? x : numberOf(x);
+        stack[right] = x.istable() ? y : numberOf(y);
+      }
+      case Lua.OP_UNM -> stack[left] = numberOf(stack[b]);
+      case Lua.OP_FORPREP -> {
+        for (int i = a; i < a + 3; i++) {
+          stack[i] = numberOf(stack[i]);
+        }
+      }
       case Lua.OP_NEWTABLE -> stack[left] = new ScriptTable();
       case Lua.OP_SETLIST -> {
         int block = c == 0 ? original[pc + 1] : c;
@@ -85,6 +101,18 @@ final class PatchedPrototype extends Prototype {
       default -> {}
     }
     return instruction;
+  }
+
+  /** Converts a string to a number, and returns any other value unchanged. */
+  private static LuaValue numberOf(LuaValue value) {
+    if (!(value instanceof LuaString)) {
+      return value;
+    }
+    LuaValue number = NumberText.parse(value);
+    if (number.isnil()) {
+      throw new LuaError("attempt to perform arithmetic on a string value");
+    }
+    return number;
   }
 
   /** Reads an operand, which is either a constant or a register. */
