@@ -100,7 +100,7 @@ public final class FeedCursors {
     }
     try {
       return read(new Input(content).expectFormat(FORMAT, "a cursor"));
-    } catch (MalformedException e) {
+    } catch (MalformedException | IllegalArgumentException e) {
       throw new InvalidCursorException("the cursor cannot be read: " + e.getMessage());
     }
   }
@@ -113,6 +113,9 @@ public final class FeedCursors {
     List<Long> starts = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       long head = in.getVarint();
+      if (head >>> 1 > starts.size()) {
+        throw new MalformedException("a position refers to an unknown start");
+      }
       int start = (int) (head >>> 1);
       if (start == starts.size()) {
         starts.add(in.getLong());

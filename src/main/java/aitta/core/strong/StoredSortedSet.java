@@ -150,7 +150,11 @@ public final class StoredSortedSet extends Fields {
 
   /** Parses a member's stored score into the double by which it is ordered. */
   public static double scoreOf(StoredValue member) {
-    String text = new String(member.bytes(), StandardCharsets.US_ASCII);
+    return scoreOf(member.bytes());
+  }
+
+  static double scoreOf(byte[] stored) {
+    String text = new String(stored, StandardCharsets.US_ASCII);
     return switch (text) {
       case "inf" -> Double.POSITIVE_INFINITY;
       case "-inf" -> Double.NEGATIVE_INFINITY;

@@ -163,14 +163,17 @@ final class PartText {
         texts.size() == 6
             && texts.get(0).equals("last")
             && texts.get(2).equals("deleted")
-            && texts.get(4).equals("added")
-            && texts.get(5).matches("[0-9]{1,18}");
+            && texts.get(4).equals("added");
     StreamId last = isHead ? id(texts.get(1)) : null;
     StreamId deleted = isHead ? id(texts.get(3)) : null;
     if (last == null || deleted == null) {
       throw invalid();
     }
-    return new StreamHead(StreamId.ZERO, last, deleted, Long.parseLong(texts.get(5)));
+    try {
+      return new StreamHead(StreamId.ZERO, last, deleted, Long.parseLong(texts.get(5)));
+    } catch (NumberFormatException e) {
+      throw invalid();
+    }
   }
 
   private static Refusal invalid() {

@@ -3,6 +3,7 @@ package aitta.server.store.backup.format;
 import aitta.api.Json;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.codec.Hashes;
+import aitta.core.model.KeyRange;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -10,8 +11,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * Describes the files that one node contributes to a backup, which are called the node's
@@ -60,7 +63,9 @@ public record Manifest(
     members = List.copyOf(members);
     missing = List.copyOf(missing);
     files = List.copyOf(files);
-    Objects.requireNonNull(level, "level");
+    if (Stream.of(name, cluster, ring, node, started, level).anyMatch(Objects::isNull)) {
+      throw new IllegalArgumentException("a field of the manifest is missing");
+    }
   }
 
   /**
@@ -129,6 +134,9 @@ public record Manifest(
       JsonNode json = Json.MAPPER.readTree(lines[0]);
       checkFormat(json.path("format").asInt(), file);
       manifest = Json.MAPPER.treeToValue(json, Manifest.class);
+      if (manifest.level().isKnown()) {
+        manifest.checkValues();
+      }
     } catch (JsonProcessingException | RuntimeException e) {
       throw new BackupDamagedException(file + " is damaged: " + e.getMessage());
     }
@@ -136,6 +144,16 @@ public record Manifest(
       throw new BackupFormatException(file + " needs " + manifest.level().describeRequirement());
     }
     return manifest;
+  }
+
+  /** Throws a runtime exception if a value cannot be used, although its checksum is right. */
+  private void checkValues() {
+    Instant.parse(started).toEpochMilli();
+    files.forEach(file -> Path.of(file.path()));
+    KeyRange.checkCount(ranges);
+    if (files.isEmpty()) {
+      throw new IllegalArgumentException("it lists no files");
+    }
   }
 
   private static void checkFormat(int format, Path file) throws BackupFormatException {

@@ -4,6 +4,7 @@ import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
 import aitta.core.model.Key;
+import aitta.core.strong.RestoredParts;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 import aitta.server.store.backup.format.ChecksummedBytes;
@@ -81,7 +82,9 @@ public record RestoreBatch(List<byte[]> secrets, List<Entry> entries) {
     try {
       for (int left = in.getCount(4); left > 0; left--) {
         Key key = Key.readFrom(in);
-        entries.add(new Entry(key, SiblingsFormat.decode(in.getBytes())));
+        Siblings siblings = SiblingsFormat.decode(in.getBytes());
+        siblings.versions().forEach(version -> RestoredParts.check(key, version));
+        entries.add(new Entry(key, siblings));
       }
     } catch (IllegalArgumentException e) {
       throw new MalformedException(e.getMessage());

@@ -3,6 +3,7 @@ package aitta.server.store.backup.restore;
 import aitta.core.codec.MalformedException;
 import aitta.core.model.Key;
 import aitta.core.version.Siblings;
+import aitta.server.store.backup.format.BackupDamagedException;
 import aitta.server.store.backup.format.MemoryRows;
 import aitta.server.store.backup.format.MergedRows;
 import aitta.server.store.backup.format.SavedReplica;
@@ -69,9 +70,8 @@ final class SavedRange {
           visitor.visit(new RestoreBatch.Entry(keyOfRow.apply(row), joined));
         }
       }
-    } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
-      throw new MalformedException(
-          "the backup contains a row with an invalid key: " + e.getMessage());
+    } catch (IndexOutOfBoundsException | IllegalArgumentException | MalformedException e) {
+      throw new BackupDamagedException("the backup contains an invalid row: " + e.getMessage());
     }
   }
 
