@@ -51,6 +51,7 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <archunit.version>1.5.1</archunit.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <playwright.version>1.64.0</playwright.version>
     <openapi-generator.version>7.27.0</openapi-generator.version>
     <jedis.version>8.0.2</jedis.version>
@@ -948,6 +949,39 @@
               <shasumSummaryFile>${release.name}.tar.gz.sha256</shasumSummaryFile>
               <individualFiles>false</individualFiles>
               <csvSummary>false</csvSummary>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Runs only the classes named *FuzzTest, one at a time, and lets them search for new failing inputs. -->
+      <id>fuzz</id>
+      <properties>
+        <aitta.fuzz.minutes>30</aitta.fuzz.minutes>
+      </properties>
+      <dependencies>
+        <!-- The tests start Jazzer as a program, so they compile without it. -->
+        <dependency>
+          <groupId>com.code-intelligence</groupId>
+          <artifactId>jazzer</artifactId>
+          <version>${jazzer.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <forkCount>1</forkCount>
+              <includes>
+                <include>**/*FuzzTest.java</include>
+              </includes>
+              <groups>${tests.endurance}</groups>
+              <systemPropertyVariables>
+                <aitta.fuzz.minutes>${aitta.fuzz.minutes}</aitta.fuzz.minutes>
+              </systemPropertyVariables>
             </configuration>
           </plugin>
         </plugins>

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -91,6 +92,17 @@ public final class Transcript {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Returns the commands of a transcript as inline requests, in groups of a few lines. */
+  public static List<String> commands(String name) {
+    List<String> commands =
+        lines(name).stream().map(line -> line.substring(0, line.indexOf(ARROW)) + "\n").toList();
+    List<String> groups = new ArrayList<>();
+    for (int from = 0; from < commands.size(); from += 12) {
+      groups.add(String.join("", commands.subList(from, Math.min(from + 12, commands.size()))));
+    }
+    return groups;
   }
 
   /**

@@ -136,7 +136,7 @@ public record Dump(ObjectType kind, Map<byte[], byte[]> fields, StreamDump strea
     }
   }
 
-  private static long checksum(byte[] bytes, int end) {
+  static long checksum(byte[] bytes, int end) {
     long sum = 0;
     for (int i = 0; i < end; i++) {
       sum = CHECKSUMS[(int) (sum ^ bytes[i]) & 0xff] ^ sum >>> 8;

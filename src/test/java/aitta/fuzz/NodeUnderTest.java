@@ -1,0 +1,85 @@
+package aitta.fuzz;
+
+import static aitta.fuzz.FuzzTest.bytes;
+import static aitta.fuzz.FuzzTest.text;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.server.frontend.redis.RespClient;
+import aitta.server.node.ServingNode;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.SocketException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * A node that receives raw HTTP requests. The strong bucket {@code redis-0} has one object of each
+ * kind, named after that kind. In the eventual bucket {@code barn}, {@code rye} has two siblings.
+ */
+final class NodeUnderTest implements AutoCloseable {
+  final ServingNode node;
+
+  NodeUnderTest(Path home) throws IOException {
+    node = new ServingNode(home);
+    List<String> commands =
+        List.of(
+            "SET value 12",
+            "HSET map a 1 b x c 3",
+            "SADD set a b c",
+            "ZADD ranking -inf a 0.5 b 0.5 c",
+            "RPUSH list a b c",
+            "XADD stream 1-1 a 1",
+            "XADD stream 2-0 b 2",
+            "XGROUP CREATE stream g 0",
+            "XREADGROUP GROUP g anna STREAMS stream >");
+    try (RespClient redis = new RespClient("127.0.0.1", node.redisPort)) {
+      assertThat(redis.pipeline(commands).read(commands.size())).noneMatch(r -> r.startsWith("-"));
+    }
+    for (String key : List.of("rye", "rye", "oats")) {
+      assertThat(accepts("PUT /v1/buckets/barn/keys/" + key + "\nAitta-Context: none", "1"))
+          .isTrue();
+    }
+  }
+
+  /** Sends a request as {@link #send} does, and returns whether it succeeded. */
+  boolean accepts(String head, String body) throws IOException {
+    return send(head, body).matches("(?s)HTTP/1.1 [23].*");
+  }
+
+  /**
+   * Sends a request, and fails the test if the response reports an internal error.
+   *
+   * @param head the method and the target, followed by one line per header
+   * @return the response, or only its status if the request might open a feed that stays open
+   */
+  String send(String head, String body) throws IOException {
+    String request =
+        (head + "\n").replaceFirst("\n", " HTTP/1.1\nHost: localhost\n").replace("\n", "\r\n")
+            + "Connection: close\r\nContent-Length: %d\r\n\r\n%s".formatted(body.length(), body);
+    ByteArrayOutputStream received = new ByteArrayOutputStream();
+    try (Socket socket = new Socket("127.0.0.1", node.httpPort)) {
+      socket.setSoTimeout(90_000);
+      socket.getOutputStream().write(bytes(request));
+      if (head.toLowerCase(Locale.ROOT).matches("(?s).*(content-length|transfer-encoding).*")) {
+        socket.shutdownOutput(); // Otherwise the node might wait for the rest of the body.
+      }
+      if (head.contains("changes") && (head.contains("wait") || head.contains("%"))) {
+        received.write(socket.getInputStream().readNBytes("HTTP/1.1 200".length()));
+      } else {
+        socket.getInputStream().transferTo(received);
+      }
+    } catch (SocketException e) {
+      // The node resets a connection whose request it refuses without reading all of it.
+    }
+    String response = text(received.toByteArray());
+    assertThat(response).doesNotStartWith("HTTP/1.1 500").doesNotContain("\"status\":500");
+    return response;
+  }
+
+  @Override
+  public void close() throws IOException {
+    node.close();
+  }
+}

@@ -1,0 +1,84 @@
+package aitta.server.node;
+
+import static org.awaitility.Awaitility.await;
+
+import aitta.cluster.FreeTestPorts;
+import aitta.server.cluster.NodeContext;
+import aitta.server.cluster.membership.directory.DataDirectory;
+import aitta.server.cluster.membership.join.JoinTimeouts;
+import aitta.server.support.config.Settings;
+import aitta.server.support.security.Credentials;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+
+/** A complete single node in the test process, with its storage and its HTTP and Redis ports. */
+public final class ServingNode implements AutoCloseable {
+  /** The timeout is long because Jazzer instruments the classes while the node starts. */
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+  public final int httpPort = FreeTestPorts.free();
+  public final int redisPort = FreeTestPorts.free();
+  public final int redisClusterPort = FreeTestPorts.free();
+  public final Path backups;
+  private final Credentials credentials;
+  private final DataDirectory directory;
+  private final NodeLoop loop;
+  private final Thread thread;
+
+  /** Starts the node, and waits until it is ready. */
+  public ServingNode(Path home) throws IOException {
+    backups = Files.createDirectories(home).resolve("backups");
+    Path config = Files.writeString(home.resolve("aitta.conf"), "aitta.request.timeout = 30s");
+    Settings settings =
+        Settings.load(
+            Optional.of(config),
+            Map.of(
+                "AITTA_DATA_DIR",
+                home.resolve("data").toString(),
+                "AITTA_BACKUP_DIR",
+                backups.toString(),
+                "AITTA_PORT",
+                "" + FreeTestPorts.free(),
+                "AITTA_HTTP_PORT",
+                "" + httpPort,
+                "AITTA_REDIS_PORT",
+                "" + redisPort,
+                "AITTA_REDIS_CLUSTER_PORT",
+                "" + redisClusterPort,
+                "AITTA_DURABILITY",
+                "periodic",
+                "AITTA_RANGES",
+                "16"));
+    credentials = Credentials.open(settings.security());
+    directory =
+        DataDirectory.open(
+            settings.node().dataDir(), settings.node().id(), settings.cluster().name());
+    JoinTimeouts times = JoinTimeouts.of(settings.cluster().joinTimeout());
+    loop = new NodeLoop(settings, directory, Parts.all(credentials), times);
+    thread = new Thread(loop::run, "serving-node");
+    thread.start();
+    await("the node is ready")
+        .atMost(TIMEOUT)
+        .until(() -> loop.context().filter(node -> node.readiness().get().ready()).isPresent());
+  }
+
+  public NodeContext context() {
+    return loop.context().orElseThrow();
+  }
+
+  public String url() {
+    return "http://127.0.0.1:" + httpPort;
+  }
+
+  @Override
+  public void close() throws IOException {
+    loop.stop("end of test");
+    await("the node has stopped").atMost(TIMEOUT).until(() -> !thread.isAlive());
+    directory.close();
+    credentials.close();
+  }
+}
