@@ -2,6 +2,7 @@ package aitta.server.frontend.redis.differential;
 
 import static aitta.server.frontend.redis.differential.RandomCommands.name;
 
+import aitta.core.model.Key;
 import aitta.server.frontend.redis.RespClient;
 import aitta.server.frontend.redis.RespValue;
 import aitta.server.frontend.redis.Transcript;
@@ -163,8 +164,11 @@ final class Comparison {
   /** Replaces Aitta's data with that of Redis, so that the sequence can continue. */
   private void copyFromRedis() {
     ask(aitta, List.of("FLUSHDB"));
-    ask(redis, List.of("DEL", ""));
     for (RespValue name : ask(redis, List.of("KEYS", "*")).items()) {
+      if (name.text().isEmpty() || name.text().length() > Key.MAX_NAME_BYTES) {
+        ask(redis, List.of("DEL", name.text()));
+        continue;
+      }
       String payload = ask(redis, List.of("DUMP", name.text())).text();
       String expiry = ask(redis, List.of("PEXPIRETIME", name.text())).text();
       ask(

@@ -4,7 +4,10 @@ import static aitta.server.frontend.redis.differential.RandomCommands.has;
 
 import aitta.server.frontend.redis.RespValue;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The cases in which Aitta is allowed to differ from Redis 7.0. */
@@ -75,8 +78,8 @@ enum KnownDifference {
                       && has(c.command(), "SAT")
                       && c.hasWord("-\\d{19}"))),
 
-  /** Aitta's keys have at least one byte. */
-  EMPTY_KEY(c -> c.weSay("-ERR a key has 1 to 1024 bytes.*")),
+  /** Aitta's keys have 1 to 1,024 bytes. */
+  KEY_LENGTH(c -> c.weSay("-ERR a key has 1 to 1024 bytes.*")),
 
   /**
    * Aitta notices an invalid subcommand, or option of ZRANK, when it runs the transaction, not when
@@ -100,6 +103,9 @@ enum KnownDifference {
   /** Aitta replaces invalid UTF-8 in the text of an error. */
   ERROR_ENCODING(c -> c.bothFail() && c.theySay(".*[\200-\377].*")),
 
+  /** Lua 5.1 ends a pattern at its first zero byte. */
+  PATTERN_ZERO_BYTE(c -> c.is("EVAL.*") && c.hasWord(".*:(find|gsub).*") && c.hasWord(".*\0.*")),
+
   /** Redis hashes nil as an empty string, while Aitta raises an error. */
   HASH_OF_NIL(c -> c.weSay(".*'sha1hex' \\(string expected.*")),
 
@@ -117,19 +123,19 @@ enum KnownDifference {
   /** A command after which the replies or the stored data differ. */
   record Case(Step.Mode mode, List<String> command, RespValue ours, RespValue theirs) {
     boolean is(String names) {
-      return RandomCommands.name(command).matches(names);
+      return matches(names, RandomCommands.name(command));
     }
 
     boolean hasWord(String pattern) {
-      return command.stream().anyMatch(word -> word.matches(pattern));
+      return command.stream().anyMatch(word -> matches(pattern, word));
     }
 
     boolean weSay(String pattern) {
-      return ours.toString().matches("(?s)" + pattern);
+      return matches(pattern, ours.toString());
     }
 
     boolean theySay(String pattern) {
-      return theirs.toString().matches("(?s)" + pattern);
+      return matches(pattern, theirs.toString());
     }
 
     boolean repeatsOption() {
@@ -156,6 +162,15 @@ enum KnownDifference {
     boolean haveSameReply() {
       return Replies.areEquivalent(command, ours, theirs);
     }
+  }
+
+  private static final Map<String, Pattern> PATTERNS = new ConcurrentHashMap<>();
+
+  private static boolean matches(String pattern, String text) {
+    return PATTERNS
+        .computeIfAbsent(pattern, regex -> Pattern.compile(regex, Pattern.DOTALL))
+        .matcher(text)
+        .matches();
   }
 
   private final Predicate<Case> covers;

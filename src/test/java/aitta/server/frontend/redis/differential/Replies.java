@@ -19,7 +19,7 @@ final class Replies {
   private Replies() {}
 
   static boolean areEquivalent(List<String> command, RespValue ours, RespValue theirs) {
-    return areEqual(normalized(command, ours), normalized(command, theirs));
+    return ours.equals(theirs) || areEqual(normalized(command, ours), normalized(command, theirs));
   }
 
   private static boolean areEqual(RespValue a, RespValue b) {
