@@ -357,7 +357,8 @@ enum PlantedBug implements Supplier<BugHooks> {
   /** A write is sent to another leader after its response was lost. */
   WRITE_RETRIED(StrongBugs::writeRetried, Check.EXECUTED_ONCE, "strong:1986"),
   /** A leader executes a write after its deadline. */
-  LEADER_IGNORES_DEADLINE(StrongBugs::leaderIgnoresDeadline, Check.NO_LATE_WRITE, "strong:13499"),
+  LEADER_IGNORES_DEADLINE(
+      StrongBugs::leaderIgnoresDeadline, Check.NO_LATE_WRITE, "strong-late-writes:1"),
   /** A leader does not recognize a write that arrives again. */
   DUPLICATE_NOT_DETECTED(StrongBugs::duplicateNotDetected, Check.EXECUTED_ONCE, "strong:7147"),
   /**

@@ -96,6 +96,8 @@ enum Scenario {
    * one at a time.
    */
   STRONG_FEEDS(StrongScenarios::feeds),
+  /** Writes to a strong bucket are held up on a link until their deadlines have passed. */
+  STRONG_LATE_WRITES(StrongScenarios::lateWrites),
   /** Workers block on a list to which other clients push jobs. */
   JOBS(StrongScenarios::jobs),
   /** Like {@link #JOBS}, but the jobs are pushed in pipelines. */

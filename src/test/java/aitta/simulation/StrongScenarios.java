@@ -119,6 +119,29 @@ final class StrongScenarios {
         .with(Option.CONNECTED_READERS);
   }
 
+  /**
+   * Returns a plan in which the requests of an isolated node reach the leader when the link is
+   * repaired, which is usually after their deadlines.
+   */
+  static Plan lateWrites(long seed, SplittableRandom random) {
+    List<Key> keys = Plan.keys(random);
+    Script script = new Script(random, keys);
+    for (int times = 0; times < 3; times++) {
+      int sender = random.nextInt(3);
+      requests(script, random, sender, 200);
+      script.after(500);
+      long lasts = 2_500 + random.nextLong(4_000);
+      script.add(Kind.ISOLATE, 0, sender, lasts);
+      requests(script, random, sender, 4);
+      script.after(lasts - 1_000);
+      requests(script, random, (sender + 1) % 3, 200);
+      script.after(3_000);
+    }
+    return new Plan(seed, 3, 3, 3, keys, script.actions())
+        .with(Option.STRONG_BUCKET)
+        .with(Option.HELD_MESSAGES);
+  }
+
   static Plan timesToLive(long seed, SplittableRandom random) {
     return mixed(seed, random).with(Option.STRONG_TTLS);
   }

@@ -138,9 +138,9 @@ public final class RedisServer {
   }
 
   /**
-   * Makes the Sentinel clients of a deposed master look for the new one. They cannot be told apart
-   * from other clients of the port. A connection that is opened later stays open, for diagnosis,
-   * until a command fails or it subscribes.
+   * Makes the Sentinel clients of a deposed master look for the new one. They look like the other
+   * clients of the port. A connection that is opened later stays open, for diagnosis, until a
+   * command fails or it subscribes.
    */
   private static void dismissClientsIfDeposed(Sentinel sentinel, RedisTraffic traffic) {
     long deposedNanos = sentinel.deposedNanos();
