@@ -2,12 +2,19 @@ package aitta.fuzz;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Fuzzes HTTP batches. Each input is sent as a plain batch and as an atomic batch. */
+/**
+ * Fuzzes HTTP batches. Each input is sent as a plain batch and as an atomic batch. The test encodes
+ * text between backticks in base64, so that the search can vary the values.
+ */
 class BatchFuzzTest extends FuzzTest {
   private static final String JSON = "\nContent-Type: application/json";
+
+  private static final Pattern VALUE = Pattern.compile("`([^`]*)`");
 
   private NodeUnderTest node;
 
@@ -20,6 +27,7 @@ class BatchFuzzTest extends FuzzTest {
   protected List<String> seeds() {
     String put = "{'op':'put','bucket':'redis-0','key':";
     String get = "{'op':'get','bucket':'redis-0','key':";
+    String row = put + "'stream','stream':";
     return Stream.of(
             "{'op':'put','bucket':'barn','key':'a%2F','value':'eA==','contentType':'text/plain',"
                 + "'contentEncoding':'gzip','ttl':'30d','context':'none'}",
@@ -27,12 +35,16 @@ class BatchFuzzTest extends FuzzTest {
             "{'op':'add','bucket':'redis-0','key':'map','map':'a','number':'0.5'}",
             put + "'value','value':'Mg==','ifMatch':'*','idempotencyKey':'a'}," + get + "'value'}",
             put + "'set','set':'d','ifNoneMatch':'\\'1-1\\''}," + get + "'set'}",
-            put + "'ranking','ranking':'d','value':'Mg=='}," + get + "'ranking'}",
+            put + "'ranking','ranking':'d','value':'`2.5E70`'}," + get + "'ranking'}",
             put + "'list','list':'3','value':'eA=='}," + get + "'list','list':'0'}",
-            put + "'stream','stream':'7-0','value':'YT0x'}," + get + "'stream','stream':'1-1'}",
-            get + "'stream','stream':''}," + get + "'stream','stream':'group:g'}",
-            get + "'stream','stream':'consumer:1:g:anna'}",
-            get + "'stream','stream':'pending:1-1:g'}")
+            put + "'stream','stream':'7-0','value':'`a=%31`'}," + get + "'stream','stream':'1-1'}",
+            row + "'','value':'`last=9-0&deleted=0-0&added=7`'}," + get + "'stream'}",
+            row + "'group:g','value':'`delivered=1-1&read=1`'}," + get + "'stream'}",
+            row + "'consumer:1:g:anna','value':'`seen=7`'}," + get + "'stream'}",
+            row
+                + "'pending:1-1:g','value':'`consumer=a&time=7&deliveries=1`'},"
+                + get
+                + "'stream'}")
         .map(operations -> ("{'operations':[" + operations + "]}").replace('\'', '"'))
         .toList();
   }
@@ -44,10 +56,14 @@ class BatchFuzzTest extends FuzzTest {
 
   @Override
   protected boolean run(byte[] input) throws IOException {
-    if (!node.accepts("POST /v1/batch" + JSON, text(input))) {
+    String batch =
+        VALUE
+            .matcher(text(input))
+            .replaceAll(value -> Base64.getEncoder().encodeToString(bytes(value.group(1))));
+    if (!node.accepts("POST /v1/batch" + JSON, batch)) {
       return false;
     }
-    node.send("POST /v1/batch?atomic=true" + JSON, text(input));
+    node.send("POST /v1/batch?atomic=true" + JSON, batch);
     return true;
   }
 

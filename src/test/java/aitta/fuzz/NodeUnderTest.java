@@ -56,8 +56,10 @@ final class NodeUnderTest implements AutoCloseable {
    */
   String send(String head, String body) throws IOException {
     String request =
-        (head + "\n").replaceFirst("\n", " HTTP/1.1\nHost: localhost\n").replace("\n", "\r\n")
-            + "Connection: close\r\nContent-Length: %d\r\n\r\n%s".formatted(body.length(), body);
+        (head + "\n")
+                .replaceFirst("\n", " HTTP/1.1\nHost: localhost\nConnection: close\n")
+                .replace("\n", "\r\n")
+            + "Content-Length: %d\r\n\r\n%s".formatted(body.length(), body);
     ByteArrayOutputStream received = new ByteArrayOutputStream();
     try (Socket socket = new Socket("127.0.0.1", node.httpPort)) {
       socket.setSoTimeout(90_000);

@@ -19,6 +19,7 @@ record RandomObjects(Random random) {
                   + "|9223372036854775807|-9223372036854775808|9223372036854775808")
               .split("\\|"));
 
+  private static final int MAX_VALUE = 1 << 20;
   private static final List<Integer> SIZES =
       List.of(1, 63, 100, 127, 160, 255, 1023, 4095, 16_378, 16_383, 65_535);
   private static final List<String> SCORES =
@@ -49,7 +50,15 @@ record RandomObjects(Random random) {
     if (random.nextInt(3) > 0) {
       return oneOf(TEXTS);
     }
-    byte[] bytes = new byte[oneOf(SIZES) + random.nextInt(3)];
+    return text(oneOf(SIZES) + random.nextInt(3));
+  }
+
+  private String textOrLargest(int maxBytes) {
+    return random.nextInt(60) == 0 ? text(maxBytes) : text();
+  }
+
+  private String text(int length) {
+    byte[] bytes = new byte[length];
     random.nextBytes(bytes);
     return random.nextBoolean()
         ? FuzzTest.text(bytes)
@@ -85,8 +94,9 @@ record RandomObjects(Random random) {
   }
 
   private void addField(String key, Written object) {
-    String name = object.kind().equals("list") ? "" + object.fields().size() : text();
-    String value = text();
+    String name =
+        object.kind().equals("list") ? "" + object.fields().size() : textOrLargest(MAX_VALUE);
+    String value = textOrLargest(MAX_VALUE);
     boolean isCounter = object.fields().isEmpty() && random.nextInt(4) == 0;
     value = isCounter ? "" + oneOf(NUMBERS) : value;
     switch (object.kind()) {
@@ -121,8 +131,8 @@ record RandomObjects(Random random) {
       List<String> command = new ArrayList<>(List.of("XADD", key, id.toString()));
       List<String> pairs = new ArrayList<>();
       for (int left = 1 + random.nextInt(2); left > 0; left--) {
-        String name = text();
-        String value = text();
+        String name = name(20_000);
+        String value = left == 1 ? textOrLargest(MAX_VALUE - 120_000) : text();
         command.addAll(List.of(name, value));
         pairs.add(encoded(name) + "=" + encoded(value));
       }

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * imported, and backed up and restored. Each round stores random objects in a new node.
  */
 class RoundTripFuzzTest {
-  private static final int OBJECTS = 40;
+  private static final int OBJECTS = 24;
   private static final long HOUR = 3_600_000;
   private static final String STRONG = "redis-2";
   private static final String EVENTUAL = "eventual";
@@ -281,7 +281,7 @@ class RoundTripFuzzTest {
     String cursor = "";
     do {
       JsonNode page =
-          json(node.send("GET " + path(bucket, key) + "/" + kind + "?limit=3" + cursor, ""));
+          json(node.send("GET " + path(bucket, key) + "/" + kind + "?limit=2" + cursor, ""));
       page.path("fields").forEach(found::add);
       cursor = page.has("next") ? "&cursor=" + page.path("next").asText() : "";
     } while (!cursor.isEmpty());

@@ -57,6 +57,20 @@ public record Item(byte[] key, PartKind kind, byte[] field, List<Version> versio
     /** The media type that the API uses for counters and scores. */
     static final String NUMBER = "text/plain";
 
+    /**
+     * Creates a version that was read from a file.
+     *
+     * @throws IllegalArgumentException if its content type or encoding cannot be sent in a header
+     */
+    static Version fromFile(Value value, Instant expires) {
+      String headers = value.contentType() + value.contentEncoding();
+      if (!headers.chars().allMatch(c -> c == '\t' || c >= ' ' && c <= '~')) {
+        throw new IllegalArgumentException(
+            "the content type and the content encoding must be printable ASCII");
+      }
+      return new Version(value, expires);
+    }
+
     boolean isNumber() {
       return value.contentType().equals(NUMBER)
           && value.contentEncoding() == null

@@ -128,7 +128,7 @@ final class NdjsonReader implements ItemReader {
   }
 
   private static Item.Version version(JsonNode json, PartKind kind) throws IOException {
-    return new Item.Version(
+    return Item.Version.fromFile(
         value(json, kind),
         expires(json.path("expires").asText(null), json.path("ttl").asText(null)));
   }

@@ -77,6 +77,9 @@ final class TarReader implements ItemReader {
         return new Item(key, versions);
       }
       String[] kindAndName = field.split("/", 2);
+      if (kindAndName.length < 2) {
+        throw new IllegalArgumentException(TarWriter.FIELD + " must have the form map/name");
+      }
       PartKind kind = PartKind.valueOf(kindAndName[0].toUpperCase(Locale.ROOT));
       return new Item(key, kind, KeyText.decode(kindAndName[1]), versions);
     } catch (IllegalArgumentException | DateTimeException e) {
@@ -86,17 +89,26 @@ final class TarReader implements ItemReader {
 
   /** Returns the next regular file or hard link, or null at the end of the archive. */
   private TarArchiveEntry next() throws IOException {
-    TarArchiveEntry entry = in.getNextEntry();
+    TarArchiveEntry entry = nextHeader();
     while (entry != null && (entry.isDirectory() || !hasContent(entry))) {
       if (!entry.isDirectory()) {
         skipped.add();
       }
-      entry = in.getNextEntry();
+      entry = nextHeader();
     }
     if (entry == null && !tail.isComplete()) {
       throw new IOException("the archive was cut off: its end-of-archive marker is missing");
     }
     return entry;
+  }
+
+  private TarArchiveEntry nextHeader() throws IOException {
+    try {
+      return in.getNextEntry();
+    } catch (RuntimeException e) {
+      // The library reports some malformed headers with unchecked exceptions.
+      throw new IOException("the archive has a malformed header: " + e.getMessage(), e);
+    }
   }
 
   private static boolean hasContent(TarArchiveEntry entry) {
@@ -158,7 +170,7 @@ final class TarReader implements ItemReader {
             bytes,
             type == null ? Value.OCTET_STREAM : type,
             entry.getExtraPaxHeader(TarWriter.ENCODING));
-    return new Item.Version(value, expires == null ? null : Instant.parse(expires));
+    return Item.Version.fromFile(value, expires == null ? null : Instant.parse(expires));
   }
 
   private byte[] content(TarArchiveEntry entry) throws IOException {

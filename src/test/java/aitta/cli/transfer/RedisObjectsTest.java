@@ -195,6 +195,22 @@ class RedisObjectsTest {
         });
   }
 
+  @Test
+  void largestEntriesAndCountersAndEncodedNumbersSurviveExportAndImport() throws IOException {
+    rows.run(objects -> objects.bucket("old").delete(new byte[0], Integer.MAX_VALUE));
+    rows.run(
+        objects -> {
+          objects.fields(JOBS, ObjectType.MAP).put(bytes("a"), bytes("7"), "text/plain", "gzip");
+          StreamEntries events = objects.stream(EVENTS);
+          events.add(
+              new StreamId(1, 1), List.of(bytes("a"), new byte[TestHttpServer.MAX_VALUE - 17]));
+          events.set(StreamId.MAX, StreamId.ZERO, Long.MAX_VALUE);
+          events.groups().create(bytes("overflowed"), StreamId.ZERO, Long.MIN_VALUE);
+        });
+
+    assertThat(copy()).contains("\"contentEncoding\":\"gzip\"");
+  }
+
   private static List<String> shown(StreamEntries stream) {
     List<String> entries = new ArrayList<>();
     for (Entry entry : stream.range(StreamId.ZERO, StreamId.MAX, false)) {

@@ -98,6 +98,7 @@ final class FieldResponses {
     boolean isNumber =
         key.kind() == PartKind.RANKING
             || version.contentType().equals(DecimalText.TYPE)
+                && version.contentEncoding().isEmpty()
                 && DecimalText.parse(version.value()) != null;
     if (isNumber || key.kind() == PartKind.SET) {
       String number = isNumber ? new String(version.value(), StandardCharsets.US_ASCII) : null;

@@ -96,8 +96,7 @@ final class GroupText {
           row.group(), entry.id(), consumer, number(fields.group(2)), number(fields.group(3)));
     }
     Matcher fields = match(GROUP, form);
-    return new Group(
-        row.group(), id(fields.group(1)), Math.max(Group.UNKNOWN, number(fields.group(2))));
+    return new Group(row.group(), id(fields.group(1)), number(fields.group(2)));
   }
 
   private static Matcher match(Pattern pattern, String form) throws Refusal {

@@ -211,7 +211,7 @@ public final class DumpReader {
     GroupCommands.checkName(name);
     require(groups.find(name) == null);
     StreamId lastDelivered = numericId();
-    long entriesRead = type == OLD_STREAM ? Group.UNKNOWN : Math.max(Group.UNKNOWN, number());
+    long entriesRead = type == OLD_STREAM ? Group.UNKNOWN : number();
     groups.restore(new Group(name, lastDelivered, entriesRead));
     Map<StreamId, Delivery> unowned = new TreeMap<>();
     repeat(
