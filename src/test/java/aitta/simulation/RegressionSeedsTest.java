@@ -1,6 +1,7 @@
 package aitta.simulation;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -9,6 +10,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * runs, so passing this test does not show that the simulation would find the bug again. Only a
  * {@link PlantedBug} proves that.
  */
+@Tag("extended")
 class RegressionSeedsTest extends SimulationTestBase {
   static List<RegressionSeed> seeds() {
     return RegressionSeed.all();

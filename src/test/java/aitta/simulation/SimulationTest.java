@@ -18,19 +18,26 @@ class SimulationTest extends SimulationTestBase {
 
   @ParameterizedTest
   @EnumSource
-  void scenarioPassesAllChecksWithAFewSeeds(Scenario scenario) {
-    assertSeedsAreClean(scenario, FEW_SEEDS);
+  void scenarioPassesAllChecksWithItsFirstSeed(Scenario scenario) {
+    assertSeedsAreClean(scenario, 0, 1);
+  }
+
+  @Tag("extended")
+  @ParameterizedTest
+  @EnumSource
+  void scenarioPassesAllChecksWithAFewMoreSeeds(Scenario scenario) {
+    assertSeedsAreClean(scenario, 1, FEW_SEEDS);
   }
 
   @Tag("endurance")
   @ParameterizedTest
   @EnumSource
   void scenarioPassesAllChecksWithManySeeds(Scenario scenario) {
-    assertSeedsAreClean(scenario, MANY_SEEDS);
+    assertSeedsAreClean(scenario, 0, MANY_SEEDS);
   }
 
-  private static void assertSeedsAreClean(Scenario scenario, int count) {
-    for (int i = 0; i < count; i++) {
+  private static void assertSeedsAreClean(Scenario scenario, int from, int until) {
+    for (int i = from; i < until; i++) {
       assertClean(scenario.inSeries(1, i));
     }
   }
