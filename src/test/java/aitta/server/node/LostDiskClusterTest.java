@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -63,6 +64,7 @@ class LostDiskClusterTest {
     }
   }
 
+  @Tag("extended")
   @Test
   void seedsThatAllLostTheirDisksJoinTheSurvivingMember() {
     try (InProcessCluster cluster = new InProcessCluster(home, 2).start()) {
@@ -78,6 +80,7 @@ class LostDiskClusterTest {
     }
   }
 
+  @Tag("extended")
   @Test
   void secondClusterStopsForGoodWhenTheFirstOneReachesIt() throws IOException {
     try (InProcessCluster cluster = new InProcessCluster(home, 2).start()) {
@@ -105,6 +108,7 @@ class LostDiskClusterTest {
     }
   }
 
+  @Tag("extended")
   @Test
   void clusterThatHasMovedDoesNotStopTheClusterAtItsOldAddresses() {
     try (InProcessCluster cluster = new InProcessCluster(home, 2).start()) {
@@ -122,6 +126,7 @@ class LostDiskClusterTest {
     }
   }
 
+  @Tag("extended")
   @Test
   void nodeFindsAClusterWhoseSeedsAreDownOrOnFallbackPorts() {
     try (InProcessCluster cluster = new InProcessCluster(home, 3).start()) {
@@ -148,6 +153,7 @@ class LostDiskClusterTest {
     }
   }
 
+  @Tag("extended")
   @Test
   void repeatedlyRefusedJoinIsLoggedOnce() {
     List<String> lines = new CopyOnWriteArrayList<>();

@@ -24,6 +24,7 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.remote.RemoteScope;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -35,6 +36,7 @@ import org.slf4j.LoggerFactory;
  * secret was revoked.
  */
 @Execution(ExecutionMode.SAME_THREAD)
+@Tag("extended")
 class PeerPortTest {
   private static final String OLD = PeerSecret.fresh(new SecureRandom());
   private static final String NEW = PeerSecret.fresh(new SecureRandom());

@@ -19,10 +19,12 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the replication of bucket properties and runtime settings in a cluster. */
+@Tag("extended")
 class SettingsClusterTest {
   private static final String CONCURRENCY = RuntimeSetting.REPAIR_CONCURRENCY.key();
   private static final BucketProperties LATEST =

@@ -35,6 +35,7 @@ import org.apache.pekko.actor.setup.Setup;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Tests that readiness and backups wait for the journal replay, on a single node with real storage.
  */
+@Tag("extended")
 class StartupReplayTest {
   private static final String SMALL =
       """
