@@ -36,6 +36,7 @@ class GrowingFormatsTest {
               "01050100000000000000070901000000000000000b0c0800"),
           Map.entry("core.strong.BucketSize#decode", "030102"),
           Map.entry("core.strong.row.EntryEffects#decode", "0105010161010102"),
+          Map.entry("core.strong.row.LogTime#decode", "ac0205"),
           Map.entry("core.strong.StoredValue#decode", "070903612f62000080000000000000010000"),
           Map.entry("core.version.SiblingsFormat#decode", "0300000000"),
           Map.entry("server.eventual.hint.Hint#decode", "01050300000000"),
