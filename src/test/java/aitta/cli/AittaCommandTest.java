@@ -156,7 +156,7 @@ class AittaCommandTest {
   }
 
   private int execute(String... args) {
-    CommandLine command = AittaCommand.commandLine(Console.ofProcess());
+    CommandLine command = AittaCommand.commandLine(Console.ofProcess(), args);
     command.setOut(new PrintWriter(out, true));
     command.setErr(new PrintWriter(err, true));
     return command.execute(args);

@@ -57,10 +57,11 @@ public final class CommandLineRun {
             new PrintStream(out, false, StandardCharsets.UTF_8),
             errors,
             false);
-    CommandLine command = AittaCommand.commandLine(console);
+    String[] arguments = all.toArray(String[]::new);
+    CommandLine command = AittaCommand.commandLine(console, arguments);
     command.setOut(new PrintWriter(out, true));
     command.setErr(new PrintWriter(errors, true));
-    return command.execute(all.toArray(String[]::new));
+    return command.execute(arguments);
   }
 
   public String out() {

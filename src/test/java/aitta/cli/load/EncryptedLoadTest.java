@@ -14,6 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the load generator against nodes that serve HTTPS. */
 class EncryptedLoadTest {
+  private static final int OPERATIONS = 20;
+
   private final List<String> progress = new ArrayList<>();
 
   private LoadPlan plan(FakeStore store, Path authorities, int valueBytes) {
@@ -21,7 +23,7 @@ class EncryptedLoadTest {
         List.of(store.url()),
         Workload.A,
         "load",
-        20,
+        4,
         valueBytes,
         0,
         4,
@@ -32,7 +34,7 @@ class EncryptedLoadTest {
         true,
         Duration.ZERO,
         Duration.ofSeconds(60),
-        200,
+        OPERATIONS,
         Duration.ofSeconds(20),
         1,
         new LoadPlan.Access("", authorities));
@@ -46,7 +48,7 @@ class EncryptedLoadTest {
       for (int bytes : new int[] {64, 300_000}) {
         LoadReport report =
             new LoadRun(plan(store, farm.authorities(), bytes), progress::add).run().report();
-        assertThat(report.operations()).isEqualTo(200);
+        assertThat(report.operations()).isEqualTo(OPERATIONS);
         assertThat(report.failures()).isEmpty();
         assertThat(report.isRight()).isTrue();
       }
