@@ -36,7 +36,7 @@ enum Check {
   DOT_USED_ONCE(Guarantee.UNIQUE_DOTS),
   /** A causal context that the cluster has issued is never rejected as invalid. */
   CONTEXT_ACCEPTED(Guarantee.UNIQUE_DOTS),
-  /** No actor or request fails with an unexpected exception. */
+  /** No actor or request fails with an unexpected exception, and no invariant is violated. */
   NO_ACTOR_FAILURE(Guarantee.ALWAYS_WRITABLE),
   /**
    * A sloppy-quorum request succeeds with r or w reachable nodes, even if the only reachable owner

@@ -293,7 +293,11 @@ enum PlantedBug implements Supplier<BugHooks> {
    * After a crash, a replica reuses its writer id (its identity in version vectors), so two
    * versions can get the same identifier.
    */
-  REUSED_DOT(SiblingsBugs::reusedDot, Check.DOT_USED_ONCE, "lost-dots:9529"),
+  REUSED_DOT(SiblingsBugs::reusedDot, Check.DOT_USED_ONCE, "lost-dots:13896"),
+  /**
+   * As {@link #REUSED_DOT}, in a run where the replica still has the dot, so an invariant fails.
+   */
+  REUSED_STORED_DOT(SiblingsBugs::reusedDot, Check.NO_ACTOR_FAILURE, "lost-dots:9529"),
   /**
    * The coordinator adds older, superseded versions to the causal context that a client sent. With
    * this bug, it also adds a version that the client has not seen.

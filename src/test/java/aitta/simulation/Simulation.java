@@ -84,7 +84,7 @@ final class Simulation {
   static Result run(World world, Plan plan, Supplier<BugHooks> bug) {
     Simulation simulation = new Simulation(world, plan, bug.get());
     try {
-      return simulation.run();
+      return LoggedViolations.watch(simulation.cluster.audit(), simulation::run);
     } finally {
       simulation.end();
     }

@@ -97,7 +97,9 @@ public final class EventualWrite {
     // An earlier attempt at this write may have superseded versions that this replica never saw.
     // The other owners would not report those versions as siblings, so a retried write must read
     // the causal context first.
-    become(new Preparing(this)).begin(own == OwnReplica.CAUGHT_UP && made.context().isEmpty());
+    Preparing first = new Preparing(this);
+    phase = first;
+    first.begin(own == OwnReplica.CAUGHT_UP && made.context().isEmpty());
   }
 
   /**

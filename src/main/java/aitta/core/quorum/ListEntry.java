@@ -4,6 +4,7 @@ import aitta.core.model.PartKind;
 import aitta.core.version.Version;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One bucket or key in a listing.
@@ -18,7 +19,11 @@ import java.util.List;
  * @param expiresAtMillis expiry of a collection, in ms since 1970; 0 if it never expires
  */
 public record ListEntry(
-    String name, List<Version> versions, List<Long> sizes, PartKind kind, long expiresAtMillis) {
+    String name,
+    List<Version> versions,
+    List<Long> sizes,
+    @Nullable PartKind kind,
+    long expiresAtMillis) {
   public ListEntry {
     versions = List.copyOf(versions);
     sizes = List.copyOf(sizes);

@@ -1,6 +1,7 @@
 package aitta.core.quorum;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a {@link ListRequest}. Every request gets exactly one outcome before its timeout.
@@ -12,7 +13,7 @@ public sealed interface ListOutcome {
    *
    * @param next first row of the next page; null on the last page
    */
-  record Page(List<ListEntry> entries, String next) implements ListOutcome {
+  record Page(List<ListEntry> entries, @Nullable String next) implements ListOutcome {
     public Page {
       entries = List.copyOf(entries);
     }

@@ -1,6 +1,7 @@
 package aitta.core.quorum;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request for one page of a listing of buckets or keys, in byte order.
@@ -77,7 +78,7 @@ public record ListRequest(
   public static final int LEAF = 2;
 
   /** Returns the bucket whose keys are listed, or null if the listing may span several buckets. */
-  public String bucket() {
+  public @Nullable String bucket() {
     boolean isOfKeys = show == Show.KEYS || show == Show.META || show == Show.VALUES;
     int end = from.indexOf('\0');
     return isOfKeys && end >= 0 ? from.substring(0, end) : null;

@@ -1,5 +1,6 @@
 package aitta.core.quorum;
 
+import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.core.version.Context;
 import aitta.core.version.Digest;
@@ -10,7 +11,9 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine of one quorum read. It tracks which nodes were asked and what they returned,
@@ -71,8 +74,8 @@ public final class ReadRound {
     boolean waiting = true;
     boolean failed;
     boolean catchingUp;
-    Siblings full;
-    Digest digest;
+    @Nullable Siblings full;
+    @Nullable Digest digest;
 
     Slot(boolean fallback, boolean away, int askedAt) {
       this.fallback = fallback;
@@ -85,7 +88,7 @@ public final class ReadRound {
     }
 
     Digest known() {
-      return full != null ? full.digest() : digest;
+      return full != null ? full.digest() : Objects.requireNonNull(digest);
     }
   }
 
@@ -189,6 +192,10 @@ public final class ReadRound {
       } else {
         boolean ownerAnswered = merged.hasLive(nowMillis) || ownersAnswered(all) > 0;
         if (ownerAnswered) {
+          Invariant.check(
+              !plan.strict() || ownersAnswered(false) >= plan.r(),
+              "a strict read would succeed without r caught-up owners: %s",
+              plan);
           return new Respond(merged, answered, repairs(merged));
         }
         askMore(answered, plan.r() + 1 + slow, asks);
@@ -292,9 +299,9 @@ public final class ReadRound {
     Context known = merged.context();
     for (Map.Entry<NodeId, Slot> entry : slots.entrySet()) {
       Slot slot = entry.getValue();
-      if (slot.full == null && isHeard(slot, all) && !known.coversAll(slot.digest.dots())) {
+      if (slot.full == null && isHeard(slot, all) && !known.coversAll(slot.known().dots())) {
         missing = true;
-        known = slow > 0 ? known : known.join(slot.digest.context());
+        known = slow > 0 ? known : known.join(slot.known().context());
         if (!slot.waiting) {
           slot.waiting = true;
           asks.add(new ReplicaRequest(entry.getKey(), slot.fallback, true));
@@ -312,7 +319,8 @@ public final class ReadRound {
       Candidate next = candidates.poll();
       boolean full = next.fallback() || !fullOnItsWay || slow > 0;
       fullOnItsWay |= full && !next.fallback();
-      slots.put(next.node(), new Slot(next.fallback(), next.away(), slow));
+      Slot earlier = slots.put(next.node(), new Slot(next.fallback(), next.away(), slow));
+      Invariant.check(earlier == null, "node %s appears twice in %s", next.node(), plan);
       asks.add(new ReplicaRequest(next.node(), next.fallback(), full));
       outstanding++;
     }

@@ -7,6 +7,7 @@ import aitta.core.version.Precondition;
 import aitta.core.version.Version;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A client request, usually for one key, with the bucket's defaults already applied. */
 public sealed interface Request {
@@ -62,13 +63,19 @@ public sealed interface Request {
    * @param dedupId lets a leader deduplicate retries of this request; may be null
    */
   record RunCommands(
-      Key key, byte[] commands, boolean isRead, Duration timeout, Waiter waiter, DedupId dedupId)
+      Key key,
+      byte[] commands,
+      boolean isRead,
+      Duration timeout,
+      @Nullable Waiter waiter,
+      @Nullable DedupId dedupId)
       implements Request {
     public RunCommands(Key key, byte[] commands, boolean isRead, Duration timeout) {
       this(key, commands, isRead, timeout, null, null);
     }
 
-    public RunCommands(Key key, byte[] commands, boolean isRead, Duration timeout, Waiter waiter) {
+    public RunCommands(
+        Key key, byte[] commands, boolean isRead, Duration timeout, @Nullable Waiter waiter) {
       this(key, commands, isRead, timeout, waiter, null);
     }
 
@@ -191,9 +198,9 @@ public sealed interface Request {
    */
   record Write(
       Key key,
-      Content content,
+      @Nullable Content content,
       Supersedes supersedes,
-      Precondition precondition,
+      @Nullable Precondition precondition,
       ConsistencyLevel w,
       boolean strict,
       boolean latest,
@@ -306,7 +313,7 @@ public sealed interface Request {
      * @param ttl null to leave the content unchanged
      * @param nowMillis start of the TTL, in ms since 1970
      */
-    public Content withTtl(Duration ttl, long nowMillis) {
+    public Content withTtl(@Nullable Duration ttl, long nowMillis) {
       return ttl == null
           ? this
           : new Content(

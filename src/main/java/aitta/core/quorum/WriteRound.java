@@ -1,9 +1,11 @@
 package aitta.core.quorum;
 
+import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Route;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -115,6 +117,14 @@ public final class WriteRound {
   private boolean slow;
 
   public WriteRound(Plan plan) {
+    Invariant.check(
+        plan.w() >= 1 && plan.w() <= plan.owners().size() && plan.caughtUp() <= plan.w(),
+        "no write can meet %s",
+        plan);
+    Invariant.check(
+        Collections.disjoint(plan.owners(), plan.fallbacks()),
+        "a node would count both as an owner and as a fallback node: %s",
+        plan);
     this.plan = plan;
     this.fallbacks = new ArrayDeque<>(plan.fallbacks());
   }
@@ -214,6 +224,8 @@ public final class WriteRound {
   }
 
   private void stored(NodeId owner, boolean hasCaughtUp) {
+    Invariant.check(
+        plan.owners().contains(owner), "node %s would count as an owner in %s", owner, plan);
     storing.remove(owner);
     replicas.add(owner);
     if (hasCaughtUp) {
@@ -379,7 +391,7 @@ public final class WriteRound {
       Map<NodeId, NodeId> holderOf,
       Set<NodeId> excluded) {
     for (NodeId owner : plan.owners()) {
-      if (hints.get(holder).contains(owner)
+      if (hints.getOrDefault(holder, Set.of()).contains(owner)
           && excluded.add(owner)
           && (!holderOf.containsKey(owner)
               || pair(holderOf.get(owner), hints, holderOf, excluded))) {
@@ -399,8 +411,14 @@ public final class WriteRound {
     if (lacksCaughtUp()) {
       return caughtUp.size();
     }
-    return replicas.size()
-        + (plan.strict() || storedHints.isEmpty() ? 0 : match(storedHints).size());
+    int count =
+        replicas.size() + (plan.strict() || storedHints.isEmpty() ? 0 : match(storedHints).size());
+    Invariant.check(
+        count <= plan.owners().size(),
+        "%d copies would count for %d owners",
+        count,
+        plan.owners().size());
+    return count;
   }
 
   private boolean lacksCaughtUp() {

@@ -2,6 +2,7 @@ package aitta.core.raft;
 
 import aitta.core.model.NodeId;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The actions that the caller of {@link RaftProtocol#on} (the shell) must carry out. The messages
@@ -18,7 +19,7 @@ import java.util.List;
  *     replaces any earlier timer
  */
 public record Effects(
-    Write write,
+    @Nullable Write write,
     List<OutgoingMessage> messages,
     List<Entry> committed,
     List<Notification> notifications,

@@ -4,6 +4,7 @@ import aitta.core.raft.Effects.Notification;
 import aitta.core.raft.Effects.OutgoingMessage;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Collects the {@link Effects} of one {@link Fact} while the protocol processes it. */
 final class EffectsBuilder {
@@ -22,7 +23,7 @@ final class EffectsBuilder {
     this.nowMillis = nowMillis;
   }
 
-  Effects effects(Write write, long wakeAtMillis) {
+  Effects effects(@Nullable Write write, long wakeAtMillis) {
     return new Effects(write, messages, committed, notifications, wakeAtMillis);
   }
 }

@@ -1,5 +1,6 @@
 package aitta.core.raft;
 
+import aitta.core.model.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -71,6 +72,12 @@ final class Entries {
   }
 
   private Entry get(long index) {
+    // The shared list may hold entries of other instances on both sides of this log.
+    Invariant.check(
+        index > base.index() && index <= lastIndex(),
+        "entry %d is not in the log, which ends at %d",
+        index,
+        lastIndex());
     return shared.get(from + Math.toIntExact(index - base.index() - 1));
   }
 
@@ -108,6 +115,11 @@ final class Entries {
       throw new IllegalArgumentException(
           "cannot append entry " + entry + ": it does not follow the last entry " + last());
     }
+    Invariant.check(
+        entry.at().compareTo(last()) > 0,
+        "entry %s has an older epoch or term than the entry %s before it",
+        entry.at(),
+        last());
     Entries own = to == shared.size() ? this : copy(from, to, base);
     own.shared.add(entry);
     long size = bytes + entry.content().sizeBytes();

@@ -1,5 +1,6 @@
 package aitta.core.raft;
 
+import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Message.Append;
 import aitta.core.raft.Message.AppendRejected;
@@ -10,6 +11,7 @@ import aitta.core.raft.Message.Confirmed;
 import aitta.core.raft.Message.Signal;
 import aitta.core.raft.Message.SnapshotRequired;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The follower role.
@@ -18,7 +20,7 @@ import java.util.stream.Stream;
  * @param isInstallingSnapshot whether a {@link Effects.FetchSnapshot} for this leader has already
  *     been emitted
  */
-record Follower(NodeId leader, boolean isInstallingSnapshot) implements RaftRole {
+record Follower(@Nullable NodeId leader, boolean isInstallingSnapshot) implements RaftRole {
   static final Follower WITHOUT_LEADER = new Follower(null, false);
 
   @Override
@@ -138,10 +140,11 @@ record Follower(NodeId leader, boolean isInstallingSnapshot) implements RaftRole
       return;
     }
     if (index <= raft.entries.lastIndex()) {
-      if (index <= raft.commitIndex) {
-        throw new IllegalStateException(
-            "entry " + entry + " would overwrite a committed entry of replica " + raft);
-      }
+      Invariant.check(
+          index > raft.commitIndex,
+          "entry %s would overwrite a committed entry of replica %s",
+          entry.at(),
+          raft);
       raft.entries = raft.entries.upTo(index - 1);
       raft.disk = raft.disk.truncated(index - 1);
     }
@@ -165,7 +168,7 @@ record Follower(NodeId leader, boolean isInstallingSnapshot) implements RaftRole
     } else if (isReachable && leader == null) {
       Election.startElectionTimer(raft);
     } else if (isReachable && peer.equals(leader)) {
-      Election.pingLeader(raft, leader);
+      Election.pingLeader(raft, peer);
     }
   }
 }

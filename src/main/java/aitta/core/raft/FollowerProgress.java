@@ -1,27 +1,42 @@
 package aitta.core.raft;
 
+import aitta.core.model.Invariant;
+
 /**
  * The leader's replication state for one follower.
  *
  * @param matchIndex highest index that the follower is known to have on disk (Raft's matchIndex)
  * @param nextIndex index of the next entry to send (Raft's nextIndex)
- * @param isAwaitingResponse whether an append is unacknowledged; no further entries are sent until
- *     the follower responds
  * @param misses number of consecutive timer ticks without the expected response
- * @param isInstallingSnapshot whether the follower is installing a snapshot and accepts no entries
  * @param wasOffered whether the leader has tried to transfer leadership to this follower
  */
 record FollowerProgress(
-    long matchIndex,
-    long nextIndex,
-    boolean isAwaitingResponse,
-    int misses,
-    boolean isInstallingSnapshot,
-    boolean wasOffered) {
+    State state, long matchIndex, long nextIndex, int misses, boolean wasOffered) {
   private static final int MAX_MISSES = 4;
 
+  /** What the leader may send to the follower next. */
+  enum State {
+    /** No append is unacknowledged, so the leader may send entries. */
+    READY,
+    /** An append is unacknowledged. The leader only probes until the follower responds. */
+    AWAITING_RESPONSE,
+    /**
+     * The follower is installing a snapshot and accepts no entries. The leader keeps probing it,
+     * because the follower's message that the installation is complete may be lost.
+     */
+    INSTALLING_SNAPSHOT
+  }
+
+  FollowerProgress {
+    Invariant.check(
+        matchIndex >= 0 && nextIndex >= 1,
+        "a follower has the match index %d and the next index %d",
+        matchIndex,
+        nextIndex);
+  }
+
   static FollowerProgress after(long last) {
-    return new FollowerProgress(0, last + 1, false, 0, false, false);
+    return new FollowerProgress(State.READY, 0, last + 1, 0, false);
   }
 
   /**
@@ -29,41 +44,42 @@ record FollowerProgress(
    * probes for them.
    */
   FollowerProgress sent(long last) {
-    return new FollowerProgress(
-        matchIndex, last + 1, true, misses, isInstallingSnapshot, wasOffered);
+    State next = state == State.READY ? State.AWAITING_RESPONSE : state;
+    return new FollowerProgress(next, matchIndex, last + 1, misses, wasOffered);
   }
 
   FollowerProgress appended(long index) {
     boolean isOld = index < nextIndex - 1;
-    return new FollowerProgress(
-        Math.max(matchIndex, index), nextIndex, isAwaitingResponse && isOld, 0, false, wasOffered);
+    State next = isOld && state != State.READY ? State.AWAITING_RESPONSE : State.READY;
+    return new FollowerProgress(next, Math.max(matchIndex, index), nextIndex, 0, wasOffered);
   }
 
   FollowerProgress rejected(long index) {
-    return new FollowerProgress(Math.min(matchIndex, index), index + 1, false, 0, false, false);
+    return new FollowerProgress(State.READY, Math.min(matchIndex, index), index + 1, 0, false);
   }
 
-  /**
-   * Records that the follower is installing a snapshot. The leader keeps probing it, because the
-   * follower's message that the installation is complete may be lost.
-   */
   FollowerProgress copying() {
-    return new FollowerProgress(0, nextIndex, true, 0, true, false);
+    return new FollowerProgress(State.INSTALLING_SNAPSHOT, 0, nextIndex, 0, false);
   }
 
   FollowerProgress heard() {
-    return new FollowerProgress(
-        matchIndex, nextIndex, isAwaitingResponse, 0, isInstallingSnapshot, wasOffered);
+    return new FollowerProgress(state, matchIndex, nextIndex, 0, wasOffered);
   }
 
   FollowerProgress missed() {
-    return new FollowerProgress(
-        matchIndex, nextIndex, isAwaitingResponse, misses + 1, isInstallingSnapshot, wasOffered);
+    return new FollowerProgress(state, matchIndex, nextIndex, misses + 1, wasOffered);
   }
 
   FollowerProgress offered(boolean now) {
-    return new FollowerProgress(
-        matchIndex, nextIndex, isAwaitingResponse, misses, isInstallingSnapshot, now);
+    return new FollowerProgress(state, matchIndex, nextIndex, misses, now);
+  }
+
+  boolean isReady() {
+    return state == State.READY;
+  }
+
+  boolean isInstallingSnapshot() {
+    return state == State.INSTALLING_SNAPSHOT;
   }
 
   /**
@@ -72,7 +88,7 @@ record FollowerProgress(
    * would have to start over.
    */
   boolean isSilent() {
-    return misses >= MAX_MISSES && !isInstallingSnapshot;
+    return misses >= MAX_MISSES && !isInstallingSnapshot();
   }
 
   /** Returns whether to probe the follower on this tick. The interval doubles up to 64 ticks. */

@@ -1,6 +1,7 @@
 package aitta.core.raft;
 
 import aitta.core.model.NodeId;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state that a replica must persist in addition to its log entries.
@@ -13,7 +14,7 @@ import aitta.core.model.NodeId;
  *     While this is true, the replica only runs the recovery protocol
  */
 public record HardState(
-    int epoch, long term, NodeId vote, Position floor, Table table, boolean isLost) {
+    int epoch, long term, @Nullable NodeId vote, Position floor, Table table, boolean isLost) {
   /** Whether the replica's state machine is complete or is being replaced by a snapshot. */
   public enum Table {
     /** The state machine reflects all committed entries up to some index. */
@@ -45,7 +46,7 @@ public record HardState(
     return new HardState(epoch, term, vote, floor, table, false);
   }
 
-  HardState vote(long in, NodeId candidate) {
+  HardState vote(long in, @Nullable NodeId candidate) {
     return new HardState(epoch, in, candidate, floor, table, isLost);
   }
 
@@ -61,7 +62,7 @@ public record HardState(
    * Returns a copy with the given term, vote, {@link #floor} and state machine condition, and with
    * the data-loss flag cleared.
    */
-  HardState recovered(long in, NodeId candidate, Position newest, Table now) {
+  HardState recovered(long in, @Nullable NodeId candidate, Position newest, Table now) {
     return new HardState(epoch, in, candidate, newest, now, false);
   }
 }

@@ -1,5 +1,6 @@
 package aitta.core.raft;
 
+import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Message.Append;
 import aitta.core.raft.Message.AppendRejected;
@@ -13,7 +14,9 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The leader role: replicates and commits entries, confirms reads and transfers leadership.
@@ -27,7 +30,7 @@ record Leader(
     Map<NodeId, FollowerProgress> peers,
     long announcedCommitIndex,
     PendingReads reads,
-    NodeId transferTarget)
+    @Nullable NodeId transferTarget)
     implements RaftRole {
   private static final int RETRY_MILLIS = 250;
   private static final int COMMIT_NOTICE_MILLIS = 200;
@@ -58,8 +61,12 @@ record Leader(
     raft.become(new Leader(first, peers, announcedCommitIndex, now, transferTarget));
   }
 
-  private void with(RaftProtocol raft, long announced, NodeId target) {
+  private void with(RaftProtocol raft, long announced, @Nullable NodeId target) {
     raft.become(new Leader(first, peers, announced, reads, target));
+  }
+
+  private FollowerProgress progress(NodeId follower) {
+    return Objects.requireNonNull(peers.get(follower));
   }
 
   private static Leader now(RaftProtocol raft) {
@@ -129,6 +136,11 @@ record Leader(
         probe(raft, from);
       }
     } else if (body instanceof Appended appended) {
+      Invariant.check(
+          appended.index() <= raft.entries.lastIndex(),
+          "a follower acknowledged entry %d, but the leader's last entry is %d",
+          appended.index(),
+          raft.entries.lastIndex());
       with(raft, from, peer.appended(appended.index()));
       if (appended.index() >= first) {
         Promise.note(raft, from, promise -> promise.has(raft.state.term(), appended.index()));
@@ -146,9 +158,9 @@ record Leader(
             raft, announcedCommitIndex, null); // The follower has declined the leadership transfer.
       }
       now(raft).probe(raft, from);
-    } else if (body.isFromLeader()) {
-      throw new IllegalStateException(
-          "two leaders in one term: node " + from + " and replica " + raft);
+    } else {
+      Invariant.check(
+          !body.isFromLeader(), "two leaders in one term: node %s and replica %s", from, raft);
     }
   }
 
@@ -158,10 +170,10 @@ record Leader(
    */
   private void lacks(RaftProtocol raft, NodeId id, AppendRejected lacks) {
     long base = raft.entries.base().index();
-    with(raft, id, peers.get(id).rejected(Math.max(lacks.last(), base)));
+    with(raft, id, progress(id).rejected(Math.max(lacks.last(), base)));
     if (lacks.index() <= base) {
       raft.send(id, new SnapshotRequired(raft.entries.base()));
-      now(raft).with(raft, id, now(raft).peers.get(id).sent(base));
+      now(raft).with(raft, id, now(raft).progress(id).sent(base));
     }
   }
 
@@ -172,7 +184,7 @@ record Leader(
       raft.send(id, new Committed(raft.entries.at(raft.lastApplied)));
       return;
     }
-    FollowerProgress peer = peers.get(id);
+    FollowerProgress peer = progress(id);
     long before = Math.max(peer.nextIndex() - 1, raft.entries.base().index());
     append(raft, id, before, List.of());
     with(raft, id, peer.sent(before));
@@ -207,7 +219,7 @@ record Leader(
         i ->
             owners.get(i).equals(raft.self)
                 ? raft.disk.durableIndex()
-                : peers.get(owners.get(i)).matchIndex());
+                : progress(owners.get(i)).matchIndex());
     Arrays.sort(has);
     long byMajority = has[(has.length - 1) / 2];
     if (byMajority >= first) {
@@ -217,8 +229,8 @@ record Leader(
   }
 
   private void sendEntries(RaftProtocol raft, NodeId id) {
-    FollowerProgress peer = peers.get(id);
-    if (peer.isAwaitingResponse() || peer.isInstallingSnapshot() || raft.isUnreachable(id)) {
+    FollowerProgress peer = progress(id);
+    if (!peer.isReady() || raft.isUnreachable(id)) {
       return;
     }
     long before = peer.nextIndex() - 1;
@@ -239,7 +251,7 @@ record Leader(
       PendingReads round = reads.begin(raft.self);
       peers.keySet().stream()
           .filter(id -> !raft.isUnreachable(id))
-          .sorted(Comparator.comparingInt(id -> peers.get(id).misses()))
+          .sorted(Comparator.comparingInt(id -> progress(id).misses()))
           .limit(raft.members.owners().size() / 2)
           .forEach(id -> raft.send(id, new Confirm(round.round())));
       with(raft, round);
@@ -262,7 +274,7 @@ record Leader(
       if (owner.equals(raft.self)) {
         return;
       }
-      FollowerProgress peer = peers.get(owner);
+      FollowerProgress peer = progress(owner);
       boolean hasAll = peer.matchIndex() == raft.entries.lastIndex() && peer.misses() == 0;
       if (hasAll && !peer.wasOffered() && !raft.isUnreachable(owner)) {
         offer(raft, owner);
@@ -275,7 +287,7 @@ record Leader(
 
   private void offer(RaftProtocol raft, NodeId id) {
     raft.send(id, Signal.TAKE_OVER);
-    with(raft, id, peers.get(id).offered(true));
+    with(raft, id, progress(id).offered(true));
     now(raft).with(raft, announcedCommitIndex, id);
   }
 
@@ -286,20 +298,20 @@ record Leader(
   void transferLeadership(RaftProtocol raft) {
     List<NodeId> reachable =
         peers.keySet().stream()
-            .filter(id -> !raft.isUnreachable(id) && !peers.get(id).isInstallingSnapshot())
+            .filter(id -> !raft.isUnreachable(id) && !progress(id).isInstallingSnapshot())
             .toList();
-    if (reachable.stream().allMatch(id -> peers.get(id).wasOffered())) {
-      reachable.forEach(id -> now(raft).with(raft, id, peers.get(id).offered(false)));
+    if (reachable.stream().allMatch(id -> progress(id).wasOffered())) {
+      reachable.forEach(id -> now(raft).with(raft, id, progress(id).offered(false)));
     }
     Leader now = now(raft);
     reachable.stream()
-        .filter(id -> !now.peers.get(id).wasOffered())
-        .max(Comparator.comparingLong(id -> peers.get(id).matchIndex()))
+        .filter(id -> !now.progress(id).wasOffered())
+        .max(Comparator.comparingLong(id -> progress(id).matchIndex()))
         .ifPresent(id -> now.offer(raft, id));
   }
 
   private boolean awaits(RaftProtocol raft, NodeId id) {
-    return !raft.isUnreachable(id) && (peers.get(id).isAwaitingResponse() || reads.lacks(id));
+    return !raft.isUnreachable(id) && (!progress(id).isReady() || reads.lacks(id));
   }
 
   private boolean isAwaiting(RaftProtocol raft) {
@@ -337,12 +349,12 @@ record Leader(
   }
 
   private void missed(RaftProtocol raft, NodeId id) {
-    FollowerProgress peer = peers.get(id).missed();
+    FollowerProgress peer = progress(id).missed();
     with(raft, id, peer);
     if (reads.lacks(id)) {
       raft.send(id, new Confirm(reads.round()));
     }
-    if (peer.isAwaitingResponse() && peer.isProbeDue()) {
+    if (!peer.isReady() && peer.isProbeDue()) {
       now(raft).probe(raft, id);
     }
   }
@@ -351,7 +363,7 @@ record Leader(
     List<NodeId> reachable =
         raft.members.owners().stream()
             .filter(id -> !raft.isUnreachable(id))
-            .filter(id -> id.equals(raft.self) || !peers.get(id).isSilent())
+            .filter(id -> id.equals(raft.self) || !progress(id).isSilent())
             .toList();
     if (!raft.members.hasMajority(reachable)) {
       Election.begin(raft);
@@ -361,7 +373,7 @@ record Leader(
   @Override
   public void reachable(RaftProtocol raft, NodeId peer, boolean isReachable) {
     if (isReachable && peers.containsKey(peer)) {
-      with(raft, peer, peers.get(peer).offered(false));
+      with(raft, peer, progress(peer).offered(false));
       now(raft).probe(raft, peer);
     } else {
       stepDownIfAlone(raft);

@@ -1,5 +1,6 @@
 package aitta.core.raft;
 
+import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import java.util.HashSet;
 import java.util.Set;
@@ -18,6 +19,11 @@ record PendingReads(long asked, long round, Set<NodeId> confirmed, long fresh) {
 
   PendingReads {
     confirmed = Set.copyOf(confirmed);
+    Invariant.check(
+        fresh <= round && round <= asked,
+        "read %d may be served, but the latest round covers reads up to %d",
+        fresh,
+        round);
   }
 
   boolean isWaiting() {

@@ -1,5 +1,6 @@
 package aitta.core.raft;
 
+import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Effects.Notification;
 import aitta.core.raft.Effects.OutgoingMessage;
@@ -8,11 +9,13 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The Raft algorithm for one replica of a key range, as a pure state machine. The caller (the
@@ -67,7 +70,8 @@ public final class RaftProtocol {
   private Set<NodeId> unreachable = Set.of();
   private boolean avoidsLeadership;
   private DeferredResponses held = DeferredResponses.NONE;
-  private EffectsBuilder reaction; // effects of the input being processed; null between inputs
+  private @Nullable EffectsBuilder
+      reaction; // effects of the input being processed; null between inputs
 
   /**
    * Creates a replica from its persisted state.
@@ -219,12 +223,15 @@ public final class RaftProtocol {
    * @param nowMillis the current time on a monotonic clock
    */
   public Effects on(Fact fact, long nowMillis) {
+    HardState before = state;
+    boolean wasRecovering = role instanceof Recovering;
+    long committedBefore = commitIndex;
     reaction = new EffectsBuilder(nowMillis);
     if (fact instanceof Fact.Received received) {
       MessageDispatch.take(this, received.from(), received.message());
     } else if (fact instanceof Fact.Persisted persisted) {
       disk = disk.persisted(persisted.number());
-      held = held.release(disk.number(), reaction.messages);
+      held = held.release(disk.number(), reaction().messages);
     } else if (fact instanceof Fact.Propose propose) {
       propose(propose);
     } else if (fact instanceof Fact.Read read) {
@@ -240,12 +247,68 @@ public final class RaftProtocol {
     } else {
       signal((Fact.Signal) fact);
     }
-    return effects();
+    Effects effects = effects();
+    checkHardState(before, wasRecovering);
+    checkLog(fact instanceof Fact.SnapshotInstalled ? 0 : committedBefore);
+    return effects;
+  }
+
+  /** Checks the term and the vote, before the caller can persist or reveal them. */
+  private void checkHardState(HardState before, boolean wasRecovering) {
+    Invariant.check(
+        state.epoch() >= before.epoch() && state.term() >= before.term(),
+        "the epoch or term went back from %s to %s",
+        before,
+        state);
+    boolean keepsVote = before.vote() == null || before.vote().equals(state.vote());
+    // A replica that recovers from a loss records a vote for itself, which it never casts.
+    Invariant.check(
+        keepsVote || state.term() > before.term() || wasRecovering,
+        "the vote changed within a term, from %s to %s",
+        before,
+        state);
+    Invariant.check(
+        !state.isLost() || role instanceof Recovering,
+        "a replica that may have lost data has the role %s",
+        role);
+    if (role instanceof Leader) {
+      Invariant.check(
+          self.equals(state.vote()) && canLead() && entries.last().term() == state.term(),
+          "a replica leads without its own vote, its data or an entry of its term: %s",
+          this);
+    }
+  }
+
+  /** Checks that base ≤ applied ≤ committed ≤ last, and that no commit was taken back. */
+  private void checkLog(long committedBefore) {
+    long last = entries.lastIndex();
+    Invariant.check(
+        commitIndex >= committedBefore,
+        "the commit index went back from %d to %d",
+        committedBefore,
+        commitIndex);
+    Invariant.check(
+        commitIndex <= last, "cannot commit %d beyond the last entry %d", commitIndex, last);
+    Invariant.check(
+        lastApplied <= commitIndex,
+        "entry %d is applied, but only %d is committed",
+        lastApplied,
+        commitIndex);
+    Invariant.check(
+        entries.base().index() <= lastApplied,
+        "entry %d is compacted, but only %d is applied",
+        entries.base().index(),
+        lastApplied);
+    Invariant.check(
+        disk.submittedIndex() <= last,
+        "entry %d is being written, but the last entry is %d",
+        disk.submittedIndex(),
+        last);
   }
 
   private void signal(Fact.Signal signal) {
     if (signal == Fact.Signal.TICK) {
-      if (reaction.nowMillis >= wakeAt) {
+      if (reaction().nowMillis >= wakeAt) {
         wakeAt = NEVER;
         role.onTimeout(this);
       }
@@ -274,11 +337,11 @@ public final class RaftProtocol {
       write = new Write(disk.number(), state, entries.base(), keep, added);
     }
     if (isAllOnDisk()) {
-      reaction.messages.addAll(reaction.deferred);
+      reaction().messages.addAll(reaction().deferred);
     } else {
-      held = held.with(disk.number() + (disk.lacks(state, entries) ? 1 : 0), reaction.deferred);
+      held = held.with(disk.number() + (disk.lacks(state, entries) ? 1 : 0), reaction().deferred);
     }
-    Effects effects = reaction.effects(write, wakeAt);
+    Effects effects = reaction().effects(write, wakeAt);
     reaction = null;
     return effects;
   }
@@ -328,16 +391,36 @@ public final class RaftProtocol {
    * Sends a message immediately. The message must not reveal local state that is not on disk yet.
    */
   void send(NodeId to, Body body) {
-    reaction.messages.add(new OutgoingMessage(to, new Message(state.epoch(), state.term(), body)));
+    Invariant.check(!isPromise(body), "%s would be sent before it is on disk", body);
+    reaction()
+        .messages
+        .add(new OutgoingMessage(to, new Message(state.epoch(), state.term(), body)));
   }
 
   /** Sends a message once all pending state is on disk. */
   void sendAfterPersist(NodeId to, Body body) {
-    reaction.deferred.add(new OutgoingMessage(to, new Message(state.epoch(), state.term(), body)));
+    Invariant.check(
+        !state.isLost() || !isPromise(body),
+        "a replica that may have lost data would send %s",
+        body);
+    reaction()
+        .deferred
+        .add(new OutgoingMessage(to, new Message(state.epoch(), state.term(), body)));
+  }
+
+  /** Returns whether other replicas rely on the message as a vote or an acknowledgement. */
+  private static boolean isPromise(Body body) {
+    return body instanceof Message.Vote
+        || body instanceof Message.RequestVote
+        || body instanceof Message.Appended;
+  }
+
+  private EffectsBuilder reaction() {
+    return Objects.requireNonNull(reaction, "no input is being processed");
   }
 
   void notifyShell(Notification notification) {
-    reaction.notifications.add(notification);
+    reaction().notifications.add(notification);
   }
 
   void become(RaftRole next) {
@@ -366,14 +449,14 @@ public final class RaftProtocol {
   void deliver() {
     long upTo = Math.min(commitIndex, disk.durableIndex());
     if (upTo > lastApplied) {
-      reaction.committed.addAll(entries.between(lastApplied, upTo));
+      reaction().committed.addAll(entries.between(lastApplied, upTo));
       lastApplied = upTo;
     }
     entries = entries.trimmed(minMatchIndex, lastApplied, maxBytes);
   }
 
   void wakeIn(long millis) {
-    wakeAt = reaction.nowMillis + millis;
+    wakeAt = reaction().nowMillis + millis;
   }
 
   /** Returns whether this replica has an entry of the current epoch. */

@@ -192,8 +192,9 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
 
   /** Returns the peers that have responded and have not lost data themselves. */
   private Set<NodeId> intactPeers() {
-    return responses.keySet().stream()
-        .filter(peer -> !responses.get(peer).body().isLost())
+    return responses.entrySet().stream()
+        .filter(response -> !response.getValue().body().isLost())
+        .map(Map.Entry::getKey)
         .collect(Collectors.toSet());
   }
 

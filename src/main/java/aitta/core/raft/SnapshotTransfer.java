@@ -1,5 +1,6 @@
 package aitta.core.raft;
 
+import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Message.Signal;
 
@@ -47,10 +48,11 @@ final class SnapshotTransfer {
    * @param at the last committed entry that the snapshot includes
    */
   static void end(RaftProtocol raft, Position at) {
-    if (raft.isWhole()) {
-      throw new IllegalStateException(
-          "a snapshot at " + at + " was installed, but the replica did not expect one: " + raft);
-    }
+    Invariant.check(
+        !raft.isWhole(),
+        "a snapshot at %s was installed, but the replica did not expect one: %s",
+        at,
+        raft);
     raft.state = raft.state.table(HardState.Table.WHOLE);
     raft.entries = Entries.after(at);
     raft.disk = raft.disk.copied(at.index());

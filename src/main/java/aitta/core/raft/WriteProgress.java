@@ -1,5 +1,8 @@
 package aitta.core.raft;
 
+import aitta.core.model.Invariant;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Tracks how much of the in-memory state has been persisted. One write is in flight at a time;
  * changes made meanwhile go into the next write.
@@ -10,7 +13,19 @@ package aitta.core.raft;
  * @param durableIndex highest index that is on disk
  */
 record WriteProgress(
-    long number, boolean isBusy, HardState state, long submittedIndex, long durableIndex) {
+    long number,
+    boolean isBusy,
+    @Nullable HardState state,
+    long submittedIndex,
+    long durableIndex) {
+  WriteProgress {
+    Invariant.check(
+        durableIndex <= submittedIndex,
+        "entry %d counts as durable, but only entries up to %d were written",
+        durableIndex,
+        submittedIndex);
+  }
+
   boolean lacks(HardState now, Entries entries) {
     return !now.equals(state) || submittedIndex < entries.lastIndex();
   }
@@ -20,10 +35,11 @@ record WriteProgress(
   }
 
   WriteProgress persisted(long reported) {
-    if (!isBusy || reported != number) {
-      throw new IllegalStateException(
-          "write " + reported + " was reported as persisted, but it is not in flight: " + this);
-    }
+    Invariant.check(
+        isBusy && reported == number,
+        "write %d was reported as persisted, but it is not in flight; the latest write is %d",
+        reported,
+        number);
     return new WriteProgress(number, false, state, submittedIndex, submittedIndex);
   }
 

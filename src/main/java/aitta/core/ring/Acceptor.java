@@ -1,6 +1,8 @@
 package aitta.core.ring;
 
+import aitta.core.model.Invariant;
 import aitta.core.ring.AcceptorState.AcceptedReplicaSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The Paxos acceptor with which an owner votes on the next replica set of its range. Instances are
@@ -12,7 +14,9 @@ import aitta.core.ring.AcceptorState.AcceptedReplicaSet;
  *     that has accepted a successor is {@linkplain #isSealed sealed}
  */
 public record Acceptor(
-    ReplicaSet replicaSet, ProposalNumber promised, AcceptedReplicaSet accepted) {
+    ReplicaSet replicaSet,
+    @Nullable ProposalNumber promised,
+    @Nullable AcceptedReplicaSet accepted) {
 
   /** An acceptor's reply to a proposer. */
   public sealed interface Reply {}
@@ -22,7 +26,7 @@ public record Acceptor(
    *
    * @param accepted the replica set that the acceptor accepted earlier, or null
    */
-  public record Promised(AcceptedReplicaSet accepted) implements Reply {}
+  public record Promised(@Nullable AcceptedReplicaSet accepted) implements Reply {}
 
   /**
    * The acceptor has accepted the proposed replica set (Paxos phase 2b), and stops serving its
@@ -122,6 +126,11 @@ public record Acceptor(
    * reads and writes again.
    */
   public Acceptor learn(ReplicaSet decided) {
+    Invariant.check(
+        decided.range() == replicaSet.range(),
+        "the acceptor of range %d would learn the owners of range %d",
+        replicaSet.range(),
+        decided.range());
     return decided.epoch() > replicaSet.epoch() ? of(decided) : this;
   }
 

@@ -2,6 +2,7 @@ package aitta.core.ring;
 
 import java.util.Comparator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What an owner has promised and accepted in the Paxos vote on the next replica set.
@@ -13,7 +14,8 @@ import java.util.stream.Stream;
  * @param promised the highest promised proposal, below which proposals are rejected, or null
  * @param accepted the most recently accepted next replica set, or null
  */
-public record AcceptorState(ProposalNumber promised, AcceptedReplicaSet accepted) {
+public record AcceptorState(
+    @Nullable ProposalNumber promised, @Nullable AcceptedReplicaSet accepted) {
   public static final AcceptorState NONE = new AcceptorState(null, null);
 
   private static final Comparator<AcceptedReplicaSet> BY_PROPOSAL =
@@ -32,7 +34,7 @@ public record AcceptorState(ProposalNumber promised, AcceptedReplicaSet accepted
         higher(accepted, other.accepted, BY_PROPOSAL));
   }
 
-  private static <T> T higher(T one, T other, Comparator<T> order) {
+  private static <T> @Nullable T higher(@Nullable T one, @Nullable T other, Comparator<T> order) {
     return Stream.of(one, other).filter(value -> value != null).max(order).orElse(null);
   }
 

@@ -1,5 +1,6 @@
 package aitta.core.ring;
 
+import aitta.core.model.Invariant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -155,7 +156,7 @@ final class BoundedMatching {
         return;
       }
     }
-    throw new IllegalStateException("node " + out + " does not own range " + range);
+    throw new Invariant.Violation("node " + out + " does not own range " + range);
   }
 
   /**

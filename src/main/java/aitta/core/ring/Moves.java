@@ -3,6 +3,7 @@ package aitta.core.ring;
 import aitta.core.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Computes which replicas must move when the membership changes. */
 public final class Moves {
@@ -14,7 +15,7 @@ public final class Moves {
    * @param from the owner that {@code to} replaces, or null if there is none or it was removed, in
    *     which case the range is copied from its other owners
    */
-  public record Move(int range, NodeId from, NodeId to) {}
+  public record Move(int range, @Nullable NodeId from, NodeId to) {}
 
   /**
    * Returns the moves that turn the target placement of one ring into that of another. Dropping an

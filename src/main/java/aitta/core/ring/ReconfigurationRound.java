@@ -1,10 +1,12 @@
 package aitta.core.ring;
 
+import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.core.ring.AcceptorState.AcceptedReplicaSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The Paxos proposer for the next replica set of a range. Not thread-safe.
@@ -56,8 +58,8 @@ public final class ReconfigurationRound {
   private final Set<NodeId> agreed = new HashSet<>();
   private final Set<NodeId> refused = new HashSet<>();
   private ReplicaSet next;
-  private AcceptedReplicaSet found; // The highest proposal that any owner has accepted.
-  private ReplicaSet decided;
+  private @Nullable AcceptedReplicaSet found; // The highest proposal that any owner has accepted.
+  private @Nullable ReplicaSet decided;
   private ProposalNumber highest;
   private Phase phase = Phase.START;
 
@@ -133,6 +135,11 @@ public final class ReconfigurationRound {
     agreed.clear();
     refused.clear();
     next = found == null ? next : found.next();
+    Invariant.check(
+        next.range() == replicaSet.range() && next.epoch() == replicaSet.epoch() + 1,
+        "%s would be proposed as the successor of %s",
+        next,
+        replicaSet);
     return new Accept(replicaSet.owners(), proposal, next);
   }
 

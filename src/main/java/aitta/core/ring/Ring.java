@@ -1,5 +1,6 @@
 package aitta.core.ring;
 
+import aitta.core.model.Invariant;
 import aitta.core.model.Key;
 import aitta.core.model.KeyRange;
 import aitta.core.model.NodeId;
@@ -16,6 +17,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster's ring: its members and the current replica set of each range. Ranges whose owners
@@ -31,8 +33,8 @@ public final class Ring {
   private final SortedMap<NodeId, RingEntry> entries;
   private final Map<NodeId, RingMember> members;
   private final ReplicaSets replicaSets;
-  private FallbackNodes fallbacks;
-  private volatile List<List<NodeId>> target;
+  private @Nullable FallbackNodes fallbacks;
+  private volatile @Nullable List<List<NodeId>> target;
 
   /**
    * Creates a ring from its components.
@@ -247,8 +249,9 @@ public final class Ring {
   public List<NodeId> fallbacks(ReplicaSet replicaSet, Set<NodeId> down) {
     Set<String> takenZones =
         replicaSet.owners().stream()
-            .filter(owner -> !down.contains(owner) && entries.containsKey(owner))
-            .map(owner -> entries.get(owner).member().zone())
+            .filter(owner -> !down.contains(owner))
+            .flatMap(owner -> entryOf(owner).stream())
+            .map(entry -> entry.member().zone())
             .collect(Collectors.toSet());
     FallbackNodes known = fallbacks;
     if (known == null) {
@@ -381,6 +384,11 @@ public final class Ring {
     SortedMap<NodeId, RingEntry> all = new TreeMap<>(entries);
     other.entries.forEach((node, entry) -> all.merge(node, entry, RingEntry::join));
     Ring merged = new Ring(id, ranges, replicas, all.values(), replicaSets.join(other.replicaSets));
+    Invariant.check(
+        merged.version() >= Math.max(version(), other.version()),
+        "merging %s with %s would undo a change",
+        this,
+        other);
     return merged.placedAs(other).placedAs(this);
   }
 

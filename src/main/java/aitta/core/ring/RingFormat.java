@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -56,7 +57,7 @@ public final class RingFormat {
     Map<NodeId, Integer> index = writeNodes(ring, out);
     out.putVarint(ring.entries().size());
     for (RingEntry entry : ring.entries()) {
-      out.putVarint(index.get(entry.id()))
+      out.putVarint(Objects.requireNonNull(index.get(entry.id())))
           .putString(entry.member().zone())
           .putLong(Double.doubleToLongBits(entry.member().weight()))
           .putVarint(entry.version())
@@ -81,7 +82,7 @@ public final class RingFormat {
   }
 
   private static void writeAll(List<NodeId> nodes, Map<NodeId, Integer> index, Output out) {
-    nodes.forEach(node -> out.putVarint(index.get(node)));
+    nodes.forEach(node -> out.putVarint(Objects.requireNonNull(index.get(node))));
   }
 
   /**

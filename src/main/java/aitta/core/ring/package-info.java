@@ -56,4 +56,7 @@
  *       does not count for strict reads.
  * </ul>
  */
+@NullMarked
 package aitta.core.ring;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,7 @@
 package aitta.server.persistence;
 
 import aitta.core.codec.MalformedException;
+import aitta.core.model.Invariant;
 import aitta.server.persistence.journal.OfflineJournal;
 import aitta.server.persistence.journal.segment.JournalCorruptException;
 import aitta.server.persistence.state.table.RowChange;
@@ -69,13 +70,17 @@ public final class EventSourcedTable<S> {
   }
 
   /**
-   * Restarts an actor when its table fails or the journal rejects an event. For other failures of
-   * the journal, the actor passes {@link #RESTART} to its superclass constructor.
+   * Restarts an actor when its table fails, the journal rejects an event, or an invariant is
+   * violated. For other failures of the journal, the actor passes {@link #RESTART} to its
+   * superclass constructor.
    */
   public static <C> Behavior<C> supervise(Behavior<C> actor) {
-    return Behaviors.supervise(
-            Behaviors.supervise(actor).onFailure(StorageException.class, RESTART))
-        .onFailure(EventRejectedException.class, RESTART);
+    Behavior<C> supervised = actor;
+    for (Class<? extends RuntimeException> failure :
+        List.of(StorageException.class, EventRejectedException.class, Invariant.Violation.class)) {
+      supervised = Behaviors.supervise(supervised).onFailure(failure, RESTART);
+    }
+    return supervised;
   }
 
   /** Returns the adapter that restores the in-memory state from the table's last commit. */

@@ -51,7 +51,8 @@ class EventualWriteTest {
   }
 
   private static Route route(int epoch, String... owners) {
-    return new Route(0, nodes(owners), epoch, Set.copyOf(nodes("a", "b", "c", "d")), nodes("d"));
+    List<NodeId> fallbacks = List.of(owners).contains("d") ? List.of() : nodes("d");
+    return new Route(0, nodes(owners), epoch, Set.copyOf(nodes("a", "b", "c", "d")), fallbacks);
   }
 
   private static EventualWrite write(boolean strict, boolean latest) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the versions of a key from each owner and fallback node without merging them, so that a
@@ -58,7 +59,7 @@ public final class Explanation {
   }
 
   private static ExplainedReplica replica(
-      NodeId node, boolean owner, PeerMessage.PeerResponse reply) {
+      NodeId node, boolean owner, PeerMessage.@Nullable PeerResponse reply) {
     return reply instanceof PeerMessage.DataReply data
         ? new ExplainedReplica(node, owner, data.siblings(), data.caughtUp())
         : new ExplainedReplica(node, owner, null, true);

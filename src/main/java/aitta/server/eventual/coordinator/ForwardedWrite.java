@@ -11,6 +11,7 @@ import aitta.server.cluster.request.RunningRequest;
 import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.VersionRequester;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Coordinates a write that a non-owner has forwarded to this owner. Once it is known which versions
@@ -34,8 +35,9 @@ final class ForwardedWrite extends WriteCoordinator {
   private long id;
 
   // The version that is waiting for the forwarding node's approval, or null.
-  private AssignedVersion prepared;
-  private AssignedVersion approved; // The version that the forwarding node has approved, or null.
+  private @Nullable AssignedVersion prepared;
+  private @Nullable AssignedVersion
+      approved; // The version that the forwarding node has approved, or null.
 
   private ForwardedWrite(
       CoordinatorContext shared,

@@ -5,6 +5,7 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.persistence.ByteBudget;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the memory that one read has reserved from the node's budget for reads. Not thread-safe.
@@ -52,7 +53,7 @@ public final class ReadMemory {
    *
    * @param budget null if nothing is reserved
    */
-  private record Reservation(int maxBytes, ByteBudget budget, long bytes) {
+  private record Reservation(int maxBytes, @Nullable ByteBudget budget, long bytes) {
     /** Shrinks the reservation to the actual size of the response, and releases the rest. */
     Reservation shrunk(long size) {
       long kept = budget == null ? 0 : Math.min(size, bytes);
@@ -61,7 +62,7 @@ public final class ReadMemory {
     }
 
     void release(long some) {
-      if (some > 0) {
+      if (budget != null && some > 0) {
         budget.use(-some);
       }
     }

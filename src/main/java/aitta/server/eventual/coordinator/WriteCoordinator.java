@@ -1,5 +1,6 @@
 package aitta.server.eventual.coordinator;
 
+import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.EventualWrite;
 import aitta.core.quorum.Outcome;
@@ -20,6 +21,7 @@ import aitta.server.cluster.request.RunningRequest;
 import aitta.server.eventual.hint.HintStore;
 import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.VersionRequester;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Coordinates one write of an eventual bucket, as an owner, or as a fallback node if no owner can
@@ -65,6 +67,29 @@ class WriteCoordinator implements Coordinator {
       long hintId,
       long localId) {}
 
+  /** What the coordinator holds in each phase of the write. */
+  private sealed interface Phase {}
+
+  /** No version has been assigned yet. */
+  private enum Preparing implements Phase {
+    INSTANCE
+  }
+
+  /** A phase in which a version has been sent, and responses for it may arrive. */
+  private sealed interface Sending extends Phase {
+    Sent sent();
+  }
+
+  /** The client waits for w acknowledgements. */
+  private record Replicating(Sent sent) implements Sending {}
+
+  /**
+   * The client has its response, and the write still waits for a slow owner.
+   *
+   * @param reservedBytes what the write has reserved of the budget for lingering writes
+   */
+  private record Lingering(Sent sent, long reservedBytes) implements Sending {}
+
   private static final int HINT_BUDGET_MILLIS = 5_000;
 
   final CoordinatorContext shared;
@@ -76,9 +101,10 @@ class WriteCoordinator implements Coordinator {
   // The versions that earlier attempts at this write may have stored on some node.
   private ClientContext earlierAttempts;
   private long assignId; // The id of the last request to assign a version.
-  private Sent sent; // The version that is being replicated, or null until one is assigned.
-  private ContextReader reader; // Null unless the causal context is being read from the owners.
-  private long lingeringBytes; // What this write has reserved of the budget for lingering writes.
+  private Phase phase = Preparing.INSTANCE;
+  // The read of the causal context from the owners, which can happen before or after a version is
+  // sent.
+  private @Nullable ContextReader reader;
 
   /**
    * Creates the coordinator. The caller starts it with {@link #executeSteps}.
@@ -184,12 +210,12 @@ class WriteCoordinator implements Coordinator {
    * that gets no memory ends, and anti-entropy repairs the owner if the version never arrives.
    */
   private boolean mayLinger() {
-    if (lingeringBytes == 0 && sent != null) {
-      long bytes = sent.version().siblings().valueBytes();
+    if (phase instanceof Replicating replicating) {
+      long bytes = replicating.sent().version().siblings().valueBytes();
       if (!shared.lingering().reserve(bytes)) {
         return false;
       }
-      lingeringBytes = bytes;
+      phase = new Lingering(replicating.sent(), bytes);
     }
     return true;
   }
@@ -205,10 +231,10 @@ class WriteCoordinator implements Coordinator {
     reader =
         new ContextReader(
             shared, write, request.key(), running, assignUntil, this::onSlowResponses);
-    return onceContextIsRead();
+    return onceContextIsRead(reader);
   }
 
-  private Coordinator onceContextIsRead() {
+  private Coordinator onceContextIsRead(ContextReader reader) {
     if (!reader.isDone()) {
       return this;
     }
@@ -224,15 +250,16 @@ class WriteCoordinator implements Coordinator {
     return Retry.awaitsDecision(reply) && Retry.hasWaitedEnough(shared, request, running);
   }
 
-  private Coordinator onVersions(NodeId from, PeerMessage.PeerResponse reply) {
+  private Coordinator onVersions(
+      ContextReader reader, NodeId from, PeerMessage.PeerResponse reply) {
     if (isSealedForTooLong(reply)) {
       reader.sealed(from, reply);
-      return onceContextIsRead();
+      return onceContextIsRead(reader);
     }
     if (!Retry.isReplicaSetChanging(shared, reply)
         || !Retry.hasTimeToRetry(shared, running.deadlineNanos())) {
       reader.replied(from, reply);
-      return onceContextIsRead();
+      return onceContextIsRead(reader);
     }
     if (write.isPreparing()) {
       return refuse(PeerMessage.Reason.SEALED);
@@ -272,12 +299,17 @@ class WriteCoordinator implements Coordinator {
   }
 
   private VersionRequester awaitVersion() {
-    if (sent == null || sent.localId() != assignId) {
+    if (!isStoringHere(assignId)) {
       running.close(assignId);
     }
     assignId = running.open();
     return new VersionRequester(
         assignId, assignUntil, running.caller(), running.localReplyTo().narrow());
+  }
+
+  /** Returns whether the request with this id is storing the current version on this node. */
+  private boolean isStoringHere(long id) {
+    return phase instanceof Sending sending && sending.sent().localId() == id;
   }
 
   @Override
@@ -356,7 +388,7 @@ class WriteCoordinator implements Coordinator {
   private void replicate(AssignedVersion version, boolean isStored) {
     closeSent();
     Route route = write.route();
-    sent =
+    Sent sent =
         new Sent(
             version,
             route,
@@ -364,13 +396,24 @@ class WriteCoordinator implements Coordinator {
             running.open(),
             running.open(),
             isStored ? assignId : 0);
+    phase = new Replicating(sent);
     earlierAttempts =
         earlierAttempts.join(new ClientContext(Context.ofDot(version.dot()), version.timestamp()));
+  }
+
+  /** Returns the current version, for the events that can occur only after one was assigned. */
+  private Sent sent() {
+    if (phase instanceof Sending sending) {
+      return sending.sent();
+    }
+    throw new Invariant.Violation(
+        "a write to range " + write.route().range() + " has no version to replicate");
   }
 
   /** Sends the version to one owner's replica, or as a hint to one fallback node. */
   private void send(WriteRound.Send send) {
     trace("sent to", send.to());
+    Sent sent = sent();
     Siblings siblings = sent.version().siblings();
     if (send instanceof WriteRound.SendHint hint) {
       shared.statistics().fallbackAsked();
@@ -395,7 +438,7 @@ class WriteCoordinator implements Coordinator {
   public Coordinator onResponse(NodeId from, PeerMessage.PeerResponse reply) {
     if (reader != null && reply.id() == reader.id()) {
       trace("versions of", from);
-      return onVersions(from, reply);
+      return onVersions(reader, from, reply);
     }
 
     trace("answer of", from);
@@ -406,11 +449,11 @@ class WriteCoordinator implements Coordinator {
     if (Retry.isReplicaSetChanging(shared, reply) && write.at(now()).waitsForOwners()) {
       return executeSteps();
     }
-    return count(from, reply, reply.id() == sent.hintId());
+    return count(from, reply, reply.id() == sent().hintId());
   }
 
   private Coordinator onStoredHere(VersionRequester.Stored stored) {
-    if (sent == null || stored.id() != sent.localId()) {
+    if (!isStoringHere(stored.id())) {
       return this;
     }
     trace("on disk of", shared.self());
@@ -424,7 +467,7 @@ class WriteCoordinator implements Coordinator {
       shared.clock().observe(stored.newestTimestamp());
       shared
           .assigner()
-          .recordPosition(sent.route().range(), from, stored.incarnation(), stored.seqNr());
+          .recordPosition(sent().route().range(), from, stored.incarnation(), stored.seqNr());
       counted =
           new WriteRound.Stored(
               from, stored.caughtUp(), stored.concurrent(), stored.newestTimestamp());
@@ -438,6 +481,7 @@ class WriteCoordinator implements Coordinator {
   }
 
   private Outcome succeeded(int copies) {
+    Sent sent = sent();
     AssignedVersion version = sent.version();
     return new Outcome.WriteDone(
         version.siblings(),
@@ -452,9 +496,9 @@ class WriteCoordinator implements Coordinator {
   @Override
   public Coordinator onWake() {
     boolean isLate = now() - running.deadlineNanos() >= 0;
-    if (isReading() && !isLate) {
+    if (reader != null && isReading() && !isLate) {
       reader.wake();
-      return onceContextIsRead();
+      return onceContextIsRead(reader);
     }
     write.at(now()).wake(shared.routes().of(request.key()));
     return executeSteps();
@@ -477,11 +521,15 @@ class WriteCoordinator implements Coordinator {
   }
 
   private void closeSent() {
-    if (sent != null) {
-      running.close(sent.storeId());
-      running.close(sent.hintId());
-      running.close(sent.localId());
+    if (phase instanceof Sending sending) {
+      running.close(sending.sent().storeId());
+      running.close(sending.sent().hintId());
+      running.close(sending.sent().localId());
     }
+    if (phase instanceof Lingering lingering) {
+      shared.lingering().use(-lingering.reservedBytes());
+    }
+    phase = Preparing.INSTANCE;
   }
 
   @Override
@@ -489,7 +537,5 @@ class WriteCoordinator implements Coordinator {
     closeReader();
     closeSent();
     running.close(assignId);
-    shared.lingering().use(-lingeringBytes);
-    lingeringBytes = 0;
   }
 }

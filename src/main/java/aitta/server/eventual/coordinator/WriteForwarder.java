@@ -17,8 +17,10 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards a write to an owner, which coordinates it. The first reachable owner is tried first, and
@@ -67,12 +69,13 @@ final class WriteForwarder implements Coordinator {
   private final RunningRequest running;
   private final long id;
   private final Deque<NodeId> candidates;
-  private ForwardAttempt asked;
-  private Outcome settled; // The outcome that an owner has already reported, or null.
-  private NodeId lastApproved; // The last owner whose version this node approved, or null.
+  private @Nullable ForwardAttempt asked;
+  private @Nullable Outcome settled; // The outcome that an owner has already reported, or null.
+  private @Nullable NodeId
+      lastApproved; // The last owner whose version this node approved, or null.
   private final Set<NodeId> waiting =
       new HashSet<>(); // The owners that were sent the write and have not refused it.
-  private Outcome lastRefusal;
+  private @Nullable Outcome lastRefusal;
   private final Map<NodeId, PeerMessage.Reason> refusals = new LinkedHashMap<>();
 
   private WriteForwarder(CoordinatorContext shared, RoutedWrite task, RunningRequest running) {
@@ -159,6 +162,11 @@ final class WriteForwarder implements Coordinator {
     return (int) Math.max(firstResponseTimeout, Math.min(most, left * 3L / 4));
   }
 
+  /** Returns the latest attempt. Responses and timers exist only once an owner has been asked. */
+  private ForwardAttempt asked() {
+    return Objects.requireNonNull(asked);
+  }
+
   private void wakeBy(long nanos) {
     running.wakeAt(nanos - deadlineNanos < 0 ? nanos : deadlineNanos);
   }
@@ -215,7 +223,7 @@ final class WriteForwarder implements Coordinator {
   public Coordinator onResponse(NodeId from, PeerMessage.PeerResponse reply) {
     trace.add("answer of", from);
     if (reply instanceof PeerMessage.InProgress progress) {
-      return from.equals(asked.owner()) && settled == null ? onProgress(progress) : this;
+      return from.equals(asked().owner()) && settled == null ? onProgress(progress) : this;
     }
     if (reply instanceof PeerMessage.Forwarded forwarded) {
       Outcome outcome = forwarded.outcome();
@@ -227,13 +235,13 @@ final class WriteForwarder implements Coordinator {
       lastRefusal = outcome;
     } else if (reply instanceof PeerMessage.Refused refused) {
       refused(from, refused.reason(), refused.detail());
-      if (refused.reason() == PeerMessage.Reason.OVERLOADED && from.equals(asked.owner())) {
+      if (refused.reason() == PeerMessage.Reason.OVERLOADED && from.equals(asked().owner())) {
         // An overloaded owner never stores the version that it prepared, so forget that version.
-        task = asked.before();
+        task = asked().before();
       }
     }
     if (settled != null) {
-      return from.equals(asked.owner()) ? end(settled) : this;
+      return from.equals(asked().owner()) ? end(settled) : this;
     }
     waiting.remove(from);
     boolean ownersChanged = waiting.isEmpty() && Retry.isReplicaSetChanging(shared, reply);
@@ -242,7 +250,7 @@ final class WriteForwarder implements Coordinator {
     if (ownersChanged && !bypassesSeal && Retry.hasTimeToRetry(shared, deadlineNanos)) {
       return restart();
     }
-    return from.equals(asked.owner()) ? next() : this;
+    return from.equals(asked().owner()) ? next() : this;
   }
 
   /**
@@ -263,10 +271,10 @@ final class WriteForwarder implements Coordinator {
       boolean isUnclear = isRefusal && lastApproved != null && !lastApproved.equals(by);
       settled = isUnclear ? WriteOutcomes.unanswered(route, write, lastApproved) : outcome;
     }
-    if (by.equals(asked.owner())) {
-      return end(settled);
+    if (by.equals(asked().owner())) {
+      return end(Objects.requireNonNull(settled));
     }
-    wakeBy(asked.untilNanos());
+    wakeBy(asked().untilNanos());
     return this;
   }
 
@@ -288,7 +296,7 @@ final class WriteForwarder implements Coordinator {
    * writes.
    */
   private Coordinator onProgress(PeerMessage.InProgress progress) {
-    asked = asked.working(shared.clock().nanos());
+    asked = asked().working(shared.clock().nanos());
     if (progress.proceedId() != 0) {
       if (!running.isWanted()) {
         boolean mayBeDone = lastApproved != null || task.mayBeStored();
@@ -298,10 +306,10 @@ final class WriteForwarder implements Coordinator {
                 : WriteOutcomes.CLIENT_DISCONNECTED);
       }
       task = task.after(progress.made());
-      lastApproved = asked.owner();
-      shared.peers().tell(asked.owner(), new PeerMessage.Proceed(progress.proceedId()));
+      lastApproved = asked().owner();
+      shared.peers().tell(asked().owner(), new PeerMessage.Proceed(progress.proceedId()));
     }
-    wakeBy(asked.untilNanos());
+    wakeBy(asked().untilNanos());
     return this;
   }
 
@@ -312,9 +320,9 @@ final class WriteForwarder implements Coordinator {
     }
     long now = shared.clock().nanos();
     boolean late = now - deadlineNanos >= 0;
-    shared.health().silent(asked.owner(), now);
+    shared.health().silent(asked().owner(), now);
     if (late) {
-      return end(WriteOutcomes.unanswered(route, write, asked.owner()));
+      return end(WriteOutcomes.unanswered(route, write, asked().owner()));
     }
     return next();
   }

@@ -9,6 +9,7 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Builds the outcomes of failed writes, including the error details that clients see. */
 final class WriteOutcomes {
@@ -67,7 +68,7 @@ final class WriteOutcomes {
    *
    * @param last the owner that was tried last; null if every owner refused or was skipped
    */
-  static Outcome unanswered(Route route, Request.Write write, NodeId last) {
+  static Outcome unanswered(Route route, Request.Write write, @Nullable NodeId last) {
     return new Outcome.QuorumNotMet(
         write.w().of(route.owners().size()),
         0,

@@ -13,6 +13,7 @@ import aitta.server.persistence.state.table.TableMark;
 import aitta.server.persistence.state.table.TableRows;
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a replica of eventual buckets for a backup, directly from the store of a running node. The
@@ -44,8 +45,8 @@ public final class EventualLiveReplica implements LiveReplica {
    *     has no backup
    * @return null if the replica has not changed since {@code saved}
    */
-  public static EventualLiveReplica open(
-      TableRows store, TableId table, TableMark mark, SavedPosition saved) {
+  public static @Nullable EventualLiveReplica open(
+      TableRows store, TableId table, TableMark mark, @Nullable SavedPosition saved) {
     FeedPosition end = SavedReplicas.placeOf(store, table, mark);
     SavedPosition now =
         new SavedPosition(

@@ -7,6 +7,7 @@ import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives replicas and the hint store access to the node's storage, and decides whether it can accept
@@ -18,7 +19,7 @@ import java.util.function.Consumer;
 public record LocalDisk(
     RowStore store, ByteBudget budget, BooleanSupplier isFull, Consumer<TableId> discard) {
   /** Returns the reason why writes must be refused right now, or null if they are accepted. */
-  public Reason refusal() {
+  public @Nullable Reason refusal() {
     if (isFull.getAsBoolean()) {
       return Reason.DISK;
     }

@@ -4,6 +4,7 @@ import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.replica.table.RowCache;
 import aitta.server.support.clock.NodeClock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves reads from the row cache on the caller's thread. A round trip to the {@link
@@ -17,7 +18,8 @@ public record MemoryReads(RowCache cache, NodeClock clock) {
   /**
    * Returns the response from the cache, or null if the request must be sent to the replica actor.
    */
-  public PeerMessage.PeerResponse tryRead(int range, ReplicaGuardian.HandleReplicaRequest message) {
+  public PeerMessage.@Nullable PeerResponse tryRead(
+      int range, ReplicaGuardian.HandleReplicaRequest message) {
     if (!(message.request() instanceof PeerMessage.ReplicaRequest request)
         || message.deadlineNanos() - clock.nanos() < 0) {
       return null;

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks, for each range, the highest event sequence number that each other owner has reported. The
@@ -35,7 +36,7 @@ public final class PeerPositions {
         byRange.computeIfAbsent(range, r -> new ConcurrentHashMap<>());
     PeerPosition known = peers.get(peer);
     boolean isNew = known == null || known.incarnation() != incarnation;
-    if (isNew || known.seqNr() < seqNr) {
+    if (known == null || isNew || known.seqNr() < seqNr) {
       peers.merge(peer, new PeerPosition(incarnation, seqNr, 1), PeerPositions::after);
     }
     return isNew;
@@ -62,7 +63,7 @@ public final class PeerPositions {
    * Returns the last known incarnation and sequence number of a peer's replica of a range, or null
    * if none is known.
    */
-  public PeerPosition of(int range, NodeId peer) {
+  public @Nullable PeerPosition of(int range, NodeId peer) {
     return byRange.getOrDefault(range, Map.of()).get(peer);
   }
 

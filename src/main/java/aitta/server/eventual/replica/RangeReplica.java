@@ -2,6 +2,7 @@ package aitta.server.eventual.replica;
 
 import aitta.core.codec.MalformedException;
 import aitta.core.feed.KnownFeedPositions;
+import aitta.core.model.Invariant;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Request;
@@ -293,7 +294,11 @@ public final class RangeReplica
   sealed interface Unusable extends Report {}
 
   /** The table or its events are damaged. Its readable keys can be salvaged. */
-  record Damaged(String why) implements Unusable {}
+  record Damaged(String why) implements Unusable {
+    static Damaged of(Throwable cause) {
+      return new Damaged(String.valueOf(cause.getMessage()));
+    }
+  }
 
   /**
    * The replica has missed a round of tombstone garbage collection, so its rows could resurrect
@@ -441,6 +446,7 @@ public final class RangeReplica
                         new RangeReplica(context, timers, table, origin, cache, setup, parent))));
   }
 
+  @SuppressWarnings("NullAway.Init") // Pekko handles no command before the recovery has completed.
   private RangeReplica(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
@@ -584,9 +590,9 @@ public final class RangeReplica
   }
 
   private void onFailure(@Nullable Throwable cause) {
-    close("the replica is restarting after a failure of its journal or table");
-    if (Damage.isDamage(cause)) {
-      parent.tell(new Damaged(cause.getMessage()));
+    close("the replica is restarting after a failure");
+    if (cause != null && Damage.isDamage(cause)) {
+      parent.tell(Damaged.of(cause));
     }
     parent.tell(new Restarting(cause instanceof RecoveryTimedOut));
   }
@@ -622,7 +628,11 @@ public final class RangeReplica
       handler.run();
     } catch (StorageException | MalformedException e) {
       reportReadFailure(e);
-      command.refuse(LocalDisk.reasonOf(e), e.getMessage());
+      command.refuse(LocalDisk.reasonOf(e), String.valueOf(e.getMessage()));
+    } catch (Invariant.Violation e) {
+      // The pending batch may be invalid too, so the replica restarts without persisting it.
+      command.refuse(Reason.INTERNAL_ERROR, RequestGuard.report(e));
+      throw e;
     } catch (RuntimeException | Error e) {
       command.refuse(Reason.INTERNAL_ERROR, RequestGuard.report(e));
     }
@@ -638,7 +648,7 @@ public final class RangeReplica
             rows.id(),
             e.getMessage());
     if (Damage.isDamage(e)) {
-      parent.tell(new Damaged(e.getMessage()));
+      parent.tell(Damaged.of(e));
     }
   }
 
@@ -691,7 +701,7 @@ public final class RangeReplica
             ? writer.prepareAgain(base, write, approved.version())
             : null;
     boolean isStored = outcome instanceof AssignedVersion;
-    if (!isStored) {
+    if (!(outcome instanceof AssignedVersion)) {
       outcome = writer.prepare(current, base, write, command.replaced(), above, now);
       isStored = command.mode() == Mode.Store.INSTANCE;
     }
@@ -707,6 +717,12 @@ public final class RangeReplica
   }
 
   private void store(Key key, Siblings current, AssignedVersion version, VersionRequester waiting) {
+    Invariant.check(
+        !current.context().covers(version.dot()),
+        "dot %s would be issued twice in range %s",
+        version.dot(),
+        rows.id());
+    Invariant.check(!epoch.isSealed(), "the sealed replica %s would create a version", rows.id());
     pending.put(key, current.join(version.siblings()));
     if (!tracker.isCaughtUp()) {
       writer.rememberSent(key, version.siblings());

@@ -211,7 +211,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
               tables.inUse(),
               e.getMessage());
       if (Damage.isDamage(e)) {
-        onUnusable(new RangeReplica.Damaged(e.getMessage()));
+        onUnusable(RangeReplica.Damaged.of(e));
       }
       return new PeerMessage.Refused(request.id(), LocalDisk.reasonOf(e), e.getMessage());
     } catch (RuntimeException | Error e) {

@@ -9,6 +9,7 @@ import aitta.server.persistence.state.table.TableId;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the state and statistics that each replica of a node publishes. The replica actors write to
@@ -36,7 +37,7 @@ public final class ReplicaStatistics {
       ReplicaSet replicaSet,
       boolean sealed,
       boolean canVerifyPeer,
-      NodeId predecessor) {
+      @Nullable NodeId predecessor) {
     /**
      * Returns the replica's incarnation, a random id that changes whenever the replica may have
      * lost data.
@@ -84,12 +85,13 @@ public final class ReplicaStatistics {
    * Returns the table from which a range's keys can be listed, or null if there is none. A replica
    * that is catching up or belongs to a former owner is not listed, because it may lack keys.
    */
-  public TableId tableOf(int range, NodeId owner) {
+  public @Nullable TableId tableOf(int range, NodeId owner) {
     ReplicaSummary replica = ready.get(range);
+    if (replica == null) {
+      return null;
+    }
     boolean shown =
-        replica != null
-            && replica.recovery() != RecoveryState.CATCHING_UP
-            && replica.replicaSet().isOwner(owner);
+        replica.recovery() != RecoveryState.CATCHING_UP && replica.replicaSet().isOwner(owner);
     return shown ? replica.table() : null;
   }
 

@@ -6,6 +6,7 @@ import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +34,7 @@ final class ReplicaTables {
   private final List<TableId> toSalvage = new ArrayList<>();
   private TableId inUse;
   private Origin origin;
-  private TableSalvage salvage; // Null unless keys are being copied from a damaged table.
+  private @Nullable TableSalvage salvage; // Null unless keys are being copied from a damaged table.
 
   /**
    * Takes over the tables found on disk. If this node is the range's only owner, it resumes copying
@@ -133,7 +134,7 @@ final class ReplicaTables {
    * Returns the task that is copying the readable keys of a damaged table, or null if none is
    * running.
    */
-  TableSalvage salvage() {
+  @Nullable TableSalvage salvage() {
     return salvage;
   }
 

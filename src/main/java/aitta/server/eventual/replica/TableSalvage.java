@@ -11,6 +11,7 @@ import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the keys that are still readable from a damaged table. It reads each Merkle leaf and each
@@ -25,7 +26,7 @@ final class TableSalvage {
   private final int leaves;
   private int leaf;
   // The index row at which to resume within the leaf, or null to start at its first key.
-  private byte[] resumeAt;
+  private byte @Nullable [] resumeAt;
   private long bytes; // The size of the current batch.
   private long saved;
   private long unreadable;

@@ -1,5 +1,6 @@
 package aitta.server.strong.replica;
 
+import aitta.core.model.Invariant;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.ConsistencyLevel;
@@ -315,7 +316,7 @@ final class ActiveRaftReplica {
       events.applyCommitted();
     } else if (isConfirmed && command instanceof FetchChanges fetch && isLeader()) {
       fetch.replyTo().tell(feedPage(fetch.request()));
-    } else {
+    } else if (command != null) {
       RaftReplica.refuse(command);
     }
   }
@@ -397,6 +398,11 @@ final class ActiveRaftReplica {
   }
 
   private void onCommitted(Entry entry) {
+    Invariant.check(
+        entry.at().index() == committed.commitIndex() + 1,
+        "entry %d would be applied after entry %d",
+        entry.at().index(),
+        committed.commitIndex());
     EntryEffects changes = entry.content() instanceof Change change ? change.takeEffects() : null;
     committed.add(entry.at().index(), changes);
     if (changes != null) {
@@ -450,6 +456,11 @@ final class ActiveRaftReplica {
     while (execution.hasWork() && nextPosition.isPresent()) {
       execution.redirectExpired(setup.clock().nanos());
       if (execution.hasWork()) {
+        Invariant.check(
+            nextPosition.get().index() == committed.commitIndex() + 1,
+            "entry %d would be computed from the state at entry %d",
+            nextPosition.get().index(),
+            committed.commitIndex());
         submit(execution.run(nextPosition.get(), committed, clock.now(voters, committed)));
       }
       nextPosition = raft.nextProposalPosition();

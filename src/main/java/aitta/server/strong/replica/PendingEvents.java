@@ -27,6 +27,7 @@ import aitta.server.strong.table.SnapshotChunk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -224,7 +225,7 @@ final class PendingEvents {
 
   /** Marks the batch in flight as persisted and returns its contents. */
   InFlight written() {
-    InFlight written = inFlight;
+    InFlight written = Objects.requireNonNull(inFlight, "no batch is in flight");
     inFlight = null;
     return written;
   }

@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -436,7 +437,7 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   }
 
   private void continueSalvage() {
-    Event next = salvage.next();
+    Event next = Objects.requireNonNull(salvage).next();
     if (next != null) {
       persistBatch(new EventBatch(List.of(next)));
     } else {
@@ -487,12 +488,14 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   public Receive createReceive() {
     return receiveBuilder()
         .matchEquals(Timeout.RETRY_ACTIVATION, retry -> stopOnStorageFailure(this::activate))
-        .matchEquals(Timeout.RETRY_TABLE_WRITE, retry -> onPersisted(unwritten))
+        .matchEquals(
+            Timeout.RETRY_TABLE_WRITE, retry -> onPersisted(Objects.requireNonNull(unwritten)))
         .matchEquals(Flush.INSTANCE, flush -> stopOnStorageFailure(this::onFlush))
         .match(DamageFound.class, found -> onDamageFound(found.cause()))
-        .match(Command.class, command -> handle(() -> active.handle(command)))
+        .match(Command.class, command -> handle(() -> active().handle(command)))
         .match(
-            PeerMessage.PeerResponse.class, reply -> handle(() -> active.leadershipChecked(reply)))
+            PeerMessage.PeerResponse.class,
+            reply -> handle(() -> active().leadershipChecked(reply)))
         .build();
   }
 
@@ -504,13 +507,18 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
     }
   }
 
+  /** Returns the active phase. The supervisor sends no command before that phase has begun. */
+  private ActiveRaftReplica active() {
+    return Objects.requireNonNull(active);
+  }
+
   private void onFlush() {
     isFlushScheduled = false;
     advance();
   }
 
   private void advance() {
-    EventBatch batch = active.advance();
+    EventBatch batch = active().advance();
     if (batch != null) {
       persistBatch(batch);
     }
@@ -553,7 +561,7 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   private void onWritten() {
     if (salvage != null) {
       continueSalvage();
-    } else if (active.written(state)) {
+    } else if (active().written(state)) {
       advance();
     } else {
       getContext().stop(getSelf()); // after the restart, the log is reloaded from the table

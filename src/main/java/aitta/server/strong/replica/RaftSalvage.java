@@ -163,7 +163,7 @@ final class RaftSalvage {
   }
 
   /** Reads a row of the damaged table. Returns null if the row is absent or corrupt. */
-  private byte[] readable(byte[] row) {
+  private byte @Nullable [] readable(byte[] row) {
     try {
       return store.get(damaged, row);
     } catch (CorruptionException e) {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -173,7 +174,12 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
     if (!ranges.containsKey(range)) {
       start(range);
     }
-    return ranges.get(range);
+    return stateOf(range);
+  }
+
+  /** Returns the state of a range that has been started. */
+  private Range stateOf(int range) {
+    return Objects.requireNonNull(ranges.get(range));
   }
 
   private void start(int range) {
@@ -205,7 +211,7 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
     int range = deliver.range();
     RaftReplica.Command command = deliver.command();
     Range state = started(range);
-    Optional<ActorRef<RaftReplica.Command>> replica = running.get(range);
+    Optional<ActorRef<RaftReplica.Command>> replica = running.getOrDefault(range, Optional.empty());
     if (command == RaftReplica.AcceptLoss.INSTANCE && damage.isDamagedOnlyCopy(range)) {
       state.isLossAccepted = true;
       // Later requests are buffered until the readable objects have been copied to a new table.
@@ -243,7 +249,7 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
       RaftReplica.refuse(command);
       return;
     }
-    List<RaftReplica.Command> held = ranges.get(range).held;
+    List<RaftReplica.Command> held = stateOf(range).held;
     if (held.size() >= MAX_HELD) {
       refuseHeld(range);
     }
@@ -256,14 +262,14 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
 
   /** Refuses the held requests. Raft messages stay, because the first election needs them. */
   private Behavior<Command> onHoldExpired(HoldExpired expired) {
-    List<RaftReplica.Command> held = ranges.get(expired.range()).held;
+    List<RaftReplica.Command> held = stateOf(expired.range()).held;
     held.forEach(RaftReplica::refuse);
     held.removeIf(command -> !(command instanceof RaftReplica.RaftMessage));
     return this;
   }
 
   private void refuseHeld(int range) {
-    List<RaftReplica.Command> held = ranges.get(range).held;
+    List<RaftReplica.Command> held = stateOf(range).held;
     held.forEach(RaftReplica::refuse);
     held.clear();
   }
@@ -273,7 +279,7 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
     getContext().watchWith(replica, new ReplicaStopped(ready.range(), replica));
     // The set of reachable nodes may have changed since the replica read it at startup.
     replica.tell(new RaftReplica.ReachabilityChanged(setup.states().reachable()));
-    List<RaftReplica.Command> held = ranges.get(ready.range()).held;
+    List<RaftReplica.Command> held = stateOf(ready.range()).held;
     held.forEach(replica::tell);
     held.clear();
     timers.cancel(new HoldExpired(ready.range()));
@@ -287,12 +293,12 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
   }
 
   private Behavior<Command> onReplicaUnreadable(ReplicaUnreadable unreadable) {
-    getContext().stop(ranges.get(unreadable.range()).backoff);
+    getContext().stop(stateOf(unreadable.range()).backoff);
     return this;
   }
 
   private Behavior<Command> onBackoffStopped(BackoffStopped stopped) {
-    ranges.get(stopped.range()).backoff = null;
+    stateOf(stopped.range()).backoff = null;
     resume(stopped.range());
     return this;
   }
@@ -302,7 +308,7 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
    * accepted the loss yet.
    */
   private void resume(int range) {
-    Range state = ranges.get(range);
+    Range state = stateOf(range);
     if (state.isLossAccepted) {
       state.isLossAccepted = false;
       damage.acceptLoss(range);
@@ -316,7 +322,7 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
     RaftReplica.Command notice = new RaftReplica.ReachabilityChanged(changed.reachable());
     ranges.forEach(
         (range, state) -> {
-          running.get(range).ifPresent(replica -> replica.tell(notice));
+          running.getOrDefault(range, Optional.empty()).ifPresent(replica -> replica.tell(notice));
           if (setup.states().isDamaged(range) && !damage.isDamagedOnlyCopy(range)) {
             setup.states().noteDamage(range, false); // the range has other owners now
             if (state.backoff == null) {

@@ -7,7 +7,9 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.table.SnapshotChunk;
+import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Fetches a snapshot of the leader's objects chunk by chunk. Each chunk is persisted before the
@@ -37,10 +39,10 @@ final class SnapshotReceiver {
   private final Peers peers;
   private final ActorRef<RaftReplica.Command> replica;
   private final Runnable startRetryTimer;
-  private NodeId leader; // null while no transfer is running
-  private Position at; // last entry in the snapshot; null before the first chunk
-  private byte[] from; // the row at which the next chunk starts
-  private ReceivedChunk part; // the chunk that waits to be written, or null
+  private @Nullable NodeId leader; // null while no transfer is running
+  private @Nullable Position at; // last entry in the snapshot; null before the first chunk
+  private byte[] from = new byte[0]; // the row at which the next chunk starts
+  private @Nullable ReceivedChunk part; // the chunk that waits to be written, or null
   private long requestId; // id of the latest chunk request
 
   /**
@@ -73,7 +75,10 @@ final class SnapshotReceiver {
   private void fetch() {
     peers.close(requestId); // the previous request may have had no response
     requestId = peers.open(replica, (node, reply) -> new RaftReplica.SnapshotChunkReceived(reply));
-    peers.ask(leader, new PeerMessage.FetchObjects(requestId, range, from), CHUNK_TIMEOUT_MILLIS);
+    peers.ask(
+        Objects.requireNonNull(leader),
+        new PeerMessage.FetchObjects(requestId, range, from),
+        CHUNK_TIMEOUT_MILLIS);
     startRetryTimer.run();
   }
 
@@ -93,7 +98,7 @@ final class SnapshotReceiver {
             : null;
     if (rows != null && (at == null || at.equals(rows.at()))) {
       at = rows.at();
-      part = new ReceivedChunk(at, from, rows);
+      part = new ReceivedChunk(rows.at(), from, rows);
     } else {
       restart(leader);
     }
@@ -106,7 +111,7 @@ final class SnapshotReceiver {
   }
 
   /** Returns the chunk that waits to be written, or null. */
-  ReceivedChunk part() {
+  @Nullable ReceivedChunk part() {
     return part;
   }
 
@@ -117,7 +122,7 @@ final class SnapshotReceiver {
    *
    * @param written the chunk that was just written, or null
    */
-  boolean hasGivenUpLast(ReceivedChunk written) {
+  boolean hasGivenUpLast(@Nullable ReceivedChunk written) {
     return written != null && written != part && written.isLast();
   }
 

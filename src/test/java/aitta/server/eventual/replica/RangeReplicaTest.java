@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
+import aitta.core.version.AssignedVersion;
 import aitta.core.version.Digest;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
@@ -19,6 +20,7 @@ import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.TableMark;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -80,6 +82,29 @@ class RangeReplicaTest extends ReplicaFixture {
     requireRefused(get(replica.ask(new PeerMessage.Fetch(9, poison, true))), Reason.INTERNAL_ERROR);
     assertThat(get(before)).isInstanceOf(PeerMessage.Stored.class);
     assertThat(replica.fetch(KEY)).isEqualTo(siblings);
+  }
+
+  @Test
+  void replicaThatWouldIssueADotTwiceRestartsFromItsDiskInstead() {
+    NewVersion first = replica.assign(Writes.add(KEY, "first"));
+    get(first.stored());
+    // Only a bug can make a peer send a dot that this replica has yet to issue.
+    Key other = Key.of("bucket", "other");
+    Siblings impossible = Writes.set(first.writer(), 2, "impossible");
+    get(replica.store(other, impossible));
+
+    assertThat(get(replica.assign(Writes.add(other, "second")).assigned()))
+        .isInstanceOfSatisfying(
+            VersionRequester.Refused.class,
+            refused -> assertThat(refused.reason()).isEqualTo(Reason.INTERNAL_ERROR));
+    await("the restarted replica to assign versions with a fresh writer id")
+        .atMost(Duration.ofSeconds(30))
+        .until(
+            () ->
+                get(replica.assign(Writes.add(KEY, "third")).assigned())
+                        instanceof VersionRequester.Assigned assigned
+                    && ((AssignedVersion) assigned.outcome()).dot().writer() != first.writer());
+    assertThat(replica.fetch(other)).isEqualTo(impossible);
   }
 
   @Test
