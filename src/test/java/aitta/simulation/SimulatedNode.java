@@ -73,6 +73,7 @@ final class SimulatedNode {
         new NodeClock(
             () -> wallMillisAt(timeline.now()),
             () -> timeline.now() - missedNanos,
+            !cluster.has(Option.STOPPED_CLOCKS),
             Duration.ofDays(1000));
   }
 

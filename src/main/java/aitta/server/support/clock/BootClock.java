@@ -58,6 +58,11 @@ public final class BootClock implements LongSupplier {
     nextCheckNanos = up == UNKNOWN ? Long.MAX_VALUE : now + CHECK_NANOS;
   }
 
+  /** Returns whether this machine reports its uptime, without which a suspension goes unnoticed. */
+  boolean countsSuspension() {
+    return nextCheckNanos != Long.MAX_VALUE;
+  }
+
   @Override
   public long getAsLong() {
     long now = awake.getAsLong();

@@ -26,30 +26,46 @@ public final class NodeClock {
 
   private final LongSupplier wallMillis;
   private final LongSupplier monotonicNanos;
+  private final boolean countsSuspension;
   private final long maxAheadMillis;
   private final AtomicLong hybrid = new AtomicLong();
   private final AtomicLong notAdopted = new AtomicLong();
   private volatile PeerClocks peers = new PeerClocks(new long[0], 0);
 
+  /** Creates a clock whose monotonic source keeps running while the machine is suspended. */
+  public NodeClock(LongSupplier wallMillis, LongSupplier monotonicNanos, Duration maxAhead) {
+    this(wallMillis, monotonicNanos, true, maxAhead);
+  }
+
   /**
    * Creates a clock from the given time sources.
    *
+   * @param countsSuspension whether the monotonic source runs while the machine is suspended
    * @param maxAhead how far a timestamp may be ahead of the wall clock and still advance the hybrid
    *     clock
    */
-  public NodeClock(LongSupplier wallMillis, LongSupplier monotonicNanos, Duration maxAhead) {
+  public NodeClock(
+      LongSupplier wallMillis,
+      LongSupplier monotonicNanos,
+      boolean countsSuspension,
+      Duration maxAhead) {
+    this.countsSuspension = countsSuspension;
     this.wallMillis = wallMillis;
     this.monotonicNanos = monotonicNanos;
     this.maxAheadMillis = maxAhead.toMillis();
   }
 
   public static NodeClock system(Duration maxAhead) {
-    return new NodeClock(System::currentTimeMillis, BootClock.OF_THIS_MACHINE, maxAhead);
+    BootClock boot = BootClock.OF_THIS_MACHINE;
+    return new NodeClock(System::currentTimeMillis, boot, boot.countsSuspension(), maxAhead);
   }
 
   /**
    * Returns the wall-clock time on which most nodes agree, in milliseconds since the Unix epoch.
    * That is the median of the clocks that this node {@linkplain #follow follows} and its own.
+   *
+   * <p>If the monotonic clock stops during a suspension, the other nodes' clocks appear to be
+   * behind afterwards. Such a machine therefore follows them only forwards.
    */
   public long millis() {
     long own = ownMillis();
@@ -59,7 +75,9 @@ public final class NodeClock {
     }
     long now = TimeUnit.NANOSECONDS.toMillis(nanos());
     long median = now > known.untilMillis() ? own : now + known.medianWith(own - now);
-    return Math.abs(own - median) <= AGREEMENT_MILLIS ? own : median;
+    boolean isOutvoted =
+        (countsSuspension ? Math.abs(median - own) : median - own) > AGREEMENT_MILLIS;
+    return isOutvoted ? median : own;
   }
 
   /** Reads this machine's wall clock, in milliseconds since the Unix epoch. */

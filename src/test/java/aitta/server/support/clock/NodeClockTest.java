@@ -49,4 +49,13 @@ class NodeClockTest {
     assertThat(clock.millis()).isEqualTo(1_000_000);
     assertThat(clock.nanos()).isEqualTo(7);
   }
+
+  @Test
+  void machineWhoseMonotonicClockCanStopFollowsOtherClocksOnlyForwards() {
+    NodeClock stopping = new NodeClock(() -> 5_000, () -> 0, false, Duration.ZERO);
+    stopping.follow(new long[] {1_000, 1_000}, 0);
+    assertThat(stopping.millis()).isEqualTo(5_000);
+    stopping.follow(new long[] {9_000, 9_000}, 0);
+    assertThat(stopping.millis()).isEqualTo(9_000);
+  }
 }
