@@ -2,9 +2,9 @@ package aitta.simulation;
 
 import aitta.core.model.Key;
 import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.quorum.FieldOrder;
+import aitta.core.quorum.FieldRange;
 import aitta.core.quorum.Outcome;
-import aitta.core.quorum.PartOrder;
-import aitta.core.quorum.PartRange;
 import aitta.core.quorum.Request;
 import aitta.core.quorum.Request.Content;
 import aitta.core.quorum.Request.Supersedes;
@@ -179,10 +179,10 @@ final class StrongClients {
     Supersedes all =
         kind == Kind.ADD ? Supersedes.Increment.INSTANCE : Supersedes.AllKnown.INSTANCE;
     ConsistencyLevel quorum = ConsistencyLevel.QUORUM;
-    PartRange whole = new PartRange(PartOrder.NAME, new byte[0], new byte[0], 100);
+    FieldRange whole = new FieldRange(FieldOrder.NAME, new byte[0], new byte[0], 100);
     return switch (kind) {
       case READ -> new Request.Read(key, quorum, true, TIMEOUT);
-      case READ_ALL -> new Request.ReadParts(key, whole, TIMEOUT);
+      case READ_ALL -> new Request.ReadFields(key, whole, TIMEOUT);
       default -> new Request.Write(key, content, all, condition, quorum, true, false, TIMEOUT);
     };
   }

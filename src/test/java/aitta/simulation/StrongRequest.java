@@ -80,8 +80,8 @@ record StrongRequest(int number, Kind kind, Key key, int seen, Request request) 
   static String describe(Outcome outcome) {
     if (outcome instanceof Outcome.ReadDone read) {
       return valueOf(read.siblings());
-    } else if (outcome instanceof Outcome.PartsRead read) {
-      return read.page().parts().stream()
+    } else if (outcome instanceof Outcome.FieldsRead read) {
+      return read.page().fields().stream()
           .map(part -> valueOf(part.siblings()))
           .collect(Collectors.joining(","));
     } else if (outcome instanceof Outcome.WriteDone done) {

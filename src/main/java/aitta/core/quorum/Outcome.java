@@ -32,7 +32,8 @@ public sealed interface Outcome {
    *     owners
    * @param object the causal context of the object's last change
    */
-  record PartsRead(PartPage page, int answered, int n, ClientContext object) implements Outcome {}
+  record FieldsRead(StoredFieldPage page, int answered, int n, ClientContext object)
+      implements Outcome {}
 
   /**
    * A write succeeded and is durable on w replicas.

@@ -183,7 +183,7 @@ public sealed interface Request {
    *
    * @param key the key of the object
    */
-  record ReadParts(Key key, PartRange range, Duration timeout) implements Request {}
+  record ReadFields(Key key, FieldRange range, Duration timeout) implements Request {}
 
   /**
    * Writes a value or a tombstone.

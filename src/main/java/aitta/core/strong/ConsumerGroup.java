@@ -165,7 +165,7 @@ public final class ConsumerGroup {
 
   /** Returns the pending entry with this id, or null if the entry is not pending. */
   public Pending pending(StreamId id) {
-    return (Pending) rows.get(Pending.partName(name, id));
+    return (Pending) rows.get(Pending.fieldName(name, id));
   }
 
   /**

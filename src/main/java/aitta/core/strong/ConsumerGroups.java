@@ -103,9 +103,9 @@ public final class ConsumerGroups {
     }
   }
 
-  GroupRecord get(byte[] partName) {
-    StoredValue found = stream.find(partName);
-    return found == null ? null : GroupRecord.decode(partName, found.bytes());
+  GroupRecord get(byte[] fieldName) {
+    StoredValue found = stream.find(fieldName);
+    return found == null ? null : GroupRecord.decode(fieldName, found.bytes());
   }
 
   void put(GroupRecord row) {
@@ -118,7 +118,7 @@ public final class ConsumerGroups {
 
   /** Stores a row, or deletes it if {@code after} is null. */
   private void write(GroupRecord row, StoredValue after) {
-    byte[] name = row.partName();
+    byte[] name = row.fieldName();
     StoredValue before = stream.find(name);
     store.rows().put(rowName(Layout.FIELDS, name), after == null ? null : after.encode());
     int added = (after == null ? 0 : 1) - (before == null ? 0 : 1);

@@ -25,7 +25,7 @@ public sealed interface GroupRecord {
   byte[] group();
 
   /** Returns the name that identifies this row within its stream. */
-  byte[] partName();
+  byte[] fieldName();
 
   byte[] encode();
 
@@ -102,7 +102,7 @@ public sealed interface GroupRecord {
     }
 
     @Override
-    public byte[] partName() {
+    public byte[] fieldName() {
       return Layout.joined(prefix(), group);
     }
 
@@ -142,7 +142,7 @@ public sealed interface GroupRecord {
     }
 
     @Override
-    public byte[] partName() {
+    public byte[] fieldName() {
       return Layout.joined(prefix(group), name);
     }
 
@@ -183,13 +183,13 @@ public sealed interface GroupRecord {
     /**
      * Returns the name, within the stream, of the row that marks an entry as pending in a group.
      */
-    public static byte[] partName(byte[] group, StreamId id) {
+    public static byte[] fieldName(byte[] group, StreamId id) {
       return Layout.joined(prefix(group), id.bytes());
     }
 
     @Override
-    public byte[] partName() {
-      return partName(group, id);
+    public byte[] fieldName() {
+      return fieldName(group, id);
     }
 
     /** Returns the prefix of a consumer's rows in the index of pending entries by consumer. */
@@ -220,13 +220,13 @@ public sealed interface GroupRecord {
    * Returns whether a name within a stream denotes a consumer group row, rather than an entry or
    * the stream head.
    */
-  static boolean isNamedBy(byte[] partName) {
-    return partName.length > StreamId.BYTES;
+  static boolean isNamedBy(byte[] fieldName) {
+    return fieldName.length > StreamId.BYTES;
   }
 
   /** Decodes a consumer group row. Its name must satisfy {@link #isNamedBy}. */
-  static GroupRecord decode(byte[] partName, byte[] value) {
-    ByteBuffer name = ByteBuffer.wrap(partName).position(StreamId.BYTES);
+  static GroupRecord decode(byte[] fieldName, byte[] value) {
+    ByteBuffer name = ByteBuffer.wrap(fieldName).position(StreamId.BYTES);
     ByteBuffer in = ByteBuffer.wrap(value);
     byte tag = name.get();
     return switch (tag) {
@@ -247,9 +247,9 @@ public sealed interface GroupRecord {
    * Decodes only the name of a consumer group row. The components that come from the row's value
    * are zero.
    */
-  static GroupRecord named(byte[] partName) {
+  static GroupRecord named(byte[] fieldName) {
     // A Group has the largest fixed size, so this buffer fits every row type.
-    return decode(partName, new byte[Group.BYTES]);
+    return decode(fieldName, new byte[Group.BYTES]);
   }
 
   private static byte[] prefixOf(byte tag, byte[] group) {

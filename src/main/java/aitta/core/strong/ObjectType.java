@@ -23,24 +23,24 @@ public enum ObjectType {
   STREAM('e', PartKind.STREAM);
 
   private final char code;
-  private final PartKind part;
+  private final PartKind fieldKind;
 
-  ObjectType(char code, PartKind part) {
+  ObjectType(char code, PartKind fieldKind) {
     this.code = code;
-    this.part = part;
+    this.fieldKind = fieldKind;
   }
 
   /**
    * Returns the {@link PartKind} in the keys of this type's fields or elements, or null for a plain
    * value.
    */
-  public PartKind part() {
-    return part;
+  public PartKind fieldKind() {
+    return fieldKind;
   }
 
   /** Returns the name that the HTTP API uses for this type, where a sorted set is a "ranking". */
   public String apiName() {
-    return (part == null ? name() : part.name()).toLowerCase(Locale.ROOT);
+    return (fieldKind == null ? name() : fieldKind.name()).toLowerCase(Locale.ROOT);
   }
 
   /** Returns whether an object of this type is deleted when its last field is removed. */
@@ -48,13 +48,13 @@ public enum ObjectType {
     return this != VALUE && this != STREAM;
   }
 
-  public static ObjectType of(PartKind part) {
+  public static ObjectType of(PartKind fieldKind) {
     for (ObjectType kind : values()) {
-      if (kind.part == part) {
+      if (kind.fieldKind == fieldKind) {
         return kind;
       }
     }
-    throw new IllegalArgumentException("no object type has fields of kind " + part);
+    throw new IllegalArgumentException("no object type has fields of kind " + fieldKind);
   }
 
   byte code() {

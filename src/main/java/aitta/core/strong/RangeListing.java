@@ -58,7 +58,7 @@ public final class RangeListing {
       Version version = Versions.version(object.value(), expires);
       return ListEntry.of(name, List.of(version), show);
     }
-    return ListEntry.ofKind(name, object.kind().part(), expires);
+    return ListEntry.ofKind(name, object.kind().fieldKind(), expires);
   }
 
   public static String text(byte[] row) {

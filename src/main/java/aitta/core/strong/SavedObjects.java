@@ -75,7 +75,7 @@ public final class SavedObjects {
       Field field = Field.of(one);
       boolean isElement = object.kind() == ObjectType.LIST;
       byte[] name = isElement ? StoredList.indexOf(object, field.name()) : field.name();
-      Key key = object.key().part(object.kind().part(), name);
+      Key key = object.key().part(object.kind().fieldKind(), name);
       visitor.visit(key, Versions.of(key, field.value(), object, time));
     }
   }

@@ -137,7 +137,7 @@ public final class StoredList {
    *
    * @param from the inclusive lower bound on those names
    */
-  public Iterable<Field> parts(byte[] from) {
+  public Iterable<Field> asFields(byte[] from) {
     StoredObject object = object();
     if (object == null) {
       return List.of();

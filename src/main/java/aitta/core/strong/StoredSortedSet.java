@@ -1,7 +1,7 @@
 package aitta.core.strong;
 
 import aitta.core.model.Key;
-import aitta.core.quorum.PartOrder;
+import aitta.core.quorum.FieldOrder;
 import aitta.core.strong.row.Layout;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
@@ -78,7 +78,7 @@ public final class StoredSortedSet extends Fields {
         StreamSupport.stream(entries.spliterator(), false)
             .map(
                 entry ->
-                    new Field(PartOrder.nameAt(entry.key()), StoredValue.decode(entry.value())))
+                    new Field(FieldOrder.nameAt(entry.key()), StoredValue.decode(entry.value())))
             .iterator();
   }
 
@@ -135,17 +135,17 @@ public final class StoredSortedSet extends Fields {
 
   /** Returns a bound that sorts before all members with the given score. */
   public static byte[] before(double score) {
-    return PartOrder.LOWEST.from(score);
+    return FieldOrder.LOWEST.from(score);
   }
 
   /** Returns a bound that sorts after all members with the given score. */
   public static byte[] after(double score) {
-    return PartOrder.LOWEST.after(score);
+    return FieldOrder.LOWEST.after(score);
   }
 
   /** Returns the key under which a member sorts in the score index. */
   public static byte[] position(double score, byte[] name) {
-    return PartOrder.ofMember(score, name);
+    return FieldOrder.ofMember(score, name);
   }
 
   /** Parses a member's stored score into the double by which it is ordered. */

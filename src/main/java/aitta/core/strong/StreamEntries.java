@@ -181,7 +181,7 @@ public final class StreamEntries {
    *
    * @param from the inclusive lower bound on the row names
    */
-  public Iterable<Field> parts(byte[] from) {
+  public Iterable<Field> asFields(byte[] from) {
     StoredObject object = object();
     if (object == null) {
       return List.of();

@@ -220,7 +220,7 @@ class RedisObjectsTest {
       List<GroupRecord> rows = new ArrayList<>(List.of(group.state()));
       group.consumers().forEach(rows::add);
       group.pending(StreamId.ZERO, StreamId.MAX).forEach(rows::add);
-      rows.forEach(row -> entries.add(Key.encoded(row.partName()) + Key.encoded(row.encode())));
+      rows.forEach(row -> entries.add(Key.encoded(row.fieldName()) + Key.encoded(row.encode())));
     }
     return entries;
   }

@@ -39,12 +39,12 @@ class RequestTest {
 
   @Test
   void conditionalWritesBatchesAndDataTypeOperationsRequireAStronglyConsistentBucket() {
-    PartRange fields = new PartRange(PartOrder.NAME, new byte[0], new byte[0], 1);
+    FieldRange fields = new FieldRange(FieldOrder.NAME, new byte[0], new byte[0], 1);
     assertThat(
             List.of(
                 read(KEY.inMap("field")),
                 write(KEY.inMap("field"), VALUE, ALL, null),
-                new Request.ReadParts(KEY, fields, TIMEOUT),
+                new Request.ReadFields(KEY, fields, TIMEOUT),
                 write(KEY, VALUE, Supersedes.Increment.INSTANCE, null),
                 write(KEY, Content.present(1), ALL, null),
                 write(KEY, VALUE, ALL, Precondition.NothingLive.INSTANCE),

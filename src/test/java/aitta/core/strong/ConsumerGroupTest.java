@@ -80,7 +80,7 @@ class ConsumerGroupTest {
           }
         });
     return all.stream()
-        .map(row -> Key.encoded(row.partName()) + "=" + Key.encoded(row.encode()))
+        .map(row -> Key.encoded(row.fieldName()) + "=" + Key.encoded(row.encode()))
         .toList();
   }
 

@@ -74,7 +74,7 @@ class LogTimeOffsetTest {
   void pendingEntryKeepsItsIdleTimeAndDeliveryTimeThroughRestoreAndBackup() {
     StreamId id = new StreamId(1, 0);
     Pending pending = new Pending(NAME, id, NAME, NOW - 700, 1);
-    Key row = KEY.part(PartKind.STREAM, pending.partName());
+    Key row = KEY.part(PartKind.STREAM, pending.fieldName());
     restore(row, pending.encode());
     Pending stored = rows.decide(objects -> objects.stream(KEY).groups().find(NAME).pending(id));
     assertThat(stored.idleMillis(rows.millis)).isEqualTo(700);

@@ -3,11 +3,11 @@ package aitta.core.strong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.Key;
+import aitta.core.quorum.FieldOrder;
+import aitta.core.quorum.FieldRange;
 import aitta.core.quorum.Outcome;
-import aitta.core.quorum.PartOrder;
-import aitta.core.quorum.PartPage;
-import aitta.core.quorum.PartRange;
 import aitta.core.quorum.Request;
+import aitta.core.quorum.StoredFieldPage;
 import aitta.core.strong.request.ObjectRequestExecutor;
 import aitta.core.strong.row.EntryEffects;
 import aitta.core.version.Dot;
@@ -47,15 +47,15 @@ class LongMembersTest {
 
   @ParameterizedTest
   @EnumSource
-  void paginationReturnsEveryLongSortedSetMemberOnceUsingBoundedCursors(PartOrder order) {
+  void paginationReturnsEveryLongSortedSetMemberOnceUsingBoundedCursors(FieldOrder order) {
     add(25);
     List<Integer> seen = new ArrayList<>();
-    PartPage page = page(order, new byte[0]);
-    page.parts().forEach(part -> seen.add(number(part.key().part())));
+    StoredFieldPage page = page(order, new byte[0]);
+    page.fields().forEach(part -> seen.add(number(part.key().part())));
     while (page.hasMore()) {
       assertThat(page.last()).hasSizeLessThan(1_100);
-      page = page(order, PartOrder.next(page.last()));
-      page.parts().forEach(part -> seen.add(number(part.key().part())));
+      page = page(order, FieldOrder.next(page.last()));
+      page.fields().forEach(part -> seen.add(number(part.key().part())));
     }
     switch (order) {
       case NAME -> Collections.sort(seen);
@@ -67,14 +67,14 @@ class LongMembersTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LOWEST", "HIGHEST"})
-  void sortedSetPaginationSkipsNothingIfTheLastReturnedMemberIsRemoved(PartOrder order) {
+  void sortedSetPaginationSkipsNothingIfTheLastReturnedMemberIsRemoved(FieldOrder order) {
     add(11);
-    PartPage first = page(order, new byte[0]);
-    decided.run(objects -> objects.sortedSet(KEY).remove(first.parts().get(9).key().part()));
+    StoredFieldPage first = page(order, new byte[0]);
+    decided.run(objects -> objects.sortedSet(KEY).remove(first.fields().get(9).key().part()));
 
-    assertThat(page(order, PartOrder.next(first.last())).parts())
+    assertThat(page(order, FieldOrder.next(first.last())).fields())
         .extracting(part -> number(part.key().part()))
-        .contains(order == PartOrder.LOWEST ? 10 : 0);
+        .contains(order == FieldOrder.LOWEST ? 10 : 0);
   }
 
   @Test
@@ -117,11 +117,11 @@ class LongMembersTest {
     assertThat(members.rank(member(count - 1))).isEqualTo(count - 1);
   }
 
-  private PartPage page(PartOrder order, byte[] from) {
-    PartRange range = new PartRange(order, from, new byte[0], 10);
-    Request read = new Request.ReadParts(KEY, range, Duration.ofSeconds(1));
+  private StoredFieldPage page(FieldOrder order, byte[] from) {
+    FieldRange range = new FieldRange(order, from, new byte[0], 10);
+    Request read = new Request.ReadFields(KEY, range, Duration.ofSeconds(1));
     Outcome outcome = decided.decide(objects -> new ObjectRequestExecutor(objects, 3).run(read));
-    return ((Outcome.PartsRead) outcome).page();
+    return ((Outcome.FieldsRead) outcome).page();
   }
 
   private void add(int count) {

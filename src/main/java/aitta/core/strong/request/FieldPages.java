@@ -2,9 +2,9 @@ package aitta.core.strong.request;
 
 import aitta.core.model.FieldNames;
 import aitta.core.model.Key;
-import aitta.core.quorum.PartOrder;
-import aitta.core.quorum.PartPage;
-import aitta.core.quorum.PartRange;
+import aitta.core.quorum.FieldOrder;
+import aitta.core.quorum.FieldRange;
+import aitta.core.quorum.StoredFieldPage;
 import aitta.core.strong.Fields;
 import aitta.core.strong.Fields.Field;
 import aitta.core.strong.ObjectStore;
@@ -17,7 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Reads pages of the fields of an object, in each {@link PartOrder}.
+ * Reads pages of the fields of an object, in each {@link FieldOrder}.
  *
  * <p>A page boundary contains a field's {@linkplain FieldNames sort key} instead of its full name,
  * so that it fits into a URL. In score order, a boundary consists of the encoded score followed by
@@ -28,34 +28,36 @@ final class FieldPages {
 
   private FieldPages() {}
 
-  static PartPage read(ObjectStore objects, Key key, PartRange range) {
+  static StoredFieldPage read(ObjectStore objects, Key key, FieldRange range) {
     StoredObject object = objects.find(key);
-    List<PartPage.Part> parts = new ArrayList<>();
+    List<StoredFieldPage.Field> page = new ArrayList<>();
     byte[] last = NOTHING;
-    if (object == null || object.kind().part() == null) {
-      return new PartPage(parts, last);
+    if (object == null || object.kind().fieldKind() == null) {
+      return new StoredFieldPage(page, last);
     }
     long bytes = 0;
     for (Field field : from(range, objects, object)) {
-      Key part = key.part(object.kind().part(), field.name());
-      byte[] position = position(range.order(), part, field);
+      Key fieldKey = key.part(object.kind().fieldKind(), field.name());
+      byte[] position = position(range.order(), fieldKey, field);
       if (range.to().length > 0 && Arrays.compareUnsigned(position, range.to()) >= 0) {
         break;
       }
-      if (parts.size() == range.limit() || bytes > PartRange.MAX_BYTES) {
-        return new PartPage(parts, last);
+      if (page.size() == range.limit() || bytes > FieldRange.MAX_BYTES) {
+        return new StoredFieldPage(page, last);
       }
       last = position;
       bytes += field.name().length + field.value().bytes().length;
-      parts.add(new PartPage.Part(part, Versions.of(part, field.value(), object, objects.time())));
+      page.add(
+          new StoredFieldPage.Field(
+              fieldKey, Versions.of(fieldKey, field.value(), object, objects.time())));
     }
-    return new PartPage(parts, NOTHING);
+    return new StoredFieldPage(page, NOTHING);
   }
 
-  private static byte[] position(PartOrder order, Key part, Field field) {
+  private static byte[] position(FieldOrder order, Key fieldKey, Field field) {
     return switch (order) {
-      case NAME -> PartOrder.ofName(part);
-      case LOWEST -> PartOrder.ofMember(StoredSortedSet.scoreOf(field.value()), field.sortKey());
+      case NAME -> FieldOrder.ofName(fieldKey);
+      case LOWEST -> FieldOrder.ofMember(StoredSortedSet.scoreOf(field.value()), field.sortKey());
       case HIGHEST ->
           Layout.joined(order.from(StoredSortedSet.scoreOf(field.value())), field.sortKey());
     };
@@ -65,27 +67,27 @@ final class FieldPages {
    * Returns the object's fields from the range's lower bound onwards, in the order that the range
    * requests.
    */
-  private static Iterable<Field> from(PartRange range, ObjectStore objects, StoredObject object) {
+  private static Iterable<Field> from(FieldRange range, ObjectStore objects, StoredObject object) {
     byte[] from = range.from();
-    if (range.order() == PartOrder.NAME) {
-      int before = from.length == 0 ? -1 : from[0] - object.kind().part().code();
+    if (range.order() == FieldOrder.NAME) {
+      int before = from.length == 0 ? -1 : from[0] - object.kind().fieldKind().code();
       byte[] name = before < 0 ? NOTHING : Arrays.copyOfRange(from, 1, from.length);
       return before > 0
           ? List.of()
           : switch (object.kind()) {
-            case LIST -> objects.list(object.key()).parts(name);
-            case STREAM -> objects.stream(object.key()).parts(name);
+            case LIST -> objects.list(object.key()).asFields(name);
+            case STREAM -> objects.stream(object.key()).asFields(name);
             default -> objects.fields(object.key(), object.kind()).range(name, null, false);
           };
     }
-    if (!object.kind().part().isField()) {
+    if (!object.kind().fieldKind().isField()) {
       return List.of();
     }
     Fields fields = objects.fields(object.key(), object.kind());
     if (!(fields instanceof StoredSortedSet sortedSet)) {
       return List.of();
     }
-    return range.order() == PartOrder.LOWEST
+    return range.order() == FieldOrder.LOWEST
         ? sortedSet.byScore(withFullName(sortedSet, from, true), null, false)
         : sortedSet.byScore(
             NOTHING,
@@ -120,7 +122,7 @@ final class FieldPages {
    * Converts the start of a page in descending score order into an exclusive upper bound in the
    * ascending score index.
    *
-   * @param from either an encoded score, or the {@linkplain PartOrder#next successor} of the
+   * @param from either an encoded score, or the {@linkplain FieldOrder#next successor} of the
    *     previous page's last position
    */
   private static byte[] endOfLowest(byte[] from) {

@@ -2,9 +2,9 @@ package aitta.core.strong.request;
 
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
+import aitta.core.quorum.FieldOrder;
+import aitta.core.quorum.FieldRange;
 import aitta.core.quorum.Outcome;
-import aitta.core.quorum.PartOrder;
-import aitta.core.quorum.PartRange;
 import aitta.core.quorum.Request;
 import aitta.core.strong.DecimalText;
 import aitta.core.strong.ObjectStore;
@@ -32,8 +32,8 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
   static final long MAX_READ_BYTES = 12L << 20;
 
   /** The page of fields that is returned when a batch reads a collection. */
-  private static final PartRange FIRST_PAGE =
-      new PartRange(PartOrder.NAME, new byte[0], new byte[0], 1_000);
+  private static final FieldRange FIRST_PAGE =
+      new FieldRange(FieldOrder.NAME, new byte[0], new byte[0], 1_000);
 
   /** Rolls back a batch because one of its requests was rejected. */
   private static final class RefusedException extends RuntimeException {
@@ -75,7 +75,7 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
   private Outcome readWhole(Request.Read read) {
     Outcome outcome = run(read);
     return outcome instanceof Outcome.ReadDone done && done.hasFields()
-        ? run(new Request.ReadParts(read.key(), FIRST_PAGE, read.timeout()))
+        ? run(new Request.ReadFields(read.key(), FIRST_PAGE, read.timeout()))
         : outcome;
   }
 
@@ -83,8 +83,8 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
     if (outcome instanceof Outcome.ReadDone read) {
       return read.siblings().valueBytes();
     }
-    return outcome instanceof Outcome.PartsRead read
-        ? read.page().parts().stream().mapToLong(part -> part.siblings().valueBytes()).sum()
+    return outcome instanceof Outcome.FieldsRead read
+        ? read.page().fields().stream().mapToLong(field -> field.siblings().valueBytes()).sum()
         : 0;
   }
 
@@ -101,9 +101,9 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
           if (request instanceof Request.Read read) {
             return read(read.key());
           }
-          if (request instanceof Request.ReadParts read) {
+          if (request instanceof Request.ReadFields read) {
             StoredObject object = objects.find(read.key());
-            return new Outcome.PartsRead(
+            return new Outcome.FieldsRead(
                 FieldPages.read(objects, read.key(), read.range()),
                 majority(),
                 n,
@@ -152,11 +152,11 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
           object.kind() == ObjectType.VALUE ? object.value() : object.value().withoutContent();
       return Versions.of(key, shown, object, objects.time());
     }
-    StoredValue field = object.kind().part() == key.kind() ? part(key, object) : null;
+    StoredValue field = object.kind().fieldKind() == key.kind() ? field(key, object) : null;
     return field == null ? Siblings.EMPTY : Versions.of(key, field, object, objects.time());
   }
 
-  private StoredValue part(Key key, StoredObject object) {
+  private StoredValue field(Key key, StoredObject object) {
     return switch (object.kind()) {
       case LIST -> objects.list(object.key()).find(key.part());
       case STREAM -> objects.stream(object.key()).find(key.part());
@@ -167,7 +167,7 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
   private Outcome write(Request.Write write) {
     Key key = write.key();
     StoredObject object = objects.find(key.object());
-    boolean fits = !key.isPart() || object == null || object.kind().part() == key.kind();
+    boolean fits = !key.isPart() || object == null || object.kind().fieldKind() == key.kind();
     if (!fits && write.content() != null) {
       return wrongKind(object);
     }
@@ -252,7 +252,7 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
     } else if (content.isPresent()) {
       objects.expireAt(key.object(), content.expiresAtMillis());
     } else if (key.isPart()) {
-      putPart(key, content);
+      putField(key, content);
       long expires = object == null ? ObjectStore.NEVER : object.expiresAtMillis();
       if (content.expiresAtMillis() > expires) { // All fields of an object share one expiry time.
         objects.expireAt(key.object(), content.expiresAtMillis());
@@ -267,7 +267,7 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
     }
   }
 
-  private void putPart(Key key, Request.Content content) {
+  private void putField(Key key, Request.Content content) {
     if (key.kind() == PartKind.LIST) {
       objects.list(key.object()).restore(key.part(), content.value());
     } else if (key.kind() == PartKind.STREAM) {

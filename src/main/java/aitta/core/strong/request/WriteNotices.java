@@ -26,7 +26,7 @@ final class WriteNotices {
       boolean isEndless = content.expiresAtMillis() == ObjectStore.NEVER;
       objects.addNotice(new Notice.Changed(object, 'g', isEndless ? "persist" : "expire"));
     } else if (key.isPart()) {
-      addPart(objects, key, content == null);
+      addField(objects, key, content == null);
     } else if (content != null) {
       objects.addNotice(new Notice.Changed(object, '$', "set"));
     }
@@ -35,7 +35,7 @@ final class WriteNotices {
     }
   }
 
-  private static void addPart(ObjectStore objects, Key key, boolean isRemoved) {
+  private static void addField(ObjectStore objects, Key key, boolean isRemoved) {
     Key object = key.object();
     switch (key.kind()) {
       case MAP -> objects.addNotice(new Notice.Changed(object, 'h', isRemoved ? "hdel" : "hset"));

@@ -110,7 +110,7 @@ public final class ColdFormat {
   private static final Map<String, Class<?>> OUTCOMES =
       Map.ofEntries(
           entry("read", Outcome.ReadDone.class),
-          entry("parts", Outcome.PartsRead.class),
+          entry("parts", Outcome.FieldsRead.class),
           entry("written", Outcome.WriteDone.class),
           entry("all", Outcome.BatchDone.class),
           entry("one", Outcome.BatchRefused.class),

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RequestFormat {
   private static final List<Class<? extends Request>> KINDS =
-      List.of(Request.Read.class, Request.ReadParts.class, Request.Write.class);
+      List.of(Request.Read.class, Request.ReadFields.class, Request.Write.class);
 
   private static final int COMMANDS = 16;
   private static final int BATCH = 17;

@@ -141,7 +141,7 @@ final class RequestMeters {
       return indexOf(one.outcome());
     }
     if (outcome instanceof Outcome.ReadDone
-        || outcome instanceof Outcome.PartsRead
+        || outcome instanceof Outcome.FieldsRead
         || outcome instanceof Outcome.WriteDone
         || outcome instanceof Outcome.CommandsDone
         || outcome instanceof Outcome.BatchDone) {

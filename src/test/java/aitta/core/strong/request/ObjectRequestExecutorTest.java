@@ -5,16 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.quorum.FieldOrder;
+import aitta.core.quorum.FieldRange;
 import aitta.core.quorum.ListEntry;
 import aitta.core.quorum.ListRequest;
 import aitta.core.quorum.ListRequest.Show;
 import aitta.core.quorum.Outcome;
-import aitta.core.quorum.PartOrder;
-import aitta.core.quorum.PartPage;
-import aitta.core.quorum.PartRange;
 import aitta.core.quorum.Request;
 import aitta.core.quorum.Request.Content;
 import aitta.core.quorum.Request.Supersedes;
+import aitta.core.quorum.StoredFieldPage;
 import aitta.core.strong.DecidedRows;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.SavedObjects;
@@ -106,14 +106,14 @@ class ObjectRequestExecutorTest {
   void listIsNotTreatedAsAMapOrPlainValue() {
     decided.run(store -> store.list(KEY).addLast(new byte[] {1}));
     Outcome.WrongKind aList = new Outcome.WrongKind("a list");
-    Request.ReadParts parts =
-        new Request.ReadParts(
+    Request.ReadFields parts =
+        new Request.ReadFields(
             KEY,
-            new PartRange(PartOrder.NAME, new byte[0], new byte[0], 10),
+            new FieldRange(FieldOrder.NAME, new byte[0], new byte[0], 10),
             Duration.ofSeconds(1));
     assertThat(read(KEY).hasFields()).isTrue();
-    assertThat(((Outcome.PartsRead) run(parts)).page().parts())
-        .extracting(PartPage.Part::key)
+    assertThat(((Outcome.FieldsRead) run(parts)).page().fields())
+        .extracting(StoredFieldPage.Field::key)
         .containsExactly(KEY.part(PartKind.LIST, new byte[8]));
     assertThat(put(KEY.inMap("a"), "1")).isEqualTo(aList);
     assertThat(read(KEY.inMap("a")).siblings().isEmpty()).isTrue();
@@ -260,10 +260,10 @@ class ObjectRequestExecutorTest {
     assertDone(write(KEY, "one", new Supersedes.Exactly(pageOfFields().object()), null));
   }
 
-  private Outcome.PartsRead pageOfFields() {
-    PartRange all = new PartRange(PartOrder.NAME, new byte[0], new byte[0], 10);
+  private Outcome.FieldsRead pageOfFields() {
+    FieldRange all = new FieldRange(FieldOrder.NAME, new byte[0], new byte[0], 10);
     Duration second = Duration.ofSeconds(1);
-    return (Outcome.PartsRead) run(new Request.ReadParts(KEY, all, second));
+    return (Outcome.FieldsRead) run(new Request.ReadFields(KEY, all, second));
   }
 
   @Test
@@ -296,7 +296,7 @@ class ObjectRequestExecutorTest {
             runAll(reading(KEY), request(KEY, null, ALL, null), reading(KEY), add, reading(cart));
     assertThat(text((Outcome.ReadDone) done.outcomes().get(0))).isEqualTo("old");
     assertThat(((Outcome.ReadDone) done.outcomes().get(2)).siblings().isEmpty()).isTrue();
-    assertThat(((Outcome.PartsRead) done.outcomes().get(4)).page().parts()).hasSize(1);
+    assertThat(((Outcome.FieldsRead) done.outcomes().get(4)).page().fields()).hasSize(1);
   }
 
   @Test
@@ -313,8 +313,8 @@ class ObjectRequestExecutorTest {
   }
 
   @ParameterizedTest
-  @EnumSource(PartOrder.class)
-  void sortedSetMembersArePaginatedInTheRequestedOrder(PartOrder order) {
+  @EnumSource(FieldOrder.class)
+  void sortedSetMembersArePaginatedInTheRequestedOrder(FieldOrder order) {
     List<String> members = List.of("a", "b", "b\0", "ba", "c", "d", "e");
     String[] numbers = {"3", "1", "1", "1", "-2.5", "7", "1"};
     for (int i = 0; i < numbers.length; i++) {
@@ -322,14 +322,15 @@ class ObjectRequestExecutorTest {
     }
     List<String> read = new ArrayList<>();
     byte[] from = {};
-    PartPage page;
+    StoredFieldPage page;
     do {
-      PartRange range = new PartRange(order, from, new byte[0], 2);
-      Request request = new Request.ReadParts(KEY, range, Duration.ofSeconds(1));
-      page = ((Outcome.PartsRead) run(request)).page();
-      assertThat(page.parts()).hasSizeLessThanOrEqualTo(2);
-      page.parts().forEach(part -> read.add(new String(part.key().part(), StandardCharsets.UTF_8)));
-      from = PartOrder.next(page.last());
+      FieldRange range = new FieldRange(order, from, new byte[0], 2);
+      Request request = new Request.ReadFields(KEY, range, Duration.ofSeconds(1));
+      page = ((Outcome.FieldsRead) run(request)).page();
+      assertThat(page.fields()).hasSizeLessThanOrEqualTo(2);
+      page.fields()
+          .forEach(part -> read.add(new String(part.key().part(), StandardCharsets.UTF_8)));
+      from = FieldOrder.next(page.last());
     } while (page.hasMore());
     assertThat(read)
         .isEqualTo(

@@ -5,13 +5,13 @@ import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.model.PartKind;
 import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.quorum.FieldOrder;
+import aitta.core.quorum.FieldRange;
 import aitta.core.quorum.ListEntry;
 import aitta.core.quorum.ListRequest;
 import aitta.core.quorum.Outcome;
-import aitta.core.quorum.PartOrder;
-import aitta.core.quorum.PartPage;
-import aitta.core.quorum.PartRange;
 import aitta.core.quorum.Request;
+import aitta.core.quorum.StoredFieldPage;
 import aitta.core.raft.Confirmation;
 import aitta.core.ring.Acceptor;
 import aitta.core.ring.AcceptorState;
@@ -180,10 +180,10 @@ final class MessageSamples {
             17,
             new Request.RunCommands(KEY, new byte[] {6, 7}, true, time),
             new Confirmation(2, 300)));
-    PartRange range = new PartRange(PartOrder.HIGHEST, new byte[] {7}, new byte[0], 10);
+    FieldRange range = new FieldRange(FieldOrder.HIGHEST, new byte[] {7}, new byte[0], 10);
     all.put(
         "ask-leader-parts",
-        new PeerMessage.ForwardToLeader(37, 17, new Request.ReadParts(KEY, range, time)));
+        new PeerMessage.ForwardToLeader(37, 17, new Request.ReadFields(KEY, range, time)));
     all.put(
         "ask-leader-run",
         new PeerMessage.ForwardToLeader(
@@ -405,8 +405,11 @@ final class MessageSamples {
     outcomes.put("read", new Outcome.ReadDone(SET, 2, 3, true));
     outcomes.put(
         "parts",
-        new Outcome.PartsRead(
-            new PartPage(List.of(new PartPage.Part(KEY, SET)), new byte[1]), 2, 3, SEEN));
+        new Outcome.FieldsRead(
+            new StoredFieldPage(List.of(new StoredFieldPage.Field(KEY, SET)), new byte[1]),
+            2,
+            3,
+            SEEN));
     Outcome refused = new Outcome.WrongKind("a set");
     outcomes.put(
         "all", new Outcome.BatchDone(List.of(refused, new Outcome.PreconditionFailed(SET))));

@@ -9,9 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.quorum.FieldOrder;
+import aitta.core.quorum.FieldRange;
 import aitta.core.quorum.Outcome;
-import aitta.core.quorum.PartOrder;
-import aitta.core.quorum.PartRange;
 import aitta.core.quorum.Request;
 import aitta.core.quorum.Request.Content;
 import aitta.core.quorum.Request.Supersedes;
@@ -72,7 +72,7 @@ class StrongBucketTest {
   @Test
   void eventuallyConsistentBucketRefusesOperationsThatNeedStrongConsistency() {
     cluster.network.holdWhere((to, envelope) -> true);
-    PartRange fields = new PartRange(PartOrder.NAME, new byte[0], new byte[0], 1);
+    FieldRange fields = new FieldRange(FieldOrder.NAME, new byte[0], new byte[0], 1);
     for (Request request :
         List.of(
             write(KEY, VALUE, ALL, Precondition.NothingLive.INSTANCE),
@@ -80,7 +80,7 @@ class StrongBucketTest {
             write(KEY, Content.present(1), ALL, null),
             write(KEY.inMap("field"), VALUE, ALL, null),
             read(KEY.inMap("field"), TIMEOUT),
-            new Request.ReadParts(KEY, fields, TIMEOUT))) {
+            new Request.ReadFields(KEY, fields, TIMEOUT))) {
       for (FakeReplicas.Node node : List.of(cluster.node("a"), d)) {
         assertThat(node.ask(request)).isEqualTo(new Outcome.StrongBucketRequired(KEY.bucket()));
       }

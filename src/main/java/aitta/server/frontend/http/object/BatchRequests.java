@@ -44,7 +44,7 @@ record BatchRequests(
     PartKind part = operation.part();
     return part == null
         ? object
-        : PartText.part(object, part, PercentText.decodeJson(operation.get(part.label())));
+        : FieldText.fieldKey(object, part, PercentText.decodeJson(operation.get(part.label())));
   }
 
   /**
@@ -131,7 +131,7 @@ record BatchRequests(
     if (!FieldValues.isExportedScore(key, value)) {
       FieldValues.check(key, value);
     }
-    byte[] stored = PartText.stored(key, value);
+    byte[] stored = FieldText.stored(key, value);
     String type =
         operation.get("contentType") == null ? Version.DEFAULT_TYPE : operation.get("contentType");
     ContentTypeText.checked("contentType", checkedLength("contentType", type));

@@ -2,9 +2,9 @@ package aitta.server.frontend.http.object;
 
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
+import aitta.core.quorum.FieldOrder;
+import aitta.core.quorum.FieldRange;
 import aitta.core.quorum.Outcome;
-import aitta.core.quorum.PartOrder;
-import aitta.core.quorum.PartRange;
 import aitta.core.quorum.Request;
 import aitta.core.strong.DecimalText;
 import aitta.server.cluster.request.Caller;
@@ -38,8 +38,8 @@ public record FieldHandlers(Store store, HttpServerSettings settings, StoreCall 
   private static final List<String> OF_RANKING =
       List.of("order", "min", "max", "after", "cursor", "limit", "r", "strict", "timeout");
   private static final int DEFAULT_LIMIT = 1000;
-  private static final PartRange FIRST_PAGE =
-      new PartRange(PartOrder.NAME, new byte[0], new byte[0], DEFAULT_LIMIT);
+  private static final FieldRange FIRST_PAGE =
+      new FieldRange(FieldOrder.NAME, new byte[0], new byte[0], DEFAULT_LIMIT);
 
   /** Reads one page of the fields or elements of an object. */
   public CompletionStage<HttpResponse> page(ApiCall call, Key key, PartKind kind) throws Refusal {
@@ -48,18 +48,19 @@ public record FieldHandlers(Store store, HttpServerSettings settings, StoreCall 
     Request.Read options =
         RequestOptions.of(query, settings.replicas())
             .read(key, properties, query.timeout(settings.defaultTimeout()));
-    Request.ReadParts read = new Request.ReadParts(key, range(key, kind, query), options.timeout());
+    Request.ReadFields read =
+        new Request.ReadFields(key, range(key, kind, query), options.timeout());
     StrongBuckets.check(read, properties);
     return storeCall.run(
         read.timeout(),
         () -> store.submit(read, call.beginTrace()),
         outcome ->
-            outcome instanceof Outcome.PartsRead parts
-                ? FieldResponses.page(parts, kind)
+            outcome instanceof Outcome.FieldsRead fields
+                ? FieldResponses.page(fields, kind)
                 : Problems.response(OutcomeResponses.refusal(outcome)));
   }
 
-  private static PartRange range(Key key, PartKind kind, Query query) throws Refusal {
+  private static FieldRange range(Key key, PartKind kind, Query query) throws Refusal {
     String after = query.text("after");
     String cursor = query.text("cursor");
     String word = query.choice("order", List.of("name", "lowest", "highest"));
@@ -67,30 +68,30 @@ public record FieldHandlers(Store store, HttpServerSettings settings, StoreCall 
       throw Refusal.invalid(
           "parameters 'after' and 'cursor' are mutually exclusive; send only one of" + " them");
     }
-    PartOrder order =
-        word == null ? PartOrder.NAME : PartOrder.valueOf(word.toUpperCase(Locale.ROOT));
-    if (order == PartOrder.NAME && (query.text("min") != null || query.text("max") != null)) {
+    FieldOrder order =
+        word == null ? FieldOrder.NAME : FieldOrder.valueOf(word.toUpperCase(Locale.ROOT));
+    if (order == FieldOrder.NAME && (query.text("min") != null || query.text("max") != null)) {
       throw Refusal.invalid("parameters 'min' and 'max' need order=lowest or order=highest");
     }
-    if (order != PartOrder.NAME && after != null) {
+    if (order != FieldOrder.NAME && after != null) {
       throw Refusal.invalid("parameter 'after' requires order=name; use 'cursor' to page by score");
     }
     byte[] from;
     byte[] to;
-    if (order == PartOrder.NAME) {
+    if (order == FieldOrder.NAME) {
       Key first =
           after == null
               ? ObjectHandlers.field(key, kind, new byte[0])
-              : PartText.part(key, kind, PercentText.bytes(after));
-      from = after == null ? PartOrder.ofName(first) : PartOrder.next(PartOrder.ofName(first));
+              : FieldText.fieldKey(key, kind, PercentText.bytes(after));
+      from = after == null ? FieldOrder.ofName(first) : FieldOrder.next(FieldOrder.ofName(first));
       to = new byte[] {(byte) (kind.code() + 1)};
     } else {
-      boolean up = order == PartOrder.LOWEST;
+      boolean up = order == FieldOrder.LOWEST;
       from = bound(query, up ? "min" : "max", order::from);
       to = bound(query, up ? "max" : "min", order::after);
     }
-    int limit = query.number("limit", 1, PartRange.MAX_LIMIT, DEFAULT_LIMIT);
-    PartRange range = new PartRange(order, from, to, limit);
+    int limit = query.number("limit", 1, FieldRange.MAX_LIMIT, DEFAULT_LIMIT);
+    FieldRange range = new FieldRange(order, from, to, limit);
     if (cursor == null) {
       return range;
     }
@@ -137,10 +138,10 @@ public record FieldHandlers(Store store, HttpServerSettings settings, StoreCall 
       Request.Read read, long deadlineNanos, Caller caller) {
     Key key = read.key();
     return store
-        .submit(new Request.ReadParts(key, FIRST_PAGE, until(deadlineNanos)), caller)
+        .submit(new Request.ReadFields(key, FIRST_PAGE, until(deadlineNanos)), caller)
         .thenCompose(
             outcome ->
-                outcome instanceof Outcome.PartsRead first && first.page().parts().isEmpty()
+                outcome instanceof Outcome.FieldsRead first && first.page().fields().isEmpty()
                     ? readObject(
                         new Request.Read(key, read.r(), read.strict(), until(deadlineNanos)),
                         caller)

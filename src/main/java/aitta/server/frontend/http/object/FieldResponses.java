@@ -5,9 +5,9 @@ import aitta.api.FieldPage;
 import aitta.api.ProblemType;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
+import aitta.core.quorum.FieldOrder;
 import aitta.core.quorum.Outcome;
-import aitta.core.quorum.PartOrder;
-import aitta.core.quorum.PartPage;
+import aitta.core.quorum.StoredFieldPage;
 import aitta.core.strong.DecimalText;
 import aitta.core.version.Version;
 import aitta.server.frontend.http.response.HttpDates;
@@ -30,7 +30,7 @@ final class FieldResponses {
    * @param read the first page of elements, which is not empty
    * @param context the context token of the object's last change
    */
-  static HttpResponse ofObject(Outcome.PartsRead read, String context, ReadConditions conditions) {
+  static HttpResponse ofObject(Outcome.FieldsRead read, String context, ReadConditions conditions) {
     HttpResponse response =
         switch (conditions.evaluateForCollection()) {
           case SEND -> page(read, kindOf(read.page()));
@@ -44,12 +44,12 @@ final class FieldResponses {
   }
 
   /** Builds the batch result that corresponds to {@link #ofObject}. */
-  static BatchResponse.Result toOperation(Outcome.PartsRead read, String context) {
+  static BatchResponse.Result toOperation(Outcome.FieldsRead read, String context) {
     return BatchResponse.Result.of(document(read.page(), kindOf(read.page())), context);
   }
 
   /** Builds a 200 response with a page of fields. The page may be empty. */
-  static HttpResponse page(Outcome.PartsRead read, PartKind kind) {
+  static HttpResponse page(Outcome.FieldsRead read, PartKind kind) {
     List<HttpHeader> headers =
         Responses.headersWith("Aitta-Quorum", read.answered() + "/" + read.n());
     headers.add(RawHeader.create("Aitta-Kind", kind.label()));
@@ -60,41 +60,41 @@ final class FieldResponses {
     return Responses.json(200, headers, document(read.page(), kind));
   }
 
-  private static FieldPage document(PartPage page, PartKind kind) {
+  private static FieldPage document(StoredFieldPage page, PartKind kind) {
     long expires = expiresAtMillis(page);
     return new FieldPage(
         kind.label(),
-        page.parts().stream().map(FieldResponses::field).toList(),
+        page.fields().stream().map(FieldResponses::field).toList(),
         expires == 0 ? null : HttpDates.json(expires),
         page.hasMore()
-            ? Cursor.encode(new String(PartOrder.next(page.last()), StandardCharsets.ISO_8859_1))
+            ? Cursor.encode(new String(FieldOrder.next(page.last()), StandardCharsets.ISO_8859_1))
             : null);
   }
 
-  private static PartKind kindOf(PartPage page) {
-    return page.parts().get(0).key().kind();
+  private static PartKind kindOf(StoredFieldPage page) {
+    return page.fields().get(0).key().kind();
   }
 
   /**
    * Returns the object's expiry time, which is stored with each of its fields. Returns 0 if the
    * object does not expire or the page is empty.
    */
-  private static long expiresAtMillis(PartPage page) {
-    return page.parts().isEmpty() ? 0 : versionOf(page.parts().get(0)).expiresAtMillis();
+  private static long expiresAtMillis(StoredFieldPage page) {
+    return page.fields().isEmpty() ? 0 : versionOf(page.fields().get(0)).expiresAtMillis();
   }
 
   /**
    * Returns the only version of a field. Fields exist only in strong buckets, so they never have
    * siblings.
    */
-  private static Version versionOf(PartPage.Part part) {
-    return part.siblings().versions().get(0);
+  private static Version versionOf(StoredFieldPage.Field field) {
+    return field.siblings().versions().get(0);
   }
 
-  private static FieldPage.Field field(PartPage.Part part) {
-    Key key = part.key();
-    String name = PartText.name(key);
-    Version version = PartText.shown(key, versionOf(part));
+  private static FieldPage.Field field(StoredFieldPage.Field field) {
+    Key key = field.key();
+    String name = FieldText.name(key);
+    Version version = FieldText.shown(key, versionOf(field));
     boolean isNumber =
         key.kind() == PartKind.RANKING
             || version.contentType().equals(DecimalText.TYPE)

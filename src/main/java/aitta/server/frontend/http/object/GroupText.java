@@ -40,8 +40,8 @@ final class GroupText {
    * Converts the stored name of a consumer group record to the name that clients see, such as
    * {@code group:mail}. The result is not percent-encoded yet.
    */
-  static byte[] name(byte[] partName) {
-    GroupRecord row = GroupRecord.named(partName);
+  static byte[] name(byte[] fieldName) {
+    GroupRecord row = GroupRecord.named(fieldName);
     String group = text(row.group());
     if (row instanceof Consumer consumer) {
       return bytes("consumer:" + group.length() + ":" + group + ":" + text(consumer.name()));
@@ -54,19 +54,19 @@ final class GroupText {
    * Converts a name such as {@code group:mail} to the stored name of the record; the inverse of
    * {@link #name}. Each character of {@code name} stands for one byte.
    */
-  static byte[] partName(String name) throws Refusal {
+  static byte[] fieldName(String name) throws Refusal {
     if (name.startsWith("group:")) {
-      return new Group(checked(name.substring("group:".length())), StreamId.ZERO, 0).partName();
+      return new Group(checked(name.substring("group:".length())), StreamId.ZERO, 0).fieldName();
     }
     String[] words = name.split(":", 3);
     if (words.length == 3 && words[0].equals("pending")) {
-      return Pending.partName(checked(words[2]), id(words[1]));
+      return Pending.fieldName(checked(words[2]), id(words[1]));
     }
     if (words.length == 3 && words[0].equals("consumer") && words[1].matches("[0-9]{1,3}")) {
       int length = Integer.parseInt(words[1]);
       if (words[2].startsWith(":", length)) {
         byte[] group = checked(words[2].substring(0, length));
-        return new Consumer(group, checked(words[2].substring(length + 1)), 0).partName();
+        return new Consumer(group, checked(words[2].substring(length + 1)), 0).fieldName();
       }
     }
     throw invalid();
@@ -84,8 +84,8 @@ final class GroupText {
   }
 
   /** Parses the text value of a consumer group record; the inverse of {@link #form}. */
-  static GroupRecord parse(byte[] partName, String form) throws Refusal {
-    GroupRecord row = GroupRecord.named(partName);
+  static GroupRecord parse(byte[] fieldName, String form) throws Refusal {
+    GroupRecord row = GroupRecord.named(fieldName);
     if (row instanceof Consumer consumer) {
       return new Consumer(row.group(), consumer.name(), number(match(CONSUMER, form).group(1)));
     }
@@ -116,7 +116,7 @@ final class GroupText {
   }
 
   private static StreamId id(String text) throws Refusal {
-    StreamId id = PartText.id(text);
+    StreamId id = FieldText.id(text);
     if (id == null) {
       throw invalid();
     }

@@ -143,7 +143,7 @@ public record ObjectHandlers(
         read.timeout(),
         () -> fields.readObject(read, call.beginTrace()),
         outcome ->
-            outcome instanceof Outcome.PartsRead fields
+            outcome instanceof Outcome.FieldsRead fields
                 ? FieldResponses.ofObject(fields, responses.token(fields.object()), conditions)
                 : responses.toRead(outcome, sibling, conditions, call.accept()));
   }

@@ -135,7 +135,7 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
     if (outcome instanceof Outcome.ReadDone done) {
       return read(done.siblings());
     }
-    if (outcome instanceof Outcome.PartsRead fields) {
+    if (outcome instanceof Outcome.FieldsRead fields) {
       return FieldResponses.toOperation(fields, token(fields.object()));
     }
     if (outcome instanceof Outcome.WriteDone done) {
@@ -165,7 +165,7 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
       List<SiblingList.Sibling> all = SiblingsJson.of(several, now).siblings();
       return BatchResponse.Result.of(all, several.etag(), context);
     }
-    Version version = PartText.shown(key, ((ClientView.One) view).version());
+    Version version = FieldText.shown(key, ((ClientView.One) view).version());
     return BatchResponse.Result.of(SiblingsJson.of(version, now), context);
   }
 

@@ -4,7 +4,7 @@ import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
 import aitta.core.model.Key;
-import aitta.core.strong.RestoredParts;
+import aitta.core.strong.RestoredFields;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 import aitta.server.store.backup.format.ChecksummedBytes;
@@ -83,7 +83,7 @@ public record RestoreBatch(List<byte[]> secrets, List<Entry> entries) {
       for (int left = in.getCount(4); left > 0; left--) {
         Key key = Key.readFrom(in);
         Siblings siblings = SiblingsFormat.decode(in.getBytes());
-        siblings.versions().forEach(version -> RestoredParts.check(key, version));
+        siblings.versions().forEach(version -> RestoredFields.check(key, version));
         entries.add(new Entry(key, siblings));
       }
     } catch (IllegalArgumentException e) {

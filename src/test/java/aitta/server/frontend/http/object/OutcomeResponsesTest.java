@@ -27,7 +27,7 @@ class OutcomeResponsesTest {
   private static final Set<Class<?>> SHOWN_ELSEWHERE =
       Set.of(
           Outcome.ReadDone.class,
-          Outcome.PartsRead.class,
+          Outcome.FieldsRead.class,
           Outcome.WriteDone.class,
           Outcome.CommandsDone.class,
           Outcome.Blocked.class, // only for blocking Redis commands

@@ -3,11 +3,11 @@ package aitta.core.quorum;
 /**
  * Selects the fields of an object that a read returns.
  *
- * @param from the inclusive lower bound, as a {@linkplain PartOrder sort position}
+ * @param from the inclusive lower bound, as a {@linkplain FieldOrder sort position}
  * @param to the exclusive upper bound; empty to read to the end
  * @param limit maximum number of fields in a page
  */
-public record PartRange(PartOrder order, byte[] from, byte[] to, int limit) {
+public record FieldRange(FieldOrder order, byte[] from, byte[] to, int limit) {
   /** The maximum number of fields in one page. */
   public static final int MAX_LIMIT = 10_000;
 
@@ -15,7 +15,7 @@ public record PartRange(PartOrder order, byte[] from, byte[] to, int limit) {
   public static final int MAX_BYTES = 1 << 20;
 
   /** Returns a copy of this range with the given lower bound. */
-  public PartRange from(byte[] position) {
-    return new PartRange(order, position, to, limit);
+  public FieldRange from(byte[] position) {
+    return new FieldRange(order, position, to, limit);
   }
 }

@@ -7,17 +7,17 @@ import java.util.List;
 /**
  * A page of the fields of an object in a strong bucket, in the requested order.
  *
- * @param last the {@linkplain PartOrder sort position} of the page's last field; empty if no more
+ * @param last the {@linkplain FieldOrder sort position} of the page's last field; empty if no more
  *     fields follow
  */
-public record PartPage(List<Part> parts, byte[] last) {
+public record StoredFieldPage(List<Field> fields, byte[] last) {
   /**
    * One field and its current version. In a strong bucket a field never has more than one version.
    */
-  public record Part(Key key, Siblings siblings) {}
+  public record Field(Key key, Siblings siblings) {}
 
-  public PartPage {
-    parts = List.copyOf(parts);
+  public StoredFieldPage {
+    fields = List.copyOf(fields);
   }
 
   public boolean hasMore() {

@@ -8,14 +8,14 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Validates the parts of objects that a restore supplies in their stored form. The objects of this
+ * Validates the fields of objects that a restore supplies in their stored form. The objects of this
  * package trust that form, because every other write produces it from validated arguments.
  */
-public final class RestoredParts {
-  private RestoredParts() {}
+public final class RestoredFields {
+  private RestoredFields() {}
 
   /**
-   * Checks that a part's name and value have the form that its kind of object stores.
+   * Checks that a field's name and value have the form that its kind of object stores.
    *
    * @throws MalformedException if they do not
    */
@@ -53,7 +53,7 @@ public final class RestoredParts {
         row instanceof GroupRecord.Consumer one
             ? one.name()
             : row instanceof GroupRecord.Pending entry ? entry.consumer() : new byte[0];
-    return Arrays.equals(row.partName(), name)
+    return Arrays.equals(row.fieldName(), name)
         && Math.max(row.group().length, consumer.length) <= GroupRecord.MAX_NAME_BYTES;
   }
 

@@ -17,47 +17,47 @@ import java.util.stream.Collectors;
 
 /**
  * Converts the elements of lists and streams between their stored form and their text form in the
- * API. The store calls each such element a part of its object.
+ * API.
  *
  * <p>A list element is named by its zero-based index, and a stream entry by its id. The fields of
  * an entry are form-encoded: {@code sacks=12&kind=rye}. A stream's metadata appears as an extra
  * element with an empty name and the fields {@code last}, {@code deleted} and {@code added}. {@link
  * GroupText} describes how consumer groups appear.
  */
-final class PartText {
+final class FieldText {
   private static final String FORM = "application/x-www-form-urlencoded";
 
-  private PartText() {}
+  private FieldText() {}
 
-  private static boolean isOfStream(Key part) {
-    return part.kind() == PartKind.STREAM;
+  private static boolean isOfStream(Key field) {
+    return field.kind() == PartKind.STREAM;
   }
 
-  private static boolean isOfGroup(Key part) {
-    return isOfStream(part) && GroupRecord.isNamedBy(part.part());
+  private static boolean isOfGroup(Key field) {
+    return isOfStream(field) && GroupRecord.isNamedBy(field.part());
   }
 
   /**
    * Returns the percent-encoded name under which clients see a map field, set member, list element
    * or stream entry.
    */
-  static String name(Key part) {
-    if (part.kind() == PartKind.LIST) {
-      return Long.toString(ByteBuffer.wrap(part.part()).getLong());
+  static String name(Key field) {
+    if (field.kind() == PartKind.LIST) {
+      return Long.toString(ByteBuffer.wrap(field.part()).getLong());
     }
-    if (isOfGroup(part)) {
-      return Key.encoded(GroupText.name(part.part()));
+    if (isOfGroup(field)) {
+      return Key.encoded(GroupText.name(field.part()));
     }
-    return isOfStream(part) && part.part().length > 0
-        ? StreamId.of(part.part()).toString()
-        : part.encodedPart();
+    return isOfStream(field) && field.part().length > 0
+        ? StreamId.of(field.part()).toString()
+        : field.encodedPart();
   }
 
   /**
    * Returns the key of the map field, set member, list element or stream entry that a client calls
    * {@code name}.
    */
-  static Key part(Key object, PartKind kind, byte[] name) throws Refusal {
+  static Key fieldKey(Key object, PartKind kind, byte[] name) throws Refusal {
     boolean isNamed = kind == PartKind.LIST || kind == PartKind.STREAM && name.length > 0;
     return ObjectHandlers.field(object, kind, isNamed ? binary(kind, name) : name);
   }
@@ -68,7 +68,7 @@ final class PartText {
       return ByteBuffer.allocate(Long.BYTES).putLong(Long.parseLong(text)).array();
     }
     if (kind == PartKind.STREAM && text.indexOf(':') >= 0) {
-      return GroupText.partName(text);
+      return GroupText.fieldName(text);
     }
     StreamId id = kind == PartKind.STREAM ? id(text) : null;
     if (id == null) {
@@ -101,8 +101,8 @@ final class PartText {
    * Converts the stored value of a stream element to its form-encoded text. The elements of other
    * object types are returned unchanged.
    */
-  static Version shown(Key part, Version stored) {
-    if (!isOfStream(part)) {
+  static Version shown(Key field, Version stored) {
+    if (!isOfStream(field)) {
       return stored;
     }
     return new Version(
@@ -113,14 +113,14 @@ final class PartText {
         stored.expiresAtMillis(),
         FORM,
         stored.contentEncoding(),
-        form(part, stored.value()));
+        form(field, stored.value()));
   }
 
-  private static byte[] form(Key part, byte[] value) {
+  private static byte[] form(Key field, byte[] value) {
     String form;
-    if (isOfGroup(part)) {
-      form = GroupText.form(GroupRecord.decode(part.part(), value));
-    } else if (part.part().length == 0) {
+    if (isOfGroup(field)) {
+      form = GroupText.form(GroupRecord.decode(field.part(), value));
+    } else if (field.part().length == 0) {
       StreamHead head = StreamHead.decode(value);
       form = "last=" + head.last() + "&deleted=" + head.deleted() + "&added=" + head.added();
     } else {
@@ -137,12 +137,12 @@ final class PartText {
   /**
    * Converts a value that a client sent to its stored form. This is the inverse of {@link #shown}.
    */
-  static byte[] stored(Key part, byte[] shown) throws Refusal {
-    if (!isOfStream(part)) {
+  static byte[] stored(Key field, byte[] shown) throws Refusal {
+    if (!isOfStream(field)) {
       return shown;
     }
-    if (isOfGroup(part)) {
-      return GroupText.parse(part.part(), new String(shown, StandardCharsets.ISO_8859_1)).encode();
+    if (isOfGroup(field)) {
+      return GroupText.parse(field.part(), new String(shown, StandardCharsets.ISO_8859_1)).encode();
     }
     List<byte[]> fields = new ArrayList<>();
     for (String pair : new String(shown, StandardCharsets.ISO_8859_1).split("&")) {
@@ -153,7 +153,7 @@ final class PartText {
       fields.add(PercentText.decodeJson(pair.substring(0, equals)));
       fields.add(PercentText.decodeJson(pair.substring(equals + 1)));
     }
-    return part.part().length > 0 ? Entry.encode(fields) : head(fields).encode();
+    return field.part().length > 0 ? Entry.encode(fields) : head(fields).encode();
   }
 
   private static StreamHead head(List<byte[]> fields) throws Refusal {

@@ -10,7 +10,7 @@ import java.util.Arrays;
  * byte string that encodes its name and, if relevant, its score. Positions are compared as unsigned
  * bytes.
  */
-public enum PartOrder {
+public enum FieldOrder {
   /** Orders fields by kind, then by the {@link FieldNames sort key} of their name. */
   NAME,
   /**
@@ -21,9 +21,9 @@ public enum PartOrder {
   HIGHEST;
 
   /** Returns the byte string by which a field sorts in {@link #NAME} order. */
-  public static byte[] ofName(Key part) {
-    byte[] sortKey = FieldNames.sortKey(part.part());
-    return ByteBuffer.allocate(1 + sortKey.length).put(part.kind().code()).put(sortKey).array();
+  public static byte[] ofName(Key field) {
+    byte[] sortKey = FieldNames.sortKey(field.part());
+    return ByteBuffer.allocate(1 + sortKey.length).put(field.kind().code()).put(sortKey).array();
   }
 
   /**
