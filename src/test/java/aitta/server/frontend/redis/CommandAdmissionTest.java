@@ -47,7 +47,7 @@ class CommandAdmissionTest {
             timeout,
             1000,
             null,
-            null,
+            REDIS.sentinel,
             Runnable::run);
     server =
         ConnectionServer.bind(
