@@ -148,8 +148,12 @@ public record Manifest(
 
   /** Throws a runtime exception if a value cannot be used, although its checksum is right. */
   private void checkValues() {
-    Instant.parse(started).toEpochMilli();
-    files.forEach(file -> Path.of(file.path()));
+    if (Instant.parse(started).toEpochMilli() < 0) {
+      throw new IllegalArgumentException("its start time is before 1970");
+    }
+    if (files.stream().anyMatch(file -> Path.of(file.path()).isAbsolute())) {
+      throw new IllegalArgumentException("it lists a file outside the backup");
+    }
     KeyRange.checkCount(ranges);
     if (files.isEmpty()) {
       throw new IllegalArgumentException("it lists no files");
