@@ -2,6 +2,7 @@ package aitta.server.frontend.redis.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.fuzz.FuzzTest;
 import aitta.server.frontend.redis.RealRedis;
 import aitta.server.frontend.redis.RespClient;
 import aitta.server.frontend.redis.RunningRedis;
@@ -10,6 +11,7 @@ import aitta.server.frontend.redis.command.DataCommand;
 import aitta.server.frontend.redis.datatype.DataCommands;
 import aitta.server.frontend.redis.differential.Comparison.Finding;
 import aitta.server.support.security.Protection;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -28,8 +30,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A differential test: sends random sequences of commands to Aitta and to a real Redis server, and
  * compares the replies and the data.
  *
- * <p>It runs a fixed set of seeds by default. {@code -Daitta.fuzz.minutes=30} searches with new
- * seeds for that long, and {@code -Daitta.seed} sets the first seed.
+ * <p>It runs a fixed set of seeds by default. The profile {@code fuzz} searches with new seeds, and
+ * {@code -Daitta.seed} sets the first seed.
  */
 @Tag("external")
 class SameAsRedisFuzzTest {
@@ -62,11 +64,11 @@ class SameAsRedisFuzzTest {
   }
 
   @Test
-  void randomCommandsHaveTheSameEffectAsInRedis() {
-    double minutes = Double.parseDouble(System.getProperty("aitta.fuzz.minutes", "0"));
-    long first = Long.getLong("aitta.seed", minutes > 0 ? new Random().nextLong() : 0);
+  void randomCommandsHaveTheSameEffectAsInRedis() throws IOException {
+    Duration time = FuzzTest.searchTime();
+    long first = Long.getLong("aitta.seed", time.isZero() ? 0 : new Random().nextLong());
     Instant start = Instant.now();
-    Instant end = start.plusSeconds((long) (60 * minutes));
+    Instant end = start.plus(time);
     Map<String, String> findings = new TreeMap<>(); // the first one for each command
     long commands = 0;
     for (long seed = first; seed - first < FIXED_SEEDS || Instant.now().isBefore(end); seed++) {
