@@ -103,7 +103,7 @@ final class StringFunctions {
     int from = toIndex(first, text.m_length);
     int last = integer(all, 3, first);
     int to = last < 0 ? text.m_length + last + 1 : Math.min(last, text.m_length);
-    LuaValue[] codes = new LuaValue[Math.max(0, to - from)];
+    LuaValue[] codes = new LuaValue[from < to ? to - from : 0];
     ScriptExecution.current().chargeMemory(16L * codes.length);
     for (int i = 0; i < codes.length; i++) {
       codes[i] = LuaValue.valueOf(text.luaByte(from + i));

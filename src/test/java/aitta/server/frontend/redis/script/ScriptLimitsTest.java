@@ -166,6 +166,7 @@ class ScriptLimitsTest {
         "string.rep('', 2^31)",
         "string.format('%99999999999d', 1)",
         "string.char(-1)",
+        "string.byte('a', 2^31, -2^31)",
         "tonumber('1', 1e10)",
         "struct.unpack('c0', '')",
         "struct.unpack('i4', 'abcd', -2^31)",
