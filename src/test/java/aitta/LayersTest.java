@@ -87,13 +87,13 @@ class LayersTest {
   }
 
   @Test
-  void coreUsesOnlyTheJdk() {
+  void coreUsesOnlyTheJdkAndNullnessAnnotations() {
     classes()
         .that()
         .resideInAPackage("aitta.core..")
         .should()
         .onlyDependOnClassesThat()
-        .resideInAnyPackage("java..", "javax.crypto..", "aitta.core..")
+        .resideInAnyPackage("java..", "javax.crypto..", "org.jspecify.annotations", "aitta.core..")
         .check(tree);
   }
 
