@@ -2,32 +2,60 @@ package aitta.simulation;
 
 import aitta.core.codec.Input;
 import aitta.core.model.Key;
+import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
+import aitta.server.cluster.peer.SharedContext;
 import aitta.server.eventual.hint.HintStore;
+import aitta.server.eventual.replica.ReplicaGuardian;
 import aitta.server.eventual.replica.ReplicaStatistics;
 import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.eventual.replica.table.RowNames;
+import aitta.server.node.EngineWiring;
+import aitta.server.node.EventualWiring;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.TableId;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /** A read-only view of a simulated process, for use by the checks. */
 final class NodeState {
   private final SimulatedNode node;
-  private final SimulatedWiring parts;
+  private final SharedContext shared;
+  private final Supplier<EngineWiring> engines; // supplies null until the actors have started
   private final OpenDisk disk;
 
-  NodeState(SimulatedNode node, SimulatedWiring parts, OpenDisk disk) {
+  NodeState(
+      SimulatedNode node, SharedContext shared, Supplier<EngineWiring> engines, OpenDisk disk) {
     this.node = node;
-    this.parts = parts;
+    this.shared = shared;
+    this.engines = engines;
     this.disk = disk;
   }
 
+  private Optional<EventualWiring> local() {
+    return Optional.ofNullable(engines.get()).map(EngineWiring::local);
+  }
+
   ReplicaStatistics statistics() {
-    return parts.statistics();
+    return local().map(local -> local.router().statistics()).orElseGet(ReplicaStatistics::new);
+  }
+
+  Map<Integer, ActorRef<ReplicaGuardian.Command>> replicas() {
+    return local().map(local -> local.router().replicas()).orElse(Map.of());
+  }
+
+  Map<NodeId, Long> hintCounts() {
+    return local().map(local -> local.hintStatistics().counts()).orElse(Map.of());
+  }
+
+  long unwrittenBytes() {
+    return local().map(EventualWiring::unwrittenBytes).orElse(0L);
   }
 
   OpenDisk disk() {
@@ -35,15 +63,15 @@ final class NodeState {
   }
 
   boolean isReady() {
-    return statistics().readyRanges() >= parts.replicas().size();
+    return statistics().readyRanges() >= replicas().size();
   }
 
   boolean areAllCaughtUp() {
-    return statistics().caughtUpRanges() == parts.replicas().size();
+    return statistics().caughtUpRanges() == replicas().size();
   }
 
   boolean hasReplica(int range) {
-    return parts.replicas().containsKey(range);
+    return replicas().containsKey(range);
   }
 
   boolean isCaughtUp(int range) {
@@ -64,7 +92,7 @@ final class NodeState {
 
   /** Returns the newest replica set of the range that this node knows. */
   ReplicaSet replicaSetOf(int range) {
-    return parts.owners().replicaSet(range);
+    return shared.owners().replicaSet(range);
   }
 
   /**
@@ -81,12 +109,12 @@ final class NodeState {
 
   /** Whether the node has no replicas and no hints left. */
   boolean isEmptied() {
-    return parts.replicas().isEmpty() && hintCount() == 0;
+    return replicas().isEmpty() && hintCount() == 0;
   }
 
   String statuses() {
     StringBuilder text = new StringBuilder();
-    for (int range : parts.replicas().keySet()) {
+    for (int range : replicas().keySet()) {
       text.append(range)
           .append(
               statistics()
@@ -101,7 +129,7 @@ final class NodeState {
                               + replica.replicaSet().owners())
                   .orElse(" starting"))
           .append(", heard ")
-          .append(parts.local().peerPositions().of(range))
+          .append(engines.get().local().router().peerPositions().of(range))
           .append("; ");
     }
     return text.toString();
@@ -150,7 +178,7 @@ final class NodeState {
   }
 
   long hintCount() {
-    return parts.hintCounts().values().stream().mapToLong(Long::longValue).sum();
+    return hintCounts().values().stream().mapToLong(Long::longValue).sum();
   }
 
   private String hints() {
@@ -172,12 +200,12 @@ final class NodeState {
     if (hintCount() > 0) {
       return node.id + " has " + hintCount() + " hints: " + hints();
     }
-    int open = parts.peers().openCount() - node.process().awaiting();
+    int open = shared.peers().openCount() - node.process().awaiting();
     if (open > 0) {
       return node.id + " is waiting for " + open + " responses";
     }
-    if (parts.unwrittenBytes() != 0) {
-      return node.id + " has " + parts.unwrittenBytes() + " bytes to write";
+    if (unwrittenBytes() != 0) {
+      return node.id + " has " + unwrittenBytes() + " bytes to write";
     }
     return null;
   }

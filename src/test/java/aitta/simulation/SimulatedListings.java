@@ -14,8 +14,8 @@ import aitta.server.cluster.peer.message.NodeReport;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.settings.BucketProperties;
-import aitta.server.eventual.antientropy.RepairScheduler;
 import aitta.server.eventual.replica.table.EventualListing;
+import aitta.server.node.EngineWiring;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.store.admin.NodeReports;
@@ -45,7 +45,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 final class SimulatedListings {
   private final SimulatedNode node;
   private final SimulatedCluster cluster;
-  private final SimulatedWiring parts;
+  private final EngineWiring parts;
   private final SharedContext shared;
   private final RouteTable routes;
   private final NodeReports reports;
@@ -57,13 +57,14 @@ final class SimulatedListings {
       ActorContext<?> context,
       SimulatedNode node,
       SimulatedCluster cluster,
-      SimulatedWiring parts,
+      SharedContext shared,
+      EngineWiring parts,
       RowStore store) {
     this.node = node;
     this.cluster = cluster;
     this.parts = parts;
-    this.shared = parts.shared(null);
-    this.routes = new RouteTable(node::view, parts.owners(), bucket -> Spread.APART);
+    this.shared = shared;
+    this.routes = parts.routes();
     this.reports = new NodeReports(node.clock::nanos);
     lister =
         context.spawnAnonymous(
@@ -114,7 +115,9 @@ final class SimulatedListings {
    * has no real owner, so it gets an empty table.
    */
   private TableId table(int range) {
-    return isUsed(range) ? parts.statistics().tableOf(range, node.id) : TableId.inEpoch(range, 1);
+    return isUsed(range)
+        ? parts.local().router().statistics().tableOf(range, node.id)
+        : TableId.inEpoch(range, 1);
   }
 
   private List<Route> routes() {
@@ -146,13 +149,24 @@ final class SimulatedListings {
   private void report() {
     if (cluster.bug().tracksStaleOwners()) {
       Set<NodeId> hinted = reports.hintCounts(node.view()).keySet();
-      parts.repairs().tell(new RepairScheduler.CompareReturned(hinted));
+      parts.repair().compareReturned(hinted);
     }
-    Map<NodeId, Long> toCompare =
-        parts.comparedEpochs().countDue(parts.owners(), parts.localReplicas().ranges());
+    Map<NodeId, Long> toCompare = parts.repair().toCompare();
     NodeReport report =
         new NodeReport(
-            0, 0, 0, parts.hintCounts(), toCompare, 0, false, 0, List.of(), 0, "", "", 0);
+            0,
+            0,
+            0,
+            node.process().state().hintCounts(),
+            toCompare,
+            0,
+            false,
+            0,
+            List.of(),
+            0,
+            "",
+            "",
+            0);
     for (NodeId other : node.view().peers().keySet()) {
       if (node.view().isReachable(other)) {
         shared.peers().ask(other, report, 0);

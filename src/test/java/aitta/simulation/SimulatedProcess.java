@@ -6,19 +6,25 @@ import aitta.core.quorum.ListOutcome;
 import aitta.core.quorum.ListRequest;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
+import aitta.core.ring.Owners;
 import aitta.server.cluster.handoff.StrongHandoff;
 import aitta.server.cluster.peer.Envelope;
 import aitta.server.cluster.peer.PeerTransport;
 import aitta.server.cluster.peer.Peers;
+import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.ReplicaStatus;
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.Caller.RequestTrace;
 import aitta.server.eventual.antientropy.RepairScheduler;
+import aitta.server.eventual.antientropy.TombstoneCollector;
 import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.eventual.replica.table.RowNames;
+import aitta.server.node.EngineSetup;
+import aitta.server.node.EngineWiring;
 import aitta.server.store.feed.Feeds;
 import aitta.server.store.feed.Watchers;
+import aitta.server.store.sharding.RangeSteward;
 import aitta.testing.DirectRef;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -27,12 +33,17 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
+import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.ChildFailed;
+import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * One process of a simulated node, from its start until it is killed. It only connects the
- * production components to the simulation and has no protocol logic of its own.
+ * One process of a simulated node, from its start until it is killed. It runs the production {@link
+ * EngineWiring} on a simulated clock, network, disk and topology.
  */
 final class SimulatedProcess {
   private static final long READY_POLL_NANOS = 50_000_000;
@@ -47,9 +58,15 @@ final class SimulatedProcess {
   private final SimulatedPeerHandlers answers;
   private final SimulatedReachability reachability; // null without Option.RELAYS
   private final Peers peers;
-  private final SimulatedWiring parts;
+  private final SharedContext shared;
+  private final SimulatedStorage storage;
+  private final SimulatedTopology topology;
+  private final SplittableRandom random;
   private final NodeState state;
-  private ActorRef<SimulatedWiring.Nothing> root;
+  private ActorRef<Void> root;
+  private EngineWiring parts; // null until the root actor has started
+  private SimulatedListings listings; // null in runs without listings
+  private SimulatedFeeds feeds; // null in runs without connected readers
   private ActorRef<?> prober; // null unless the node probes for relays
   private final long startedNanos;
   private boolean dead;
@@ -92,17 +109,15 @@ final class SimulatedProcess {
             },
             DirectRef::of,
             cluster.bug().requestIds(random.split()));
-    this.parts =
-        new SimulatedWiring(
-            node,
-            cluster,
-            disk,
-            new TableDropper(disk, writes, cluster.timeline(), node),
-            register::ring,
-            peers,
-            random);
-    this.state = new NodeState(node, parts, disk);
-    StrongHandoff handoff = new StrongHandoff(parts.owners(), this::request);
+    Owners owners = new Owners(node.id, register::ring, id -> node.view().isReachable(id));
+    this.shared = new SharedContext(node.clock, null, peers, owners);
+    this.storage =
+        new SimulatedStorage(
+            node, cluster, disk, new TableDropper(disk, writes, cluster.timeline(), node::run));
+    this.topology = new SimulatedTopology(node, cluster);
+    this.random = random;
+    this.state = new NodeState(node, shared, () -> parts, disk);
+    StrongHandoff handoff = new StrongHandoff(owners, this::request);
     BooleanSupplier isEmptied =
         () -> state.isEmptied() && handoff.isDone(parts.logs().running().keySet());
     this.decommission = new SimulatedDecommission(node, cluster, register, isEmptied);
@@ -122,7 +137,7 @@ final class SimulatedProcess {
   }
 
   void start(ActorContext<Machine.GuardianTask> guardian) {
-    root = parts.start(guardian, answers::by);
+    root = guardian.spawnAnonymous(Behaviors.setup(this::assemble));
     awaitReady();
     register.begin();
     if (cluster.changesMembership()) {
@@ -134,6 +149,73 @@ final class SimulatedProcess {
         prober = guardian.spawnAnonymous(reachability.relays().prober());
       }
     }
+  }
+
+  private Behavior<Void> assemble(ActorContext<Void> context) {
+    RecordingExecutor executor = cluster.strongExecutor();
+    SimulatedInstrumentation instrumentation =
+        new SimulatedInstrumentation(context, node, cluster, storage, random);
+    parts =
+        new EngineWiring(
+            new EngineSetup(
+                context,
+                shared,
+                storage,
+                topology,
+                ScaledLimits.of(
+                    cluster.limits(),
+                    cluster.maxHintBytes(),
+                    cluster.hintMaxAge(),
+                    storage.raft().room()),
+                executor.watch(cluster.bug().executor(node, executor), storage.raft()::isFull),
+                instrumentation));
+    startStewards(context, instrumentation.stewardRandom());
+    if (cluster.lists()) {
+      listings = new SimulatedListings(context, node, cluster, shared, parts, disk);
+    }
+    if (cluster.has(Option.CONNECTED_READERS)) {
+      Watchers watchers = new Watchers(parts.local().signals(), node.clock::nanos);
+      context.spawnAnonymous(SimulatedFeeds.ticking(watchers));
+      feeds =
+          new SimulatedFeeds(
+              context.spawnAnonymous(SimulatedFeeds.feedsOf(node, shared)), watchers);
+    }
+    answers.by(
+        parts.requestHandlers(
+            ScaledLimits.unthrottled(node.clock),
+            () -> {},
+            approve ->
+                cluster.bug().savesDeletesFirst() && cluster.backupNeedsTombstones(node, approve)),
+        listings);
+    context.getChildren().forEach(context::watch);
+    return Behaviors.receive(Void.class)
+        .onSignal(ChildFailed.class, failed -> failed(failed.cause()))
+        .onSignal(Terminated.class, ended -> Behaviors.same())
+        .build();
+  }
+
+  /** Starts the actors that Cluster Sharding would place on this node. */
+  private void startStewards(ActorContext<Void> context, RandomGenerator generator) {
+    RangeSteward.Intervals intervals =
+        new RangeSteward.Intervals(
+            SimulatedCluster.REPAIR_INTERVAL, TombstoneCollector.interval(SimulatedCluster.GRACE));
+    SharedContext stewards = new SharedContext(node.clock, generator, peers, shared.owners());
+    for (int range : cluster.stewardsOn(node.id)) {
+      context.spawnAnonymous(RangeSteward.create(stewards, intervals, range));
+    }
+  }
+
+  /**
+   * Reports a failed actor as a finding. Production would restart the actor, but in the simulation
+   * a failure indicates a bug.
+   */
+  private Behavior<Void> failed(Throwable cause) {
+    if (!disk.isClosed()) {
+      cluster
+          .audit()
+          .fail(Check.NO_ACTOR_FAILURE, "an actor of " + node.id + " has failed: " + cause);
+    }
+    return Behaviors.same();
   }
 
   private void updateReachability() {
@@ -152,7 +234,7 @@ final class SimulatedProcess {
    * the disk.
    */
   boolean hasStarted() {
-    return parts.logs() != null;
+    return parts != null;
   }
 
   boolean runsLogs() {
@@ -266,28 +348,26 @@ final class SimulatedProcess {
   }
 
   ActorRef<Feeds.Command> feeds() {
-    return parts.feeds().feeds();
+    return feeds.feeds();
   }
 
   Watchers watchers() {
-    return parts.feeds().watchers();
+    return feeds.watchers();
   }
 
   SimulatedListings listings() {
-    return parts.listings();
+    return listings;
   }
 
   /** Lists keys. Available only in runs whose plan has listings. */
   void list(ListRequest request, Consumer<ListOutcome> done) {
-    parts
-        .listings()
-        .list(
-            request,
-            outcome -> {
-              if (!dead) {
-                done.accept(outcome);
-              }
-            });
+    listings.list(
+        request,
+        outcome -> {
+          if (!dead) {
+            done.accept(outcome);
+          }
+        });
   }
 
   /**
@@ -313,7 +393,7 @@ final class SimulatedProcess {
   }
 
   void tellReachable() {
-    parts.tellReachable();
+    topology.changed();
   }
 
   void flush() {
@@ -325,7 +405,7 @@ final class SimulatedProcess {
   }
 
   void repairAll() {
-    parts.repairs().tell(new RepairScheduler.Begin(-1));
+    parts.repair().scheduler().tell(new RepairScheduler.Begin(-1));
   }
 
   /**
@@ -336,13 +416,14 @@ final class SimulatedProcess {
     acceptLostLogs(other -> other == range);
     boolean isWaiting =
         parts
-            .localReplicas()
+            .repair()
+            .replicas()
             .of(range)
             .filter(replica -> replica.recovery() != RecoveryState.CAUGHT_UP)
             .isPresent();
     if (cluster.audit().exempts(Exemption.OPERATOR_ACCEPTS_REPLICA, isWaiting)) {
       cluster.watch().acceptLoss(node, range);
-      parts.localReplicas().acceptLoss(range);
+      parts.repair().replicas().acceptLoss(range);
     }
   }
 
@@ -377,10 +458,10 @@ final class SimulatedProcess {
   }
 
   long unwrittenBytes() {
-    return parts.unwrittenBytes();
+    return state.unwrittenBytes();
   }
 
   ReplicaStatus ownReplica(int range) {
-    return parts.local().ownReplica(range);
+    return parts.local().router().ownReplica(range);
   }
 }

@@ -3,6 +3,7 @@ package aitta.simulation;
 import aitta.server.persistence.state.table.TableId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -17,10 +18,10 @@ final class TableDropper {
   private final Consumer<Runnable> later;
   private final List<TableId> dropped = new ArrayList<>();
 
-  TableDropper(OpenDisk disk, JournalWrites writes, Timeline timeline, SimulatedNode node) {
+  TableDropper(OpenDisk disk, JournalWrites writes, Timeline timeline, Executor node) {
     this.disk = disk;
     this.writes = writes;
-    this.later = what -> timeline.after(LOOK_NANOS, () -> node.run(what));
+    this.later = what -> timeline.after(LOOK_NANOS, () -> node.execute(what));
   }
 
   void drop(TableId table) {

@@ -88,7 +88,6 @@ public final class DataPlane implements Part {
     storeServices.set(started.storeServices());
     adminServices.set(started.adminServices());
     channels.set(started.channels());
-    EventualWiring local = started.local();
     JournalMonitor journal = JournalMonitor.get(system);
     Checkpointer checkpointer =
         new Checkpointer(storage.store(), journal, settings.journal().maxBytes());
@@ -99,7 +98,7 @@ public final class DataPlane implements Part {
             every(system, CHECK_INTERVAL, decommission::check),
             every(system, CHECK_INTERVAL, started.consistency()::finishAbandoned),
             every(system, CHECKPOINT_INTERVAL, checkpointer::checkpointIfNeeded),
-            every(system, POSITIONS_INTERVAL, local.positionsFile()::save),
+            every(system, POSITIONS_INTERVAL, storage::savePeerPositions),
             every(system, POSITIONS_INTERVAL, started.lostLogs()::persistIfChanged),
             every(system, EVENT_CLEANUP_INTERVAL, () -> storage.dropped().deleteEvents(journal)),
             every(system, NodeReports.INTERVAL, () -> started.report(context.view().get())));
@@ -175,7 +174,7 @@ public final class DataPlane implements Part {
   public void close() {
     storage.close(); // Closing the storage flushes all acknowledged writes.
     if (actors != null) {
-      actors.local().positionsFile().save();
+      storage.savePeerPositions();
     }
     storage.markCleanShutdown();
   }

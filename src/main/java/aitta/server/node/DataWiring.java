@@ -8,6 +8,7 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.ring.Owners;
 import aitta.core.ring.Ring;
+import aitta.core.strong.request.RequestExecutor;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.control.ControlPlane;
 import aitta.server.cluster.handoff.StrongHandoff;
@@ -26,19 +27,17 @@ import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.ChannelMessage;
 import aitta.server.cluster.peer.message.NodeReport;
 import aitta.server.cluster.request.Caller;
-import aitta.server.cluster.request.CoordinatorStatistics;
-import aitta.server.cluster.request.PeerHealth;
 import aitta.server.cluster.settings.BucketRegistry;
 import aitta.server.cluster.settings.RuntimeSetting;
 import aitta.server.cluster.settings.SettingsClient;
 import aitta.server.cluster.settings.TransferRates;
 import aitta.server.eventual.antientropy.TombstoneCollector;
-import aitta.server.eventual.coordinator.CoordinatorContext;
-import aitta.server.eventual.coordinator.ReadMemory;
 import aitta.server.eventual.hint.HintedHandoff;
 import aitta.server.eventual.replica.table.EventualListing;
 import aitta.server.frontend.redis.channel.Channels;
-import aitta.server.persistence.ByteBudget;
+import aitta.server.frontend.redis.execution.CombinedExecutor;
+import aitta.server.frontend.redis.execution.RedisCommandExecutor;
+import aitta.server.frontend.redis.script.LuaScripts;
 import aitta.server.persistence.state.StateSettings;
 import aitta.server.store.ClusterStore;
 import aitta.server.store.Engines;
@@ -68,12 +67,10 @@ import aitta.server.strong.replica.Leadership;
 import aitta.server.strong.replica.RaftListing;
 import aitta.server.strong.replica.RaftRouter;
 import aitta.server.strong.replica.RaftStatistics;
-import aitta.server.strong.routing.LeaderCache;
 import aitta.server.strong.routing.StrongExplanation;
 import aitta.server.strong.table.LostRaftLogs;
 import aitta.server.strong.table.RaftTables;
 import aitta.server.support.clock.NodeClock;
-import aitta.server.support.concurrent.Spawner;
 import aitta.server.support.concurrent.StallDetector;
 import aitta.server.support.concurrent.Supervision;
 import aitta.server.support.config.Settings;
@@ -83,7 +80,6 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -95,18 +91,10 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
- * Creates and connects a node's storage engines, replicas and background services, in dependency
- * order. Read this class's constructor, and those of {@link EventualWiring} and {@link
- * RepairWiring}, to see how the components are connected.
+ * Connects the storage engines of {@link EngineWiring} to RocksDB and Artery, and creates the
+ * services that are built on the engines, such as listings, change feeds and backups.
  */
 final class DataWiring {
-
-  /**
-   * There are more request-handling actors than threads, so one slow actor delays only a few
-   * requests.
-   */
-  private static final int ACTORS_PER_PROCESSOR = 4;
-
   private final ActorSystem<?> system;
   private final Settings settings;
   private final BucketRegistry buckets;
@@ -116,7 +104,7 @@ final class DataWiring {
   private final RepairReports repairs;
   private final TransferRates throttling;
   private final EventualWiring local;
-  private final RaftStatistics logStatistics = new RaftStatistics();
+  private final RaftStatistics logStatistics;
   private final Channels channels;
   private final LostRaftLogs lostLogs;
   private final RaftRouter logs;
@@ -166,22 +154,21 @@ final class DataWiring {
     Owners owners =
         new Owners(self, () -> views.get().knownRing(), id -> views.get().isReachable(id));
     shared = new SharedContext(clock, new SecureRandom(), peers, owners);
-    routes = new RouteTable(views, owners, bucket -> node.buckets().propertiesOf(bucket).spread());
     reports = new NodeReports(clock::nanos);
     repairs = new RepairReports(peers, owners, () -> reports.hintTargets(views.get()));
     throttling = new TransferRates(system, clock, node.runtimeSettings());
-    local =
-        new EventualWiring(
-            guardian, node, shared, storage, routes, throttling.hints(), this::mayVote);
+    channels = ChannelWiring.start(system, node, peers);
+    EngineWiring wiring = startEngines(guardian, node, storage);
+    routes = wiring.routes();
+    local = wiring.local();
+    logs = wiring.logs();
+    lostLogs = wiring.lostLogs();
+    logStatistics = wiring.logStatistics();
+    engines = wiring.engines();
+    repairWiring = wiring.repair();
     logTables = new RaftTables(storage.store(), storage::logTable);
     logHandoff = new StrongHandoff(owners, peers::request);
-    channels = ChannelWiring.start(system, node, peers);
-    lostLogs = storage.lostLogs(owners);
-    logs =
-        StrongWiring.start(
-            guardian, node, shared, storage, channels, lostLogs, logStatistics, local.signals());
     replay = new StartupReplay(system, owners, local, logs, logTables);
-    engines = startEngines(guardian);
     listings = startListings(guardian, storage, views);
     feeds =
         new FeedService(
@@ -192,7 +179,6 @@ final class DataWiring {
             () -> reports.staleness(views.get()),
             node.buckets(),
             local.signals());
-    repairWiring = new RepairWiring(guardian, node, shared, storage, throttling, local, logs);
     control = new ControlPlane(shared);
     consistency =
         new ConsistencyChange(
@@ -213,7 +199,8 @@ final class DataWiring {
 
     detectStorageStalls();
     peerRequests.open(
-        requestHandlers(),
+        wiring.requestHandlers(
+            throttling.served(), throttling::countRequest, backups::needsTombstones),
         new ServiceRequests(
             reports,
             listings,
@@ -337,16 +324,6 @@ final class DataWiring {
             this::submit));
   }
 
-  /**
-   * Returns whether this node may vote on the next change of a range's owners. It must wait until
-   * the range's Raft group has completed the previous change, because two changes in a row could
-   * lose committed entries.
-   */
-  private boolean mayVote(int range) {
-    boolean haveLogs = logs != null && !logs.running().isEmpty() || reports.anyNodeHasRaftLogs();
-    return !haveLogs || logs != null && logs.isSettled(shared.owners(), range);
-  }
-
   private static Optional<Address> address(Supplier<ClusterView> views, NodeId node) {
     Peer peer = views.get().peers().get(node);
     return peer == null ? Optional.empty() : Optional.ofNullable(peer.address());
@@ -366,29 +343,22 @@ final class DataWiring {
     };
   }
 
-  private Engines startEngines(ActorContext<?> guardian) {
-    return new Engines(
-        Spawner.restarting(guardian),
-        system,
-        new Engines.Setup(
-            bucket -> buckets.propertiesOf(bucket).strong(),
-            buckets::isClosed,
-            settings.http().maxRequestsInFlight(),
-            settings.memory().writeWindowBytes(),
-            ACTORS_PER_PROCESSOR * settings.memory().resources().cores()),
-        new CoordinatorContext(
-            shared.self(),
-            shared.peers(),
-            shared.clock(),
-            routes,
-            local.router(),
-            new PeerHealth(() -> ThreadLocalRandom.current().nextLong()),
-            settings.request().hedgeAfterMin(),
-            settings.request().fallbackAfter(),
-            new CoordinatorStatistics(shared.clock()),
-            ReadMemory.Budgets.of(settings.memory().readBytes()),
-            new ByteBudget(settings.memory().lingeringBytes())),
-        new LeaderCache(shared.owners().ranges(), logs.states()::confirmation));
+  private EngineWiring startEngines(
+      ActorContext<?> guardian, NodeContext node, NodeStorage storage) {
+    RedisCommandExecutor commands =
+        new RedisCommandExecutor(
+            shared.random(),
+            new LuaScripts(settings.memory().scriptBytes()),
+            RequestExecutor.MAX_RUN_TIME);
+    return new EngineWiring(
+        new EngineSetup(
+            guardian,
+            shared,
+            storage,
+            new MembershipTopology(guardian, node, reports::anyNodeHasRaftLogs),
+            EngineLimits.of(node, throttling, storage::isFull),
+            new CombinedExecutor(commands, channels),
+            Instrumentation.NONE));
   }
 
   /** Runs a request that originates on this node, such as one step of a deletion by prefix. */
@@ -410,20 +380,6 @@ final class DataWiring {
         backups.intake(),
         () -> node.runtimeSettings().bytesPerSecond(RuntimeSetting.HINT_RATE),
         () -> shared.clock().millis() - retentionMillis);
-  }
-
-  private PeerRequests.DataParts requestHandlers() {
-    return new PeerRequests.DataParts(
-        settings.ring().ranges(),
-        local.router(),
-        logs,
-        local.hints(),
-        engines::accept,
-        repairWiring.answers(),
-        repairWiring.ownerAnswers()::handle,
-        throttling.served(),
-        throttling::countRequest,
-        backups::needsTombstones);
   }
 
   /**

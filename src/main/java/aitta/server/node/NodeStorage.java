@@ -6,6 +6,8 @@ import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.directory.DataDirectory.KeptLostLogs;
 import aitta.server.cluster.membership.directory.ExcusedMarks;
 import aitta.server.cluster.membership.directory.RunMark;
+import aitta.server.eventual.replica.PeerPositions;
+import aitta.server.eventual.replica.PeerPositionsFile;
 import aitta.server.persistence.DiskMonitor;
 import aitta.server.persistence.DroppedTables;
 import aitta.server.persistence.journal.JournalMonitor;
@@ -14,6 +16,7 @@ import aitta.server.persistence.journal.segment.JournalException;
 import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.StorageSetup;
+import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.table.LostRaftLogs;
@@ -24,6 +27,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -36,6 +40,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.setup.Setup;
@@ -47,7 +52,7 @@ import org.slf4j.LoggerFactory;
  * A node's storage, which is open for the lifetime of one actor system. It holds the tables,
  * configures the event journal, and detects lost data. This class is thread-safe.
  */
-final class NodeStorage {
+final class NodeStorage implements EngineDisk {
   private static final Logger LOG = LoggerFactory.getLogger(NodeStorage.class);
   private static final Duration POLL = Duration.ofMillis(50);
 
@@ -59,6 +64,7 @@ final class NodeStorage {
   private final DiskMonitor disk;
   private final DroppedTables dropped;
   private final Map<Integer, TableId> logTables = new ConcurrentHashMap<>();
+  private volatile PeerPositionsFile positionsFile; // null until the engines have started
 
   /** Opens the tables in the data directory. */
   NodeStorage(Settings settings, DataDirectory directory) {
@@ -152,8 +158,14 @@ final class NodeStorage {
     return settings.memory().journalQueueBytes() + 8L * settings.limits().maxSiblingsBytes();
   }
 
-  StateStore store() {
+  @Override
+  public StateStore store() {
     return tables.store();
+  }
+
+  @Override
+  public RowStore raftStore() {
+    return store();
   }
 
   DurableState tables() {
@@ -168,24 +180,72 @@ final class NodeStorage {
     return dropped;
   }
 
-  /** Returns whether replicas may have lost their most recent acknowledged writes. */
-  boolean isSuspect() {
+  @Override
+  public boolean isFull() {
+    return disk.getAsBoolean();
+  }
+
+  @Override
+  public void drop(TableId table) {
+    dropped.drop(table);
+  }
+
+  @Override
+  public String id() {
+    return directory.id();
+  }
+
+  @Override
+  public boolean isFresh() {
+    return directory.isTrusted() && !directory.hasMadeRanges();
+  }
+
+  @Override
+  public boolean isSuspect() {
     return mark.isSuspect();
   }
 
-  /**
-   * Returns whether the data directory was copied from another directory, which may have accepted
-   * more writes since then.
-   */
-  boolean isCopied() {
+  @Override
+  public boolean isCopied() {
     return directory.isCopied();
   }
 
-  /**
-   * Returns the id of the table that stores a range's Raft log. If a corrupt table was dropped,
-   * returns the id of its replacement.
-   */
-  TableId logTable(int range) {
+  @Override
+  public boolean hasOutdatedHints() {
+    return directory.isCopied() || directory.isIncomplete();
+  }
+
+  @Override
+  public Set<Integer> replicaRanges() {
+    return tables.ranges(TableId.RANGE);
+  }
+
+  @Override
+  public List<TableId> tablesLike(TableId first) {
+    return tables.tablesLike(first);
+  }
+
+  @Override
+  public void restore(PeerPositions positions) {
+    positionsFile = new PeerPositionsFile(directory, positions);
+  }
+
+  /** Saves the positions of other owners' replicas. Call this only after the engines started. */
+  void savePeerPositions() {
+    positionsFile.save();
+  }
+
+  @Override
+  public List<Integer> raftRanges(LostRaftLogs lost) {
+    return Stream.of(tables.ranges(TableId.RAFT_LOG), tables.droppedLogs(), lost.ranges())
+        .flatMap(Collection::stream)
+        .distinct()
+        .toList();
+  }
+
+  /** If a corrupt table was dropped, returns the id of its replacement. */
+  @Override
+  public TableId logTable(int range) {
     return logTables.computeIfAbsent(
         range,
         one -> {
@@ -194,11 +254,9 @@ final class NodeStorage {
         });
   }
 
-  /**
-   * Determines which of this node's Raft logs are lost or outdated. A loss is detectable only on
-   * the first startup after it happened, so the result is recorded on disk.
-   */
-  LostRaftLogs lostLogs(Owners owners) {
+  /** A loss is detectable only on the first startup after it, so the result is recorded on disk. */
+  @Override
+  public LostRaftLogs lostLogs(Owners owners) {
     try {
       Optional<KeptLostLogs> recorded = directory.lostLogs();
       Set<Integer> lost = new HashSet<>(tables.droppedLogs());
@@ -315,11 +373,8 @@ final class NodeStorage {
     }
   }
 
-  /**
-   * Records that all replicas have caught up with other owners, so the data directory no longer
-   * counts as missing acknowledged writes.
-   */
-  void trustDirectory() {
+  @Override
+  public void trustDirectory() {
     try {
       mark.clear();
       if (!directory.isTrusted()) {

@@ -1,140 +1,122 @@
 package aitta.server.node;
 
 import static aitta.server.support.concurrent.Supervision.STORAGE;
-import static aitta.server.support.concurrent.Supervision.restarting;
-import static aitta.server.support.concurrent.Supervision.restartingKeepingChildren;
 
 import aitta.core.model.NodeId;
-import aitta.server.cluster.NodeContext;
+import aitta.core.ring.Owners;
+import aitta.core.ring.ReplicaSet;
 import aitta.server.cluster.handoff.Rebalancer;
-import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.RangeTransfer;
-import aitta.server.cluster.settings.RuntimeSetting;
-import aitta.server.cluster.settings.RuntimeSettings;
-import aitta.server.cluster.settings.TransferRates;
 import aitta.server.eventual.ReplicaRouter;
 import aitta.server.eventual.antientropy.ComparedEpochs;
+import aitta.server.eventual.antientropy.LocalReplicas;
 import aitta.server.eventual.antientropy.RecoverySupervisor;
 import aitta.server.eventual.antientropy.RepairScheduler;
 import aitta.server.eventual.antientropy.TombstoneCollector;
 import aitta.server.eventual.ownership.OwnershipRequestHandler;
 import aitta.server.eventual.ownership.ReplicaSupervisor;
+import aitta.server.node.Instrumentation.RandomUse;
 import aitta.server.store.admin.RepairRequestHandler;
 import aitta.server.strong.replica.RaftRouter;
-import aitta.server.support.config.Settings;
+import aitta.server.support.concurrent.Supervision;
 import aitta.server.support.throttle.Rate;
 import aitta.server.support.throttle.RateLimiter;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.Props;
 
 /**
  * Creates the actors that work on this node's replicas in the background: anti-entropy, recovery of
  * replicas that must catch up, tombstone garbage collection, and handoff of ranges.
  */
-final class RepairWiring {
-
-  private final Settings settings;
-  private final RuntimeSettings runtimeSettings;
-  private final TransferRates rates;
+public final class RepairWiring {
   private final SharedContext shared;
-  private final ReplicaRouter router;
+  private final LocalReplicas replicas;
   private final RepairRequestHandler answers;
   private final OwnershipRequestHandler ownerAnswers;
   private final ActorRef<RepairScheduler.Command> repairs;
   private final ComparedEpochs comparedEpochs = new ComparedEpochs();
   private volatile List<RangeTransfer> transfers = List.of();
 
-  RepairWiring(
-      ActorContext<?> guardian,
-      NodeContext node,
-      SharedContext shared,
-      NodeStorage storage,
-      TransferRates rates,
-      EventualWiring local,
-      RaftRouter logs) {
-    this.settings = node.settings();
-    this.runtimeSettings = node.runtimeSettings();
-    this.rates = rates;
-    this.shared = shared;
-    this.router = local.router();
-    Duration interval = settings.repair().interval();
+  RepairWiring(EngineSetup setup, EventualWiring local, RaftRouter logs) {
+    ReplicaRouter router = local.router();
+    EngineDisk disk = setup.disk();
+    EngineLimits.Repair limits = setup.limits().repair();
+    shared = setup.shared();
+    replicas = setup.instrumentation().replicas(router);
     repairs =
-        guardian.spawn(
-            restarting(
-                RepairScheduler.create(
-                    shared,
-                    new RepairScheduler.Setup(
-                        lane(
-                            rates.repair(),
-                            () -> runtimeSettings.number(RuntimeSetting.REPAIR_CONCURRENCY)),
-                        lane(rates.handoff(), this::handoffsAtOnce),
-                        router,
-                        comparedEpochs,
-                        interval))),
-            "repairs");
-    ActorRef<TombstoneCollector.Command> collector =
-        guardian.spawn(
-            restarting(TombstoneCollector.create(shared, router, settings.tombstone())),
-            "tombstone-collector");
-    answers = new RepairRequestHandler(repairs, collector, router, router.peerPositions(), logs);
-    guardian.spawn(
-        restarting(
-            RecoverySupervisor.create(
+        setup.spawn(
+            RepairScheduler.create(
                 shared,
-                new RecoverySupervisor.Setup(
-                    router,
-                    storage::isSuspect,
-                    storage::isCopied,
-                    repairs,
-                    storage::trustDirectory))),
+                new RepairScheduler.Setup(
+                    lane(limits.repairRate(), limits.repairsAtOnce()),
+                    lane(limits.handoffRate(), limits.handoffsAtOnce()),
+                    replicas,
+                    comparedEpochs,
+                    limits.interval())),
+            "repairs",
+            Props.empty());
+    setup.spawn(
+        RecoverySupervisor.create(
+            shared,
+            new RecoverySupervisor.Setup(
+                replicas, disk::isSuspect, disk::isCopied, repairs, disk::trustDirectory)),
         "recovery",
         STORAGE);
-    ActorRef<ReplicaSupervisor.Command> replicaSupervisor =
-        guardian.spawn(
-            restartingKeepingChildren(
-                ReplicaSupervisor.create(
-                    shared,
-                    new ReplicaSupervisor.Setup(
-                        router.statistics(),
-                        router.replicas(),
-                        local::replica,
-                        repairs,
-                        storage.disk(),
-                        this::handoffsAtOnce,
-                        now -> transfers = now))),
-            "replica-supervisor",
-            STORAGE);
-    shared
-        .owners()
-        .setListener(
-            replicaSet -> {
-              replicaSupervisor.tell(new ReplicaSupervisor.Learn(replicaSet));
-              logs.learn(shared.owners(), replicaSet.range());
-              node.keeper().tell(new RingKeeper.Decided(replicaSet));
-            });
-    guardian.spawn(
-        restarting(Rebalancer.create(shared, router.statistics()::isSealed)),
-        "rebalancer",
-        STORAGE);
-    ownerAnswers =
-        new OwnershipRequestHandler(
-            shared.owners(),
-            router.statistics(),
-            router.replicas(),
-            comparedEpochs,
-            replicaSupervisor,
-            local.mayVote());
+    ActorRef<TombstoneCollector.Command> collector =
+        setup.spawn(
+            TombstoneCollector.create(
+                setup.shared(RandomUse.TOMBSTONES),
+                replicas,
+                setup.limits().replicas().tombstones()),
+            "tombstone-collector",
+            Props.empty());
+    answers = new RepairRequestHandler(repairs, collector, replicas, router.peerPositions(), logs);
+    ownerAnswers = startHandoff(setup, local, logs);
   }
 
-  /** Returns how many ranges may currently be handed off concurrently. */
-  private int handoffsAtOnce() {
-    return rates.handoff().concurrency(runtimeSettings.number(RuntimeSetting.HANDOFF_CONCURRENCY));
+  private OwnershipRequestHandler startHandoff(
+      EngineSetup setup, EventualWiring local, RaftRouter logs) {
+    ReplicaRouter router = local.router();
+    Owners owners = shared.owners();
+    ActorRef<ReplicaSupervisor.Command> supervisor =
+        setup.spawn(
+            ReplicaSupervisor.create(
+                setup.shared(RandomUse.HANDOFF),
+                new ReplicaSupervisor.Setup(
+                    router.statistics(),
+                    router.replicas(),
+                    local::replica,
+                    repairs,
+                    setup.disk()::isFull,
+                    setup.limits().repair().handoffsAtOnce(),
+                    now -> transfers = now)),
+            Supervision::restartingKeepingChildren,
+            "replica-supervisor",
+            STORAGE);
+    Consumer<ReplicaSet> notify =
+        replicaSet -> {
+          supervisor.tell(new ReplicaSupervisor.Learn(replicaSet));
+          logs.learn(owners, replicaSet.range());
+          setup.topology().decided(replicaSet);
+        };
+    owners.setListener(set -> setup.instrumentation().learned(set, () -> notify.accept(set)));
+    setup.spawn(
+        Rebalancer.create(setup.shared(RandomUse.REBALANCING), router.statistics()::isSealed),
+        "rebalancer",
+        STORAGE);
+    return new OwnershipRequestHandler(
+        owners,
+        router.statistics(),
+        router.replicas(),
+        comparedEpochs,
+        supervisor,
+        local.mayVote());
   }
 
   private RepairScheduler.Lane lane(Rate rate, IntSupplier concurrency) {
@@ -146,7 +128,7 @@ final class RepairWiring {
    * Schedules anti-entropy with owners that are new or reachable again. See {@link
    * RepairScheduler.CompareReturned}.
    */
-  void compareReturned(Set<NodeId> hinted) {
+  public void compareReturned(Set<NodeId> hinted) {
     repairs.tell(new RepairScheduler.CompareReturned(hinted));
   }
 
@@ -154,13 +136,21 @@ final class RepairWiring {
    * Returns, for each owner that is new or reachable again, the number of ranges that still need an
    * anti-entropy exchange with that owner.
    */
-  Map<NodeId, Long> toCompare() {
-    return comparedEpochs.countDue(shared.owners(), router.ranges());
+  public Map<NodeId, Long> toCompare() {
+    return comparedEpochs.countDue(shared.owners(), replicas.ranges());
   }
 
   /** Returns the ranges that are being transferred to this node. */
   List<RangeTransfer> transfers() {
     return transfers;
+  }
+
+  public ActorRef<RepairScheduler.Command> scheduler() {
+    return repairs;
+  }
+
+  public LocalReplicas replicas() {
+    return replicas;
   }
 
   RepairRequestHandler answers() {

@@ -85,7 +85,7 @@ public record RaftRouter(
   /** Notifies the replica of a range that the range has new owners. */
   public void learn(Owners owners, int range) {
     if (running.containsKey(range)) {
-      tell(range, new RaftReplica.OwnersChanged(RaftSetup.membersOf(owners, range)));
+      tell(range, new RaftReplica.OwnersChanged(setup.members().apply(range)));
     } else {
       beginIfUrgent(owners, range);
     }

@@ -1,0 +1,147 @@
+package aitta.server.node;
+
+import aitta.core.ring.Owners;
+import aitta.server.cluster.membership.view.RouteTable;
+import aitta.server.cluster.peer.SharedContext;
+import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.cluster.request.CoordinatorStatistics;
+import aitta.server.cluster.request.PeerHealth;
+import aitta.server.eventual.coordinator.CoordinatorContext;
+import aitta.server.eventual.coordinator.ReadMemory;
+import aitta.server.node.Instrumentation.RandomUse;
+import aitta.server.persistence.ByteBudget;
+import aitta.server.store.Engines;
+import aitta.server.store.PeerRequests;
+import aitta.server.strong.replica.RaftRouter;
+import aitta.server.strong.replica.RaftStatistics;
+import aitta.server.strong.routing.LeaderCache;
+import aitta.server.strong.table.LostRaftLogs;
+import aitta.server.support.concurrent.Spawner;
+import aitta.server.support.throttle.ResponseThrottle;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+
+/**
+ * Creates and connects both storage engines: the replicas, the hint store, the coordinators, and
+ * the background work that repairs and moves ranges. Production and the simulation both use this
+ * class, and differ only in their {@link EngineSetup}.
+ */
+public final class EngineWiring {
+  private final EngineSetup setup;
+  private final RouteTable routes;
+  private final EventualWiring local;
+  private final RaftStatistics logStatistics = new RaftStatistics();
+  private final LostRaftLogs lostLogs;
+  private final Engines engines;
+  private final RepairWiring repair;
+
+  // The replicas start before this field is set, and read it on their own threads.
+  private volatile RaftRouter logs;
+
+  /** Starts all actors. Call this constructor in the actor that {@code setup} names as guardian. */
+  public EngineWiring(EngineSetup setup) {
+    this.setup = setup;
+    Topology topology = setup.topology();
+    Owners owners = setup.shared().owners();
+    routes = new RouteTable(topology::view, owners, topology::spreadOf);
+    local = new EventualWiring(setup, this::mayVote);
+    lostLogs = setup.disk().lostLogs(owners);
+    logs = StrongWiring.start(setup, lostLogs, logStatistics, local.signals());
+    local.startHints(routes);
+    engines = startEngines();
+    repair = new RepairWiring(setup, local, logs);
+  }
+
+  /**
+   * Returns whether this node may vote on the next change of a range's owners. It must wait until
+   * the range's Raft group has completed the previous change, because two changes in a row could
+   * lose committed entries.
+   */
+  private boolean mayVote(int range) {
+    boolean haveLogs =
+        logs != null && !logs.running().isEmpty() || setup.topology().anyNodeHasRaftLogs();
+    return setup
+        .instrumentation()
+        .mayVote(!haveLogs || logs != null && logs.isSettled(setup.shared().owners(), range));
+  }
+
+  private Engines startEngines() {
+    SharedContext shared = setup.shared();
+    EngineLimits.Requests limits = setup.limits().requests();
+    Instrumentation instrumentation = setup.instrumentation();
+    RandomGenerator ofThread = () -> ThreadLocalRandom.current().nextLong();
+    return new Engines(
+        instrumentation.requestActors(Spawner.restarting(setup.guardian())),
+        setup.guardian().getSystem(),
+        new Engines.Setup(
+            setup.topology()::isStrong,
+            setup.topology()::isClosed,
+            limits.maxInFlight(),
+            limits.writeWindowBytes(),
+            limits.actors()),
+        new CoordinatorContext(
+            shared.self(),
+            shared.peers(),
+            shared.clock(),
+            routes,
+            instrumentation.assigner(local.router()),
+            new PeerHealth(instrumentation.random(RandomUse.ROUTING, ofThread)),
+            limits.hedgeAfter(),
+            limits.fallbackAfter(),
+            new CoordinatorStatistics(shared.clock()),
+            ReadMemory.Budgets.of(limits.readBytes()),
+            new ByteBudget(limits.lingeringBytes())),
+        new LeaderCache(shared.owners().ranges(), logs.states()::confirmation));
+  }
+
+  /**
+   * Returns the components that handle peer requests about data. See {@link PeerRequests.DataParts}
+   * for the parameters.
+   */
+  public PeerRequests.DataParts requestHandlers(
+      ResponseThrottle served,
+      Runnable onRemoteRequest,
+      Predicate<RangeMessage.ApproveCollection> isNeededByBackup) {
+    return new PeerRequests.DataParts(
+        setup.shared().owners().ranges(),
+        local.router(),
+        logs,
+        local.hints(),
+        engines::accept,
+        repair.answers(),
+        repair.ownerAnswers()::handle,
+        served,
+        onRemoteRequest,
+        isNeededByBackup);
+  }
+
+  public RouteTable routes() {
+    return routes;
+  }
+
+  public EventualWiring local() {
+    return local;
+  }
+
+  public RaftRouter logs() {
+    return logs;
+  }
+
+  /** Returns the Raft logs that may have lost entries or votes. */
+  LostRaftLogs lostLogs() {
+    return lostLogs;
+  }
+
+  public RaftStatistics logStatistics() {
+    return logStatistics;
+  }
+
+  public Engines engines() {
+    return engines;
+  }
+
+  public RepairWiring repair() {
+    return repair;
+  }
+}

@@ -1,0 +1,35 @@
+package aitta.server.node;
+
+import aitta.core.model.Spread;
+import aitta.core.ring.ReplicaSet;
+import aitta.server.cluster.membership.view.ClusterView;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/**
+ * The cluster, as the storage engines see it: the ring, the reachable nodes and the properties of
+ * buckets. Implementations are thread-safe.
+ */
+public interface Topology {
+  /** Returns the latest view, which always has a ring. */
+  ClusterView view();
+
+  /** Passes the current view and every later view to {@code listener}. */
+  void watch(Consumer<ClusterView> listener);
+
+  /** Records in the ring that the owners of a range have agreed on a new replica set. */
+  void decided(ReplicaSet replicaSet);
+
+  /** Returns the ranges that can hold keys. */
+  IntStream ranges();
+
+  /** Returns whether any node is known to run a Raft replica. */
+  boolean anyNodeHasRaftLogs();
+
+  boolean isStrong(String bucket);
+
+  /** Returns whether the bucket rejects requests because its consistency model is changing. */
+  boolean isClosed(String bucket);
+
+  Spread spreadOf(String bucket);
+}

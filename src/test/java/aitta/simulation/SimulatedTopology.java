@@ -1,0 +1,70 @@
+package aitta.simulation;
+
+import aitta.core.model.Spread;
+import aitta.core.ring.ReplicaSet;
+import aitta.server.cluster.membership.view.ClusterView;
+import aitta.server.node.Topology;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/**
+ * The topology of a process in a run that starts with a ring. The plan controls which nodes this
+ * process believes to be reachable, and a {@link RingRegister} holds the ring.
+ */
+final class SimulatedTopology implements Topology {
+  private final SimulatedNode node;
+  private final SimulatedCluster cluster;
+  private Consumer<ClusterView> listener = view -> {};
+
+  SimulatedTopology(SimulatedNode node, SimulatedCluster cluster) {
+    this.node = node;
+    this.cluster = cluster;
+  }
+
+  @Override
+  public ClusterView view() {
+    return node.view();
+  }
+
+  @Override
+  public void watch(Consumer<ClusterView> listener) {
+    this.listener = listener;
+    changed();
+  }
+
+  /** Notifies the engines that the ring or the set of reachable nodes has changed. */
+  void changed() {
+    listener.accept(view());
+  }
+
+  @Override
+  public void decided(ReplicaSet replicaSet) {
+    node.register().decided(replicaSet);
+  }
+
+  @Override
+  public IntStream ranges() {
+    return IntStream.of(cluster.ranges());
+  }
+
+  @Override
+  public boolean anyNodeHasRaftLogs() {
+    return cluster.has(Option.STRONG_BUCKET)
+        || cluster.nodes().stream().anyMatch(one -> one.isUp() && one.process().runsLogs());
+  }
+
+  @Override
+  public boolean isStrong(String bucket) {
+    return SimulatedCluster.isStrong(bucket);
+  }
+
+  @Override
+  public boolean isClosed(String bucket) {
+    return false;
+  }
+
+  @Override
+  public Spread spreadOf(String bucket) {
+    return SimulatedCluster.spreadOf(bucket);
+  }
+}
