@@ -187,6 +187,16 @@ class BugHooks {
     return true;
   }
 
+  /** Returns how many of the seeds a node waits for before it helps to create a ring. */
+  int initialNodes(int configured, int seeds) {
+    return configured;
+  }
+
+  /** Rewrites a message between the membership actors of two nodes. */
+  Object membershipMessage(Object message) {
+    return message;
+  }
+
   LocalReplicas replicas(LocalReplicas replicas) {
     return replicas;
   }

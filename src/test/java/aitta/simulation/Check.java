@@ -115,6 +115,14 @@ enum Check {
   JOB_WAKEUP(Guarantee.LINEARIZABILITY),
   /** At most one replica set is decided for each epoch of a range. */
   ONE_REPLICA_SET(Guarantee.EXPLICIT_MEMBERSHIP),
+  /** All nodes that ever serve a key have the same ring, so at most one cluster serves the key. */
+  ONE_CLUSTER(Guarantee.EXPLICIT_MEMBERSHIP),
+  /** Seeds that have created a second ring stop serving once a member of the first reaches them. */
+  SECOND_CLUSTER_STOPS(Guarantee.EXPLICIT_MEMBERSHIP),
+  /** At rest, every node has each acknowledged change of a bucket's properties. */
+  SETTING_KEPT(Guarantee.DURABILITY),
+  /** A node that is behind catches up while writes continue, if its links are faster than they. */
+  TRANSFER_FINISHES(Guarantee.CONVERGENCE),
   /**
    * A change feed client that resumes from any cursor at any owner ends up with the same data as
    * the owners.

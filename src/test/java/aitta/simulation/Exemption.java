@@ -79,5 +79,9 @@ enum Exemption {
    * The {@link LoneClient} cannot know the value of its key, because a request failed or was in
    * flight when the value expired.
    */
-  UNKNOWN_VALUE
+  UNKNOWN_VALUE,
+  /** A second ring was created after every seed had lost its copy of the first ring. */
+  RING_LOST_BY_ALL_SEEDS,
+  /** The node that acknowledged a change of settings later lost its disk. */
+  SETTING_ON_LOST_DISK
 }

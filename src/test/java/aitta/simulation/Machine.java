@@ -76,6 +76,7 @@ final class Machine {
               actor {
                 provider = local
                 default-dispatcher { executor = "%s", throughput = 5 }
+                default-blocking-io-dispatcher.executor = "%s"
                 internal-dispatcher = "pekko.actor.default-dispatcher"
               }
               persistence.journal.plugin = "simulated-journal"
@@ -95,6 +96,7 @@ final class Machine {
                     NAME,
                     name,
                     TimelineScheduler.class.getName(),
+                    TimelineDispatching.class.getName(),
                     TimelineDispatching.class.getName(),
                     TimelineDispatching.class.getName(),
                     SimulatedJournal.class.getName()))

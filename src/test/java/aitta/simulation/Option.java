@@ -57,7 +57,19 @@ enum Option {
   /** Clients push jobs in pipelines of up to 40 commands. */
   PIPELINES,
   /** Clients stay connected to the feed of the strong bucket, see {@link ConnectedReaders}. */
-  CONNECTED_READERS;
+  CONNECTED_READERS,
+  /**
+   * The nodes start from empty directories and run the production membership; see {@link
+   * WholeNodeRun}. Only the {@link WholeNodeScenarios} support this option and those below.
+   */
+  WHOLE_NODES,
+  /** All seeds may lose their disks, which the guarantee of explicit membership does not cover. */
+  ALL_SEEDS_LOST,
+  /**
+   * {@link Check#TRANSFER_FINISHES} applies. No scenario sets this option yet, because a Raft
+   * snapshot never finishes on a link on which one chunk takes longer than its timeout.
+   */
+  TRANSFER_DEADLINE;
 
   /** Returns the options that the ten lowest bits of a seed select. */
   static Set<Option> selectedBy(long seed) {

@@ -89,6 +89,14 @@ record Plan(
     LOSE_VERSIONS(0),
     /** Links fail, but every node still reaches a majority of the owners. */
     CUT_LINKS(0),
+    /** Every link gets a bandwidth of {@link Action#lastsMillis} bytes per second. */
+    LIMIT_BANDWIDTH(0),
+    /** A client writes a value of {@link Action#lastsMillis} bytes to a new strong key. */
+    SIZED_WRITE(0),
+    /** An operator changes a property of a bucket. */
+    CHANGE_SETTING(0),
+    /** An operator restarts a node gracefully, with {@code AITTA_INITIAL_NODES=0}. */
+    STOP_FOUNDING(0),
     /** A node that is not a member joins the cluster. */
     JOIN(0),
     /** A member hands off its data and leaves. */

@@ -412,7 +412,14 @@ enum PlantedBug implements Supplier<BugHooks> {
   COLLECTION_IGNORES_HINTS(
       TombstoneBugs::collectionIgnoresHints,
       Check.OVERWRITE,
-      "undelivered-hint:418,-held-messages,-impatient-clients,-abbreviated-contexts");
+      "undelivered-hint:418,-held-messages,-impatient-clients,-abbreviated-contexts"),
+  /** A majority of the seeds creates a ring, without waiting for the other seeds. */
+  RING_BY_MAJORITY(BootstrapBugs::ringByMajority, Check.ONE_CLUSTER, "replaced-disks:3574"),
+  /** A node with {@code AITTA_INITIAL_NODES=0} helps to create a ring anyway. */
+  JOIN_ONLY_IGNORED(BootstrapBugs::joinOnlyIgnored, Check.ONE_CLUSTER, "replaced-disks:1192"),
+  /** A probe does not say which member its sender expects at the probed address. */
+  MISSING_MEMBER_NOT_NAMED(
+      BootstrapBugs::missingMemberNotNamed, Check.SECOND_CLUSTER_STOPS, "second-cluster:1");
 
   final Check check;
   final String schedule;

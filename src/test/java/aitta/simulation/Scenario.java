@@ -131,7 +131,17 @@ enum Scenario {
    */
   LASTING_SEAL(AvailabilityScenarios::lastingSeal),
   /** Nodes relay messages around cut links during another scenario. */
-  RELAYS_UNDER_FAULTS(AvailabilityScenarios::relaysUnderFaults);
+  RELAYS_UNDER_FAULTS(AvailabilityScenarios::relaysUnderFaults),
+  /** Nodes with empty directories start in any order, during crashes, pauses and partitions. */
+  FIRST_START(WholeNodeScenarios::firstStart),
+  /** A member fails while a new node joins, possibly before it has told the others of that node. */
+  INTERRUPTED_JOIN(WholeNodeScenarios::interruptedJoin),
+  /** Several nodes return with empty disks, while the nodes that have the ring are unreachable. */
+  REPLACED_DISKS(WholeNodeScenarios::replacedDisks),
+  /** All seeds lose their disks and create a second cluster, which the first one then finds. */
+  SECOND_CLUSTER(WholeNodeScenarios::secondCluster),
+  /** A node catches up over links with little bandwidth, while clients keep writing. */
+  SLOW_LINKS(WholeNodeScenarios::slowLinks);
 
   /** Builds a plan. Changing the order of its random draws changes what the recorded seeds run. */
   interface Planner {

@@ -19,9 +19,19 @@ import java.util.function.BiConsumer;
  * Forwarded writes are not duplicated, since they would be executed twice. Messages on a cut link
  * are either lost or delivered after its repair. Each link has its own random generator, so that
  * links do not influence each other.
+ *
+ * <p>Links are infinitely fast unless {@link #limit} gives them a bandwidth.
  */
 final class SimulatedNetwork {
   private record Link(NodeId from, NodeId to) {}
+
+  /** As in Artery, large messages have a connection of their own, so they delay no small ones. */
+  private record Connection(Link link, boolean isForLargeMessages) {}
+
+  private static final int LARGE_BYTES = (128 << 10) / ScaledLimits.SIZE_DIVISOR;
+
+  /** A connection drops messages that would wait longer than this in its send queue. */
+  private static final long MAX_BACKLOG_NANOS = 20_000_000_000L;
 
   private static final long MICRO = 1_000;
   private static final long MILLI = 1_000_000;
@@ -36,6 +46,8 @@ final class SimulatedNetwork {
   private final Map<Link, SplittableRandom> links = new HashMap<>();
   private final Set<Link> cut = new HashSet<>();
   private final Map<Link, Long> late = new HashMap<>(); // additional delay in ns
+  private final Map<Connection, Long> busyUntil = new HashMap<>(); // in simulated ns
+  private long bytesPerSecond; // of each link, or 0 for no limit
   private double loss;
   private double twice;
   private double slow;
@@ -105,6 +117,31 @@ final class SimulatedNetwork {
     late.put(new Link(from, to), millis * MILLI);
   }
 
+  /** Sets the bandwidth of each link. Each of a link's two connections gets half of it. */
+  void limit(long bytesPerSecond) {
+    this.bytesPerSecond = bytesPerSecond;
+  }
+
+  /**
+   * Carries a message of Pekko Cluster or of the membership actors. Such messages are small, so
+   * they use no bandwidth.
+   *
+   * @param arrival runs when the message arrives, unless the message is lost
+   */
+  void carry(NodeId from, NodeId to, Runnable arrival) {
+    Link link = new Link(from, to);
+    SplittableRandom random = randomOf(link);
+    if (!cut.contains(link) && random.nextDouble() >= loss) {
+      timeline.after(
+          delay(random),
+          () -> {
+            if (!cut.contains(link)) {
+              arrival.run();
+            }
+          });
+    }
+  }
+
   boolean isCut(NodeId from, NodeId to) {
     return cut.contains(new Link(from, to));
   }
@@ -153,9 +190,19 @@ final class SimulatedNetwork {
   }
 
   private void travel(Link link, Envelope envelope, long delay) {
-    byte[] bytes = asBytes ? PeerFormat.encode(envelope) : null;
-    timeline.after(
-        delay,
+    byte[] bytes = asBytes || bytesPerSecond > 0 ? PeerFormat.encode(envelope) : null;
+    long sentAt = timeline.now();
+    if (bytesPerSecond > 0) {
+      Connection connection = new Connection(link, bytes.length > LARGE_BYTES);
+      long start = Math.max(sentAt, busyUntil.getOrDefault(connection, 0L));
+      if (start - sentAt > MAX_BACKLOG_NANOS) {
+        return;
+      }
+      sentAt = start + 2_000 * MILLI * bytes.length / bytesPerSecond;
+      busyUntil.put(connection, sentAt);
+    }
+    timeline.at(
+        sentAt + delay,
         () -> {
           if (cut.contains(link)) {
             hold(link, envelope);

@@ -82,6 +82,9 @@ final class Simulation {
   }
 
   static Result run(World world, Plan plan, Supplier<BugHooks> bug) {
+    if (plan.has(Option.WHOLE_NODES)) {
+      return WholeNodeRun.run(world, plan, bug.get());
+    }
     Simulation simulation = new Simulation(world, plan, bug.get());
     try {
       return LoggedViolations.watch(simulation.cluster.audit(), simulation::run);

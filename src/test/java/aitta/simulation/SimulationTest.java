@@ -50,6 +50,7 @@ class SimulationTest extends SimulationTestBase {
             Scenario.MEMBERSHIP.plan(1),
             Scenario.STALE_OWNER.plan(1),
             Scenario.STRONG.plan(1),
+            Scenario.FIRST_START.plan(1192),
             Scenario.PIPELINED_JOBS.plan(15_007_546));
     List<Simulation.Result> first =
         plans.stream().map(plan -> Simulation.run(world, plan, BugHooks.NONE)).toList();
@@ -60,6 +61,20 @@ class SimulationTest extends SimulationTestBase {
         assertThat(again.statistics()).isEqualTo(first.get(i).statistics());
       }
     }
+  }
+
+  @Test
+  void transfersFinishOnALinkThatCarriesASnapshotChunkInTime() {
+    assertClean(Schedule.parse("slow-links:1,+transfer-deadline"));
+  }
+
+  /** Once this test fails, let the scenario set the option, and delete the test. */
+  @Test
+  void transferCheckReportsThatASnapshotStallsOnTheSlowestLink() {
+    Plan plan = Schedule.parse("slow-links:795,+transfer-deadline").plan();
+    assertThat(Simulation.run(world, plan, BugHooks.NONE).findings())
+        .extracting(Finding::check)
+        .containsExactly(Check.TRANSFER_FINISHES);
   }
 
   @Test

@@ -19,8 +19,12 @@
  *   <li>{@link aitta.simulation.PlantedBug}: bugs that a named check must catch.
  * </ul>
  *
- * <p>The faults stay within the limits of the guarantees. A run loses at most one disk, and a
- * rollback goes unnoticed by its node only if the peers can detect it ({@link
+ * <p>Most runs start with a ring, and their plan controls which nodes are believed to be reachable.
+ * In a {@link aitta.simulation.WholeNodeRun}, the nodes start from empty directories and run the
+ * production membership instead.
+ *
+ * <p>The faults stay within the limits of the guarantees. A run that starts with a ring loses at
+ * most one disk, and a rollback goes unnoticed by its node only if the peers can detect it ({@link
  * aitta.simulation.DiskRollback}).
  *
  * <p>{@link aitta.simulation.LongRun} searches new seeds, and replays or shrinks a run.

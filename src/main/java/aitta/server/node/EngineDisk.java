@@ -7,6 +7,8 @@ import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.table.LostRaftLogs;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The disk of a node, as the storage engines see it: the tables, and what is known about data that
@@ -67,6 +69,16 @@ public interface EngineDisk {
 
   /** Determines which Raft logs are lost or outdated. It is called once per actor system. */
   LostRaftLogs lostLogs(Owners owners);
+
+  /** Returns the ranges in whose Raft groups this node may have voted or stored entries. */
+  static Set<Integer> votingRanges(Owners owners) {
+    return IntStream.range(0, owners.ranges())
+        .filter(
+            range ->
+                owners.owns(range) || owners.replicaSet(range).before().contains(owners.self()))
+        .boxed()
+        .collect(Collectors.toSet());
+  }
 
   /** Returns the ranges whose Raft replicas start with the node. The others start on demand. */
   List<Integer> raftRanges(LostRaftLogs lost);

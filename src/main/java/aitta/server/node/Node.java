@@ -5,12 +5,13 @@ import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.membership.Membership;
 import aitta.server.cluster.membership.RingBootstrap;
 import aitta.server.cluster.membership.RingKeeper;
-import aitta.server.cluster.membership.StuckConnections;
 import aitta.server.cluster.membership.directory.DataDirectory;
+import aitta.server.cluster.membership.directory.MemberRoles;
 import aitta.server.cluster.membership.join.JoinTimeouts;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.cluster.membership.view.Founders;
+import aitta.server.cluster.membership.view.Gossip;
 import aitta.server.cluster.membership.view.LocalNode;
 import aitta.server.cluster.membership.view.Readiness;
 import aitta.server.cluster.membership.view.RestartHistory;
@@ -21,17 +22,20 @@ import aitta.server.cluster.settings.LogLevels;
 import aitta.server.cluster.settings.RuntimeSettings;
 import aitta.server.cluster.settings.SettingsKeeper;
 import aitta.server.cluster.settings.SettingsTable;
+import aitta.server.support.clock.NodeClock;
+import aitta.server.support.concurrent.Stages;
 import aitta.server.support.config.Settings;
-import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.random.RandomGenerator;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -44,13 +48,15 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The guardian actor of a node's actor system. It starts cluster membership and the front ends
- * immediately, so that the node can report why it is not ready. It starts the data plane once the
- * node has a ring.
+ * The guardian actor of a node's actor system, in production and in the simulation. It starts
+ * cluster membership and the front ends immediately, so that the node can report why it is not
+ * ready. It starts the data plane once the node has a ring.
  */
 public final class Node extends AbstractBehavior<Node.Command> {
+  private static final Logger LOG = LoggerFactory.getLogger(Node.class);
   private static final Duration FRONT_END_STOP_TIMEOUT = Duration.ofSeconds(4);
   private static final Duration DATA_PLANE_STOP_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration GOODBYE_TIMEOUT = Duration.ofSeconds(1);
@@ -60,7 +66,7 @@ public final class Node extends AbstractBehavior<Node.Command> {
   /**
    * Stops the front ends and then the data plane. The guardian actor responds within eight seconds.
    */
-  record Stop(ActorRef<Done> replyTo) implements Command {}
+  public record Stop(ActorRef<Done> replyTo) implements Command {}
 
   private record ReadinessChanged(Readiness readiness) implements Command {}
 
@@ -81,6 +87,8 @@ public final class Node extends AbstractBehavior<Node.Command> {
   record Wiring(
       Settings settings,
       DataDirectory directory,
+      NodeClock clock,
+      RandomGenerator random,
       JoinTimeouts times,
       RestartHistory history,
       Part front,
@@ -88,6 +96,7 @@ public final class Node extends AbstractBehavior<Node.Command> {
       Consumer<ExitReason> end,
       Consumer<NodeContext> made) {}
 
+  private final ActorSystem<?> system;
   private final Wiring wiring;
   private final NodeContext node;
   private volatile Readiness readiness = Readiness.not("starting");
@@ -98,19 +107,23 @@ public final class Node extends AbstractBehavior<Node.Command> {
   /**
    * Returns the guardian's behavior.
    *
-   * @param self creates this node's identity; it is called after the actor system has bound its
-   *     port
+   * @param gossip is called after the actor system has bound its port
    */
-  static Behavior<Command> create(Wiring wiring, Function<ActorSystem<?>, LocalNode> self) {
-    return Behaviors.setup(context -> new Node(context, wiring, self.apply(context.getSystem())));
+  static Behavior<Command> create(
+      Wiring wiring, MemberRoles roles, Function<ActorSystem<?>, Gossip> gossip) {
+    return Behaviors.setup(
+        context -> new Node(context, wiring, roles, gossip.apply(context.getSystem())));
   }
 
-  private Node(ActorContext<Command> context, Wiring wiring, LocalNode self) {
+  private Node(ActorContext<Command> context, Wiring wiring, MemberRoles roles, Gossip gossip) {
     super(context);
     context.setLoggerName(Node.class);
+    this.system = context.getSystem();
     this.wiring = wiring;
     DataDirectory directory = wiring.directory();
-    StuckConnections.giveUp(context.getSystem());
+    LocalNode self =
+        new LocalNode(
+            roles, Lifecycle.compatibility(wiring.settings()), gossip.address(), gossip.uid());
     ViewBoard board =
         new ViewBoard(
             new ClusterView(
@@ -126,6 +139,8 @@ public final class Node extends AbstractBehavior<Node.Command> {
             Membership.create(
                 new Membership.Setup(
                     self,
+                    gossip,
+                    wiring.clock(),
                     wiring.settings().cluster(),
                     wiring.times(),
                     wiring.history(),
@@ -136,13 +151,21 @@ public final class Node extends AbstractBehavior<Node.Command> {
             Membership.NAME);
     ActorRef<RingKeeper.Command> keeper =
         context.spawn(
-            RingKeeper.create(self.node(), directory, membership),
+            RingKeeper.create(self.node(), directory, gossip.replicator(), membership),
             "ring-keeper",
             DispatcherSelector.blocking());
     ActorRef<RingBootstrap.Command> bootstrap =
         context.spawn(
             RingBootstrap.create(
-                self, Founders.of(wiring.settings().cluster()), directory, membership, keeper),
+                new RingBootstrap.Setup(
+                    self,
+                    Founders.of(wiring.settings().cluster()),
+                    gossip,
+                    wiring.clock(),
+                    wiring.random(),
+                    directory,
+                    membership,
+                    keeper)),
             RingBootstrap.NAME,
             DispatcherSelector.blocking());
     BucketSnapshot snapshot = new BucketSnapshot();
@@ -151,6 +174,7 @@ public final class Node extends AbstractBehavior<Node.Command> {
         context.spawn(
             SettingsKeeper.create(
                 directory,
+                gossip.replicator(),
                 (scope, values) -> {
                   if (scope.equals(SettingsTable.NODES)) {
                     runtimeSettings.publish(values);
@@ -158,7 +182,7 @@ public final class Node extends AbstractBehavior<Node.Command> {
                     snapshot.publish(scope, values);
                   }
                 },
-                Clock.systemUTC(),
+                () -> Instant.ofEpochMilli(wiring.clock().ownMillis()),
                 wiring.settings().clock().maxSkew()),
             "settings-keeper",
             DispatcherSelector.blocking());
@@ -268,11 +292,12 @@ public final class Node extends AbstractBehavior<Node.Command> {
   }
 
   private CompletionStage<Done> goodbye() {
-    return AskPattern.ask(
-        node.membership(),
-        Membership.AnnounceShutdown::new,
-        GOODBYE_TIMEOUT.multipliedBy(2),
-        getContext().getSystem().scheduler());
+    return Stages.direct(
+        AskPattern.<Membership.Command, Done>ask(
+            node.membership(),
+            Membership.AnnounceShutdown::new,
+            GOODBYE_TIMEOUT.multipliedBy(2),
+            system.scheduler()));
   }
 
   /**
@@ -280,16 +305,18 @@ public final class Node extends AbstractBehavior<Node.Command> {
    * the shutdown continues.
    */
   private CompletionStage<Done> bounded(CompletionStage<Done> stage, Duration limit, String what) {
-    Logger log = getContext().getLog();
-    return stage
-        .toCompletableFuture()
-        .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
-        .exceptionally(
-            failure -> {
-              log.warn(
-                  "The {} did not finish cleanly during shutdown: {}", what, failure.toString());
-              return Done.getInstance();
-            });
+    CompletableFuture<Done> step = stage.toCompletableFuture();
+    system
+        .scheduler()
+        .scheduleOnce(
+            limit,
+            () -> step.completeExceptionally(new TimeoutException()),
+            system.executionContext());
+    return step.exceptionally(
+        failure -> {
+          LOG.warn("The {} did not finish cleanly during shutdown: {}", what, failure.toString());
+          return Done.getInstance();
+        });
   }
 
   private void become(Readiness next) {

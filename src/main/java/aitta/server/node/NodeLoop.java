@@ -1,29 +1,23 @@
 package aitta.server.node;
 
-import aitta.core.codec.FeatureLevel;
-import aitta.core.model.NodeId;
-import aitta.core.ring.Ring;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.membership.AddressForwarder;
-import aitta.server.cluster.membership.directory.ConfigCompatibility;
+import aitta.server.cluster.membership.PekkoGossip;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.directory.MemberRoles;
 import aitta.server.cluster.membership.join.JoinTimeouts;
 import aitta.server.cluster.membership.view.Addresses;
 import aitta.server.cluster.membership.view.ExitReason;
-import aitta.server.cluster.membership.view.Founders;
-import aitta.server.cluster.membership.view.LocalNode;
-import aitta.server.cluster.membership.view.RestartHistory;
 import aitta.server.persistence.state.table.StorageException;
+import aitta.server.support.clock.NodeClock;
 import aitta.server.support.config.InvalidSettingException;
 import aitta.server.support.config.Settings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigRenderOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -36,8 +30,8 @@ import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.setup.Setup;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
-import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.remote.RemoteTransportException;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
@@ -79,14 +73,13 @@ public final class NodeLoop {
   private final Settings settings;
   private final DataDirectory directory;
   private final Parts parts;
-  private final JoinTimeouts times;
+  private final Lifecycle lifecycle;
   private final CompletableFuture<ExitReason> stopRequested = new CompletableFuture<>();
   private final CompletableFuture<Void> finished = new CompletableFuture<>();
   private volatile Optional<NodeContext> context = Optional.empty();
   private volatile int port;
   private volatile boolean crashed;
   private boolean isFirst = true;
-  private RestartHistory history = RestartHistory.now();
 
   /**
    * Creates a loop that does nothing until {@link #run} is called.
@@ -97,7 +90,8 @@ public final class NodeLoop {
     this.settings = settings;
     this.directory = directory;
     this.parts = parts;
-    this.times = times;
+    NodeClock clock = NodeClock.system(settings.clock().maxSkew());
+    this.lifecycle = new Lifecycle(settings, directory, clock, new SecureRandom(), times);
     this.port = settings.cluster().port();
   }
 
@@ -132,25 +126,17 @@ public final class NodeLoop {
    */
   public ExitReason.Exit run() {
     try {
-      if (directory.hasLeft()) {
-        return alreadyLeft();
+      Optional<ExitReason.Exit> refusal = lifecycle.begin();
+      if (refusal.isPresent()) {
+        return refusal.get();
       }
-      Optional<String> secondCluster = directory.secondCluster();
-      if (secondCluster.isPresent()) {
-        return inSecondCluster(secondCluster.get());
-      }
-      requireReadableMetadata();
-      requireMatchingRing();
-      orphanIfRemoved(false);
       ExitReason reason = runActorSystem(List.of(port));
       int shortRuns = 0;
       while (reason instanceof ExitReason.Restart restart && !stopRequested.isDone()) {
         LOG.warn("Restarting the actor system: {}", restart.reason());
         long startedNanos = System.nanoTime();
-        history = history.after(restart);
         pause();
-        orphanIfRemoved(restart.asNew());
-        reason = runActorSystem(portsAfter(restart));
+        reason = runActorSystem(lifecycle.restart(restart, port));
         boolean isShort = System.nanoTime() - startedNanos < SHORT_RUN.toNanos();
         shortRuns = isShort ? shortRuns + 1 : 0;
         if (shortRuns > MAX_SHORT_RUNS) {
@@ -162,45 +148,12 @@ public final class NodeLoop {
                       + reason.reason());
         }
       }
-      if (reason.equals(ExitReason.left())) {
-        directory.markLeft();
-      }
-      if (reason instanceof ExitReason.SecondCluster) {
-        directory.markSecondCluster(reason.reason());
-        return inSecondCluster(reason.reason());
-      }
-      return reason instanceof ExitReason.Exit exit ? exit : (ExitReason.Exit) stopRequested.join();
+      return lifecycle.end(reason instanceof ExitReason.Restart ? stopRequested.join() : reason);
     } catch (IOException | UncheckedIOException | StorageException e) {
       return new ExitReason.Exit(1, "cannot use the data directory: " + e.getMessage());
     } finally {
       finished.complete(null);
     }
-  }
-
-  /**
-   * Returns the result of starting a node that has left its cluster. Kubernetes restarts every
-   * container that exits, and systemd starts an enabled unit at each boot. Neither must undo the
-   * operator's decision. The exit code is 0, so that other supervisors do not retry.
-   */
-  private ExitReason.Exit alreadyLeft() {
-    return new ExitReason.Exit(
-        0,
-        "it has left the cluster and does not rejoin by itself. To add it as a new node, delete the"
-            + " file "
-            + directory.path().resolve(DataDirectory.LEFT)
-            + " and start it again");
-  }
-
-  /**
-   * Returns the result of running a node that another cluster counts as a member. The finding is
-   * stored, because a supervisor would otherwise restart the node and let it serve again.
-   */
-  private ExitReason.Exit inSecondCluster(String explanation) {
-    return new ExitReason.Exit(
-        1,
-        explanation
-            + ". To keep this node's data instead, stop the other cluster for good and delete the file "
-            + directory.path().resolve(DataDirectory.SECOND_CLUSTER));
   }
 
   /**
@@ -227,60 +180,6 @@ public final class NodeLoop {
     }
   }
 
-  /**
-   * Reads the metadata files that cannot be recreated, so that corruption is reported before
-   * anything starts.
-   */
-  private void requireReadableMetadata() throws IOException {
-    directory.claims();
-    directory.secrets();
-    directory.settings();
-  }
-
-  private void requireMatchingRing() throws IOException {
-    Optional<Ring> ring = directory.ring();
-    if (ring.isPresent()) {
-      ConfigCompatibility kept =
-          ConfigCompatibility.of(
-              settings.cluster().name(), ring.get().ranges(), ring.get().replicas());
-      List<String> mismatches = kept.refusals(compat());
-      if (!mismatches.isEmpty()) {
-        throw new IOException(
-            "the data in "
-                + directory.path()
-                + " was created with different settings: "
-                + String.join("; ", mismatches));
-      }
-    }
-  }
-
-  /**
-   * If this node was removed from the ring, moves its data aside so that it rejoins as a new node.
-   * Its old replicas lack the writes that followed the removal.
-   */
-  private void orphanIfRemoved(boolean known) throws IOException {
-    NodeId self = settings.node().id();
-    if (known || directory.ring().filter(ring -> ring.isRemoved(self)).isPresent()) {
-      Path kept = directory.orphan(Instant.now());
-      LOG.warn(
-          "Node {} was removed from its ring and rejoins as a new node; its old data is kept in {}",
-          self,
-          kept);
-    }
-  }
-
-  private ConfigCompatibility compat() {
-    return ConfigCompatibility.of(
-        settings.cluster().name(), settings.ring().ranges(), settings.ring().replicas());
-  }
-
-  private List<Integer> portsAfter(ExitReason.Restart restart) {
-    int configured = settings.cluster().port();
-    return restart.port() == ExitReason.Port.SAME
-        ? List.of(port)
-        : Ports.fallback(configured, port, settings.cluster().fallbackPorts());
-  }
-
   /** Waits before a restart, because an immediate restart would often fail for the same reason. */
   private void pause() {
     await(stopRequested, PAUSE);
@@ -300,30 +199,17 @@ public final class NodeLoop {
 
   private ExitReason runActorSystem(List<Integer> ports, Part front, Part dataPlane)
       throws IOException {
-    MemberRoles roles =
-        new MemberRoles(
-            settings.node().id(),
-            settings.node().zone(),
-            settings.node().weight(),
-            settings.httpAddress(),
-            directory.nextStart(),
-            directory.ring().map(Ring::id).orElse(""),
-            directory.id(),
-            FeatureLevel.NEWEST.number(),
-            settings.cluster().port(),
-            Founders.of(settings.cluster()).isOnly(settings.cluster().address()));
+    MemberRoles roles = lifecycle.nextRoles();
     CompletableFuture<ExitReason> exitRequested = new CompletableFuture<>();
-    Node.Wiring wiring =
-        new Node.Wiring(
-            settings,
-            directory,
-            times,
-            history,
+    Behavior<Node.Command> guardian =
+        lifecycle.guardian(
+            roles,
+            PekkoGossip::new,
             front,
             dataPlane,
             exitRequested::complete,
             made -> context = Optional.of(made));
-    ActorSystem<Node.Command> system = open(wiring, roles, ports);
+    ActorSystem<Node.Command> system = open(guardian, dataPlane, roles, ports);
     port = Addresses.of(Cluster.get(system).selfMember().address()).port();
     onRefusal(system, exitRequested);
     Optional<ActorSystem<Void>> forwarder =
@@ -383,7 +269,8 @@ public final class NodeLoop {
     }
   }
 
-  private ActorSystem<Node.Command> open(Node.Wiring wiring, MemberRoles roles, List<Integer> ports)
+  private ActorSystem<Node.Command> open(
+      Behavior<Node.Command> guardian, Part dataPlane, MemberRoles roles, List<Integer> ports)
       throws IOException {
     // After a restart, the previous actor system may hold the port briefly, so binding is retried.
     // On the first start, a busy port belongs to another process and is reported immediately.
@@ -394,10 +281,7 @@ public final class NodeLoop {
       failure = null;
       for (int candidate : ports) {
         try {
-          return ActorSystem.create(
-              Node.create(wiring, system -> self(system, roles)),
-              Addresses.SYSTEM,
-              setup(wiring.dataPlane(), roles, candidate));
+          return ActorSystem.create(guardian, Addresses.SYSTEM, setup(dataPlane, roles, candidate));
         } catch (Exception e) { // Pekko also throws checked exceptions that it does not declare.
           if (!(e instanceof RemoteTransportException) && !settings.pekko().isEmpty()) {
             throw invalidPekkoSettings(e);
@@ -439,11 +323,6 @@ public final class NodeLoop {
         .peers()
         .map(peers -> setup.withSetup(SSLEngineProviderSetup.create(system -> peers)))
         .orElse(setup);
-  }
-
-  private LocalNode self(ActorSystem<?> system, MemberRoles roles) {
-    UniqueAddress unique = Cluster.get(system).selfMember().uniqueAddress();
-    return new LocalNode(roles, compat(), Addresses.of(unique.address()), unique.longUid());
   }
 
   /**

@@ -38,8 +38,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.Cancellable;
@@ -261,7 +259,7 @@ final class NodeStorage implements EngineDisk {
       Optional<KeptLostLogs> recorded = directory.lostLogs();
       Set<Integer> lost = new HashSet<>(tables.droppedLogs());
       if (isSuspect() || !directory.isTrusted() && recorded.isEmpty()) {
-        lost.addAll(ownedRanges(owners));
+        lost.addAll(EngineDisk.votingRanges(owners));
       }
       // Each data loss gets a random id. A counter could repeat an id, because in a copied
       // directory the tables may be newer than the file that would store the counter.
@@ -276,15 +274,6 @@ final class NodeStorage implements EngineDisk {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  private static Set<Integer> ownedRanges(Owners owners) {
-    return IntStream.range(0, owners.ranges())
-        .filter(
-            range ->
-                owners.owns(range) || owners.replicaSet(range).before().contains(owners.self()))
-        .boxed()
-        .collect(Collectors.toSet());
   }
 
   private void keepLostLogs(Set<Integer> ranges, long loss) {

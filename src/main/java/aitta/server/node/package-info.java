@@ -8,9 +8,11 @@
  * actor. The guardian starts {@code FrontEnds} immediately, and {@code DataPlane} once the node has
  * a ring.
  *
- * <p>The constructor of {@code DataWiring} shows how the components are connected. {@code
- * EventualWiring} and {@code StrongWiring} create the replicas of eventually and strongly
- * consistent buckets, and {@code RepairWiring} creates the background work.
+ * <p>The simulation assembles its nodes with the same classes as production. {@code Lifecycle}
+ * decides what happens between actor systems and creates the guardian. {@code EngineWiring} creates
+ * both storage engines from an {@code EngineSetup}: {@code EventualWiring} and {@code StrongWiring}
+ * create the replicas, and {@code RepairWiring} creates the background work. {@code DataWiring}
+ * gives the engines RocksDB and Artery, and adds the services that are built on them.
  *
  * <p>Invariants:
  *

@@ -8,7 +8,6 @@ import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.cluster.membership.view.Peer;
 import aitta.server.cluster.membership.view.Readiness;
 import aitta.server.support.config.Settings;
-import aitta.server.support.security.Credentials;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -29,8 +28,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
- * A node that runs on a thread of the test process, with short timeouts. It has no data plane
- * unless {@link #withData} supplies one.
+ * Controls a {@link NodeThread} with short timeouts across restarts. It has no data plane unless
+ * {@link #withData} supplies one.
  */
 public final class InProcessNode implements AutoCloseable {
   private static final String PEKKO =
@@ -52,7 +51,7 @@ public final class InProcessNode implements AutoCloseable {
 
   private final Map<String, String> environment = new HashMap<>();
   private final Path home;
-  private BiFunction<Settings, DataDirectory, Part> dataPlane = (settings, directory) -> NOTHING;
+  private BiFunction<Settings, DataDirectory, Part> dataPlane = (settings, directory) -> Part.NONE;
   private String config = PEKKO;
   private long seedWaitMillis = 500;
   private NodeLoop loop;
@@ -94,35 +93,17 @@ public final class InProcessNode implements AutoCloseable {
     Settings settings = settings();
     JoinTimeouts times =
         new JoinTimeouts(100, 1500, seedWaitMillis, 1500, 500, 4000, 5000, 2000, 20_000, 500);
-    exit = new CompletableFuture<>();
-    CompletableFuture<NodeLoop> made = new CompletableFuture<>();
-    Thread thread =
-        new Thread(
-            () -> {
-              ExitReason.Exit ended;
-              try (Credentials credentials = Credentials.open(settings.security());
-                  DataDirectory directory =
-                      DataDirectory.open(
-                          settings.node().dataDir(),
-                          settings.node().id(),
-                          settings.cluster().name())) {
-                NodeLoop one =
-                    new NodeLoop(
-                        settings,
-                        directory,
-                        new Parts((s, d) -> new SystemKept(), dataPlane, credentials.peers()),
-                        times);
-                made.complete(one);
-                ended = one.run();
-              } catch (IOException | RuntimeException e) {
-                made.completeExceptionally(e);
-                ended = new ExitReason.Exit(1, String.valueOf(e.getMessage()));
-              }
-              exit.complete(ended); // The data directory is unlocked at this point.
-            },
-            "node-" + settings.node().id());
-    thread.start();
-    loop = made.join();
+    try {
+      NodeThread thread =
+          new NodeThread(
+              settings,
+              credentials -> new Parts((s, d) -> new SystemKept(), dataPlane, credentials.peers()),
+              times);
+      loop = thread.loop();
+      exit = thread.exit();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
     return this;
   }
 
@@ -234,11 +215,11 @@ public final class InProcessNode implements AutoCloseable {
     return environment.get("AITTA_NODE_ID");
   }
 
-  static final Part NOTHING = new Nothing();
-
-  private static class Nothing implements Part {
+  /** Takes the place of the front ends, to find out the node's actor system. */
+  private final class SystemKept implements Part {
     @Override
     public CompletionStage<Done> start(ActorContext<?> guardian, NodeContext context) {
+      system = guardian.getSystem();
       return CompletableFuture.completedStage(Done.getInstance());
     }
 
@@ -249,13 +230,5 @@ public final class InProcessNode implements AutoCloseable {
 
     @Override
     public void close() {}
-  }
-
-  private final class SystemKept extends Nothing {
-    @Override
-    public CompletionStage<Done> start(ActorContext<?> guardian, NodeContext context) {
-      system = guardian.getSystem();
-      return super.start(guardian, context);
-    }
   }
 }

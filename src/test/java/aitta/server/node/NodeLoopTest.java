@@ -33,9 +33,7 @@ class NodeLoopTest {
     try (DataDirectory directory =
         DataDirectory.open(
             settings.node().dataDir(), settings.node().id(), settings.cluster().name())) {
-      Parts parts =
-          new Parts(
-              (s, d) -> InProcessNode.NOTHING, (s, d) -> InProcessNode.NOTHING, Optional.empty());
+      Parts parts = new Parts((s, d) -> Part.NONE, (s, d) -> Part.NONE, Optional.empty());
       NodeLoop loop =
           new NodeLoop(settings, directory, parts, JoinTimeouts.of(Duration.ofSeconds(1)));
       // Request the stop in advance. Otherwise the loop would run forever if it wrongly accepted

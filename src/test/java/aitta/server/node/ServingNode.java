@@ -4,10 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.cluster.FreeTestPorts;
 import aitta.server.cluster.NodeContext;
-import aitta.server.cluster.membership.directory.DataDirectory;
-import aitta.server.cluster.membership.join.JoinTimeouts;
 import aitta.server.support.config.Settings;
-import aitta.server.support.security.Credentials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,10 +21,8 @@ public final class ServingNode implements AutoCloseable {
   public final int redisPort = FreeTestPorts.free();
   public final int redisClusterPort = FreeTestPorts.free();
   public final Path backups;
-  private final Credentials credentials;
-  private final DataDirectory directory;
+  private final NodeThread thread;
   private final NodeLoop loop;
-  private final Thread thread;
 
   /** Starts the node, and waits until it is ready. */
   public ServingNode(Path home) throws IOException {
@@ -53,14 +48,8 @@ public final class ServingNode implements AutoCloseable {
                 "periodic",
                 "AITTA_RANGES",
                 "16"));
-    credentials = Credentials.open(settings.security());
-    directory =
-        DataDirectory.open(
-            settings.node().dataDir(), settings.node().id(), settings.cluster().name());
-    JoinTimeouts times = JoinTimeouts.of(settings.cluster().joinTimeout());
-    loop = new NodeLoop(settings, directory, Parts.all(credentials), times);
-    thread = new Thread(loop::run, "serving-node");
-    thread.start();
+    thread = new NodeThread(settings);
+    loop = thread.loop();
     await("the node is ready")
         .atMost(TIMEOUT)
         .until(() -> loop.context().filter(node -> node.readiness().get().ready()).isPresent());
@@ -77,8 +66,6 @@ public final class ServingNode implements AutoCloseable {
   @Override
   public void close() throws IOException {
     loop.stop("end of test");
-    await("the node has stopped").atMost(TIMEOUT).until(() -> !thread.isAlive());
-    directory.close();
-    credentials.close();
+    await("the node has stopped").atMost(TIMEOUT).until(thread.exit()::isDone);
   }
 }

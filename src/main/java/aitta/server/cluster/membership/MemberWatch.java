@@ -1,14 +1,12 @@
 package aitta.server.cluster.membership;
 
+import aitta.server.cluster.membership.view.Gossip;
 import aitta.server.cluster.membership.view.LocalNode;
 import aitta.server.cluster.membership.view.MemberDirectory;
 import aitta.server.cluster.membership.view.MemberStage;
 import aitta.server.cluster.membership.view.ObservedMember;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.cluster.typed.Cluster;
 
 /**
  * Tracks the members of this node's cluster. Not thread-safe; only the membership actor uses it.
@@ -20,9 +18,7 @@ final class MemberWatch {
    */
   private static final int REQUIRED_OBSERVATIONS = 3;
 
-  private final Cluster cluster;
-  private final MemberReader reader;
-  private final ProcessWatch processes;
+  private final Gossip gossip;
   private final LocalNode self;
   private List<ObservedMember> observedMembers = List.of();
   private MemberDirectory directory = MemberDirectory.of(List.of());
@@ -30,10 +26,8 @@ final class MemberWatch {
   private boolean isMember;
   private int conflictObservations;
 
-  MemberWatch(ActorSystem<?> system, ProcessWatch processes, LocalNode self) {
-    this.processes = processes;
-    this.cluster = Cluster.get(system);
-    this.reader = new MemberReader(org.apache.pekko.cluster.Cluster.get(system).failureDetector());
+  MemberWatch(Gossip gossip, LocalNode self) {
+    this.gossip = gossip;
     this.self = self;
   }
 
@@ -41,7 +35,7 @@ final class MemberWatch {
    * Reads the members from Pekko's cluster state again, and returns whether anything has changed.
    */
   boolean refresh() {
-    List<ObservedMember> now = markExitedUnreachable(reader.read(cluster.state()));
+    List<ObservedMember> now = gossip.members();
     isMember = now.stream().anyMatch(member -> isSelf(member) && !member.status().isOver());
     hasBeenMember |= isMember;
     boolean changed = !now.equals(observedMembers);
@@ -50,21 +44,6 @@ final class MemberWatch {
     ObservedMember holder = directory.current().get(self.node());
     conflictObservations = holder != null && !isSelf(holder) ? conflictObservations + 1 : 0;
     return changed;
-  }
-
-  /**
-   * Marks members whose process has exited as unreachable, without waiting for the failure
-   * detector.
-   */
-  private List<ObservedMember> markExitedUnreachable(List<ObservedMember> members) {
-    processes.watch(
-        members.stream()
-            .filter(member -> member.reachable() && !isSelf(member))
-            .map(ObservedMember::at)
-            .collect(Collectors.toSet()));
-    return members.stream()
-        .map(member -> processes.hasExited(member.at()) ? member.ended() : member)
-        .toList();
   }
 
   boolean isSelf(ObservedMember member) {
@@ -85,7 +64,7 @@ final class MemberWatch {
 
   /** Returns whether this actor system has permanently lost its cluster membership. */
   boolean isGone() {
-    return hasBeenMember && !isMember || cluster.isTerminated();
+    return hasBeenMember && !isMember || gossip.isTerminated();
   }
 
   Optional<MemberStage> ownStatus() {

@@ -8,10 +8,10 @@ import aitta.server.cluster.membership.join.JoinPlan;
 import aitta.server.cluster.membership.join.JoinTimeouts;
 import aitta.server.cluster.membership.join.Joiner;
 import aitta.server.cluster.membership.join.SplitDetector;
-import aitta.server.cluster.membership.view.Addresses;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.cluster.membership.view.Founders;
+import aitta.server.cluster.membership.view.Gossip;
 import aitta.server.cluster.membership.view.LocalNode;
 import aitta.server.cluster.membership.view.MemberDirectory;
 import aitta.server.cluster.membership.view.NodeStatus;
@@ -21,6 +21,7 @@ import aitta.server.cluster.membership.view.RemoteMessage;
 import aitta.server.cluster.membership.view.RestartHistory;
 import aitta.server.cluster.membership.view.RingState;
 import aitta.server.cluster.membership.view.ViewBoard;
+import aitta.server.support.clock.NodeClock;
 import aitta.server.support.config.ClusterSettings;
 import aitta.server.support.config.HostPort;
 import java.io.IOException;
@@ -35,15 +36,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.apache.pekko.cluster.ClusterEvent.ClusterDomainEvent;
-import org.apache.pekko.cluster.typed.Cluster;
-import org.apache.pekko.cluster.typed.Down;
-import org.apache.pekko.cluster.typed.Subscribe;
-import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
 
 /**
  * Joins this node to its cluster, maintains its membership, and publishes the {@link ClusterView}.
@@ -102,22 +97,17 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
    */
   public record AnnounceShutdown(ActorRef<Done> replyTo) implements Command {}
 
-  private record ClusterChanged(ClusterDomainEvent event) implements Command {}
+  private enum MembersChanged implements Command {
+    INSTANCE
+  }
 
   private enum Tick implements Command {
     INSTANCE
   }
 
-  /**
-   * Reports that a member's process has exited, or that a process reported as exited is running.
-   */
-  private enum ProcessChanged implements Command {
-    INSTANCE
-  }
-
   private final Setup setup;
   private final LocalNode self;
-  private final Cluster cluster;
+  private final Gossip gossip;
   private final MemberWatch watch;
   private final PeerDirectory knownPeers;
   private final ViewPublisher views;
@@ -143,6 +133,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
    */
   public record Setup(
       LocalNode self,
+      Gossip gossip,
+      NodeClock clock,
       ClusterSettings settings,
       JoinTimeouts times,
       RestartHistory history,
@@ -165,11 +157,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     DataDirectory data = setup.data();
     this.setup = setup;
     this.self = setup.self();
-    this.cluster = Cluster.get(context.getSystem());
-    ActorRef<Command> me = context.getSelf();
-    ProcessWatch processes =
-        new ProcessWatch(context.getSystem(), () -> me.tell(ProcessChanged.INSTANCE));
-    this.watch = new MemberWatch(context.getSystem(), processes, self);
+    this.gossip = setup.gossip();
+    this.watch = new MemberWatch(gossip, self);
     DirectoryClaims claims = data.claims();
     FeatureLevel level = data.level();
     this.state = data.ring().map(ring -> new RingState(ring, claims, level));
@@ -177,8 +166,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     this.knownPeers = new PeerDirectory(self.node(), data.peers());
     this.views = new ViewPublisher(self, data, setup.board(), knownPeers);
     this.split = new SplitDetector(self.node(), settings.seeds());
-    this.probes = new PeerProbes(context.getSystem(), self, times, settings.seeds(), knownPeers);
-    this.joiner = new Joiner(cluster, self.at(), context.getLog(), nowMillis());
+    this.probes = new PeerProbes(gossip, self, times, settings.seeds(), knownPeers);
+    this.joiner = new Joiner(gossip, self.at(), context.getLog(), nowMillis());
     this.plan = JoinPlan.of(self, settings, state, claims, times);
     this.founders = Founders.of(settings);
     if (self.roles().foundsAlone() && RingState.membersOf(state).size() > 1) {
@@ -188,34 +177,18 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
               "This node would create a second cluster if it lost its disk; restart it with"
                   + " AITTA_INITIAL_NODES=0");
     }
-    subscribe();
+    gossip.subscribe(
+        context, MembersChanged.INSTANCE, reason -> new Terminate(ExitReason.restart(reason)));
     timers.startTimerWithFixedDelay(
         Tick.INSTANCE, Duration.ZERO, Duration.ofMillis(times.probeEvery()));
     publish();
-  }
-
-  private void subscribe() {
-    ActorRef<ClusterDomainEvent> events =
-        getContext().messageAdapter(ClusterDomainEvent.class, ClusterChanged::new);
-    cluster.subscriptions().tell(Subscribe.create(events, ClusterDomainEvent.class));
-    ActorRef<ThisActorSystemQuarantinedEvent> quarantined =
-        getContext()
-            .messageAdapter(
-                ThisActorSystemQuarantinedEvent.class,
-                event -> new Terminate(ExitReason.restart(event.toString())));
-    getContext()
-        .getSystem()
-        .classicSystem()
-        .eventStream()
-        .subscribe(Adapter.toClassic(quarantined), ThisActorSystemQuarantinedEvent.class);
   }
 
   @Override
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessageEquals(Tick.INSTANCE, this::onTick)
-        .onMessage(ClusterChanged.class, message -> onChanged())
-        .onMessageEquals(ProcessChanged.INSTANCE, this::onChanged)
+        .onMessageEquals(MembersChanged.INSTANCE, this::onChanged)
         .onMessage(RelayedChanged.class, this::onRelayedChanged)
         .onMessage(Probe.class, this::onProbe)
         .onMessage(StatusResponse.class, this::onStatusResponse)
@@ -345,7 +318,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
       getContext()
           .getLog()
           .info("Node {} no longer runs at {}; downing that member", over.node(), over.at());
-      cluster.manager().tell(new Down(Addresses.toPekko(over.at())));
+      gossip.down(over.at());
     }
   }
 
@@ -440,11 +413,11 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   }
 
   private Behavior<Command> onSayGoodbye(AnnounceShutdown message) {
-    if (!watch.hasBeenMember() || cluster.isTerminated()) {
+    if (!watch.hasBeenMember() || gossip.isTerminated()) {
       message.replyTo().tell(Done.getInstance());
     } else {
       goodbye = Optional.of(message.replyTo());
-      cluster.manager().tell(new Down(cluster.selfMember().address()));
+      gossip.down(self.at());
     }
     return this;
   }
@@ -456,7 +429,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     }
   }
 
-  private static long nowMillis() {
-    return System.nanoTime() / 1_000_000;
+  private long nowMillis() {
+    return setup.clock().nanos() / 1_000_000;
   }
 }

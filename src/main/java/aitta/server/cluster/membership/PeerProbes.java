@@ -2,7 +2,7 @@ package aitta.server.cluster.membership;
 
 import aitta.core.model.NodeId;
 import aitta.server.cluster.membership.join.JoinTimeouts;
-import aitta.server.cluster.membership.view.Addresses;
+import aitta.server.cluster.membership.view.Gossip;
 import aitta.server.cluster.membership.view.LocalNode;
 import aitta.server.cluster.membership.view.MemberDirectory;
 import aitta.server.cluster.membership.view.NodeStatus;
@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.pekko.actor.typed.ActorSystem;
 
 /** Sends status probes to peers and keeps their recent responses. Not thread-safe. */
 final class PeerProbes {
@@ -28,7 +27,7 @@ final class PeerProbes {
   /** The maximum number of addresses learned from incoming probes. The oldest is dropped first. */
   private static final int MAX_DISCOVERED = 64;
 
-  private final ActorSystem<?> system;
+  private final Gossip gossip;
   private final LocalNode self;
   private final JoinTimeouts times;
   private final List<HostPort> seeds;
@@ -42,12 +41,12 @@ final class PeerProbes {
   private record ReceivedAnswer(NodeStatus status, long atMillis) {}
 
   PeerProbes(
-      ActorSystem<?> system,
+      Gossip gossip,
       LocalNode self,
       JoinTimeouts times,
       List<HostPort> seeds,
       PeerDirectory knownPeers) {
-    this.system = system;
+    this.gossip = gossip;
     this.self = self;
     this.times = times;
     this.seeds = seeds;
@@ -126,7 +125,7 @@ final class PeerProbes {
   }
 
   private void send(HostPort at, RemoteMessage message) {
-    Addresses.tell(system, at, Membership.NAME, message);
+    gossip.send(at, Membership.NAME, message);
   }
 
   /**

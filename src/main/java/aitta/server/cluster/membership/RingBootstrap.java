@@ -6,13 +6,14 @@ import aitta.core.ring.RingMember;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.directory.DirectoryClaims;
 import aitta.server.cluster.membership.directory.RingVote;
-import aitta.server.cluster.membership.view.Addresses;
 import aitta.server.cluster.membership.view.Founders;
+import aitta.server.cluster.membership.view.Gossip;
 import aitta.server.cluster.membership.view.LocalNode;
 import aitta.server.cluster.membership.view.MemberDirectory;
 import aitta.server.cluster.membership.view.ObservedMember;
 import aitta.server.cluster.membership.view.RemoteMessage;
 import aitta.server.cluster.membership.view.RingState;
+import aitta.server.support.clock.NodeClock;
 import aitta.server.support.config.HostPort;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -103,6 +105,7 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
     INSTANCE
   }
 
+  private final Setup setup;
   private final LocalNode self;
   private final Founders founders;
   private final DataDirectory directory;
@@ -120,36 +123,36 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
   private boolean settled;
   private int ticksWithRing;
 
-  public static Behavior<Command> create(
+  /**
+   * The dependencies of the bootstrap actor.
+   *
+   * @param random draws the id and the signing secret of a new ring, so it must be secure
+   */
+  public record Setup(
       LocalNode self,
       Founders founders,
+      Gossip gossip,
+      NodeClock clock,
+      RandomGenerator random,
       DataDirectory directory,
       ActorRef<Membership.Command> membership,
-      ActorRef<RingKeeper.Command> keeper) {
+      ActorRef<RingKeeper.Command> keeper) {}
+
+  public static Behavior<Command> create(Setup setup) {
     return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers ->
-                    new RingBootstrap(
-                        context, timers, self, founders, directory, membership, keeper)));
+        context -> Behaviors.withTimers(timers -> new RingBootstrap(context, timers, setup)));
   }
 
-  private RingBootstrap(
-      ActorContext<Command> context,
-      TimerScheduler<Command> timers,
-      LocalNode self,
-      Founders founders,
-      DataDirectory directory,
-      ActorRef<Membership.Command> membership,
-      ActorRef<RingKeeper.Command> keeper)
+  private RingBootstrap(ActorContext<Command> context, TimerScheduler<Command> timers, Setup setup)
       throws IOException {
     super(context);
     context.setLoggerName(RingBootstrap.class);
-    this.self = self;
-    this.founders = founders;
-    this.directory = directory;
-    this.membership = membership;
-    this.keeper = keeper;
+    this.setup = setup;
+    this.self = setup.self();
+    this.founders = setup.founders();
+    this.directory = setup.directory();
+    this.membership = setup.membership();
+    this.keeper = setup.keeper();
     this.adopted = context.messageAdapter(RingKeeper.Adopted.class, Adopted::new);
     this.vote = directory.vote();
     this.settled = directory.ring().isPresent();
@@ -253,7 +256,7 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
       return;
     }
     if (proposal == null || !proposal.members().equals(ids) && !proposal.decided()) {
-      proposal = RingProposal.of(present, self.compat());
+      proposal = RingProposal.of(present, self.compat(), setup.clock().ownMillis(), setup.random());
       getContext().getLog().info("Proposing ring {} of {}", proposal.ring().id(), ids);
     }
     for (ObservedMember peer : present) {
@@ -422,7 +425,7 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
     if (to.equals(self.at())) {
       getContext().getSelf().tell(message);
     } else {
-      Addresses.tell(getContext().getSystem(), to, NAME, message);
+      setup.gossip().send(to, NAME, message);
     }
   }
 }

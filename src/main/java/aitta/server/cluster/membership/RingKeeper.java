@@ -10,6 +10,7 @@ import aitta.server.cluster.membership.directory.KnownPeer;
 import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.cluster.membership.view.RingRegistry;
 import aitta.server.cluster.membership.view.RingState;
+import aitta.server.support.concurrent.ReplicatorClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -24,9 +25,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.apache.pekko.cluster.ddata.typed.javadsl.DistributedData;
 import org.apache.pekko.cluster.ddata.typed.javadsl.Replicator;
-import org.apache.pekko.cluster.ddata.typed.javadsl.ReplicatorMessageAdapter;
 import org.slf4j.Logger;
 
 /**
@@ -158,7 +157,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
   private final RingFiles files;
   private final ActorRef<Membership.Command> membership;
   private final TimerScheduler<Command> timers;
-  private final ReplicatorMessageAdapter<Command, RingRegistry> replicator;
+  private final ReplicatorClient<Command, RingRegistry> replicator;
   private final NodeId self;
   private RingState state; // null until this node has a ring
 
@@ -168,11 +167,15 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
   private RingRegistry heard = RingRegistry.EMPTY;
 
   public static Behavior<Command> create(
-      NodeId self, DataDirectory directory, ActorRef<Membership.Command> membership) {
+      NodeId self,
+      DataDirectory directory,
+      ActorRef<Replicator.Command> replicator,
+      ActorRef<Membership.Command> membership) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new RingKeeper(context, timers, self, directory, membership)));
+                timers ->
+                    new RingKeeper(context, timers, self, directory, replicator, membership)));
   }
 
   private RingKeeper(
@@ -180,6 +183,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
       TimerScheduler<Command> timers,
       NodeId self,
       DataDirectory directory,
+      ActorRef<Replicator.Command> distributedData,
       ActorRef<Membership.Command> membership)
       throws IOException {
     super(context);
@@ -189,9 +193,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
     this.membership = membership;
     this.timers = timers;
     this.files = new RingFiles(self, directory);
-    this.replicator =
-        new ReplicatorMessageAdapter<>(
-            context, DistributedData.get(context.getSystem()).replicator(), REPLICATOR_TIMEOUT);
+    this.replicator = new ReplicatorClient<>(context, distributedData, REPLICATOR_TIMEOUT);
     replicator.subscribe(RingRegistry.KEY, Gossiped::new);
     this.state = files.read().orElse(null);
     if (state != null) {

@@ -5,11 +5,11 @@ import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
 import aitta.server.cluster.membership.directory.ConfigCompatibility;
 import aitta.server.cluster.membership.view.ObservedMember;
-import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
@@ -36,15 +36,16 @@ final class RingProposal {
   }
 
   /** Creates a proposal for a ring of these members, with a new ring id and signing secret. */
-  static RingProposal of(List<ObservedMember> present, ConfigCompatibility compat) {
-    SecureRandom random = new SecureRandom();
+  static RingProposal of(
+      List<ObservedMember> present,
+      ConfigCompatibility compat,
+      long nowMillis,
+      RandomGenerator random) {
     byte[] suffix = new byte[8];
     random.nextBytes(suffix);
     // The timestamp prefix makes ring ids sort by age. Correctness depends only on their
     // uniqueness.
-    String id =
-        HexFormat.of().toHexDigits(System.currentTimeMillis(), 12)
-            + HexFormat.of().formatHex(suffix);
+    String id = HexFormat.of().toHexDigits(nowMillis, 12) + HexFormat.of().formatHex(suffix);
     byte[] secret = new byte[SECRET_BYTES];
     random.nextBytes(secret);
     List<RingMember> members =

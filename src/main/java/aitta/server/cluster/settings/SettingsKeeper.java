@@ -3,9 +3,10 @@ package aitta.server.cluster.settings;
 import aitta.core.codec.MalformedException;
 import aitta.core.version.HybridTime;
 import aitta.server.cluster.membership.directory.DataDirectory;
+import aitta.server.support.concurrent.ReplicatorClient;
 import java.io.IOException;
-import java.time.Clock;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -17,9 +18,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.cluster.ddata.Key;
-import org.apache.pekko.cluster.ddata.typed.javadsl.DistributedData;
 import org.apache.pekko.cluster.ddata.typed.javadsl.Replicator;
-import org.apache.pekko.cluster.ddata.typed.javadsl.ReplicatorMessageAdapter;
 import org.apache.pekko.pattern.StatusReply;
 
 /**
@@ -109,10 +108,10 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
 
   private final DataDirectory directory;
   private final Listener listener;
-  private final Clock clock;
+  private final InstantSource clock;
   private final Duration maxSkew;
   private final TimerScheduler<Command> timers;
-  private final ReplicatorMessageAdapter<Command, SettingsTable> replicator;
+  private final ReplicatorClient<Command, SettingsTable> replicator;
   private SettingsTable table;
   private long lastTimestamp;
   private boolean unsaved;
@@ -124,20 +123,26 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
    *     does not advance the actor's hybrid logical clock
    */
   public static Behavior<Command> create(
-      DataDirectory directory, Listener listener, Clock clock, Duration maxSkew) {
+      DataDirectory directory,
+      ActorRef<Replicator.Command> replicator,
+      Listener listener,
+      InstantSource clock,
+      Duration maxSkew) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
-                    new SettingsKeeper(context, timers, directory, listener, clock, maxSkew)));
+                    new SettingsKeeper(
+                        context, timers, directory, replicator, listener, clock, maxSkew)));
   }
 
   private SettingsKeeper(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       DataDirectory directory,
+      ActorRef<Replicator.Command> distributedData,
       Listener listener,
-      Clock clock,
+      InstantSource clock,
       Duration maxSkew)
       throws IOException {
     super(context);
@@ -149,9 +154,9 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
     this.timers = timers;
     this.table = load(directory);
     this.replicator =
-        new ReplicatorMessageAdapter<>(
+        new ReplicatorClient<>(
             context,
-            DistributedData.get(context.getSystem()).replicator(),
+            distributedData,
             Duration.ofMinutes(
                 // A timeout makes the actor fail, so allow enough time for a very slow machine.
                 10));

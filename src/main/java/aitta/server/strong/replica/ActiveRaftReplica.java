@@ -188,7 +188,8 @@ final class ActiveRaftReplica {
             pending,
             cleaning,
             new Host());
-    snapshotSender = new SnapshotSender(table, setup.store());
+    snapshotSender =
+        new SnapshotSender(table, setup.store(), setup.capacity().snapshotChunkBytes());
     snapshotReceiver =
         new SnapshotReceiver(
             range,

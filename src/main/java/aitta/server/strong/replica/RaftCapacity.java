@@ -1,5 +1,6 @@
 package aitta.server.strong.replica;
 
+import aitta.server.strong.table.SnapshotChunk;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,6 +17,7 @@ import java.util.function.BooleanSupplier;
 public final class RaftCapacity {
   private final long maxBytes;
   private final long leastBytes;
+  private final int snapshotChunkBytes;
   private final BooleanSupplier isDiskFull;
   private final Map<Integer, Long> held = new ConcurrentHashMap<>(); // bytes in use, by range
   private final AtomicLong allHeld = new AtomicLong();
@@ -28,6 +30,13 @@ public final class RaftCapacity {
    * @param isDiskFull must not block
    */
   public RaftCapacity(long maxBytes, long leastBytes, BooleanSupplier isDiskFull) {
+    this(maxBytes, leastBytes, SnapshotChunk.MAX_BYTES, isDiskFull);
+  }
+
+  /** Creates a budget under which snapshots are sent in chunks of the given size. */
+  public RaftCapacity(
+      long maxBytes, long leastBytes, int snapshotChunkBytes, BooleanSupplier isDiskFull) {
+    this.snapshotChunkBytes = snapshotChunkBytes;
     this.maxBytes = maxBytes;
     this.leastBytes = leastBytes;
     this.isDiskFull = isDiskFull;
@@ -51,6 +60,10 @@ public final class RaftCapacity {
   /** Releases the memory that a stopped replica has used. */
   void release(int range) {
     allow(range, 0, false);
+  }
+
+  int snapshotChunkBytes() {
+    return snapshotChunkBytes;
   }
 
   public boolean isDiskFull() {

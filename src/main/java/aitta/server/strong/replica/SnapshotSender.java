@@ -25,12 +25,14 @@ final class SnapshotSender {
 
   private final TableId table;
   private final RowStore store;
+  private final int chunkBytes;
   private final Map<NodeId, OpenSnapshot> copies = new HashMap<>();
   private final List<RaftReplica.FetchSnapshotChunk> queued = new ArrayList<>();
 
-  SnapshotSender(TableId table, RowStore store) {
+  SnapshotSender(TableId table, RowStore store, int chunkBytes) {
     this.table = table;
     this.store = store;
+    this.chunkBytes = chunkBytes;
   }
 
   /** Queues a chunk request. */
@@ -77,7 +79,7 @@ final class SnapshotSender {
           PeerMessage.Reason.LATE,
           "the snapshot has been closed; request a new one from its first chunk");
     }
-    SnapshotChunk part = SnapshotChunk.read(copy.scan(), copy.at(), request.from());
+    SnapshotChunk part = SnapshotChunk.read(copy.scan(), copy.at(), request.from(), chunkBytes);
     if (part.next().length == 0) {
       end(to);
     } else {

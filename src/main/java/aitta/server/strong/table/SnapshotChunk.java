@@ -21,7 +21,9 @@ import java.util.List;
 public record SnapshotChunk(Position at, List<Row> rows, byte[] next) {
   private static final byte[] FIRST = {0, 'S'};
   private static final byte[] END = {0, 'S' + 1};
-  private static final int MAX_BYTES = 512 << 10;
+
+  /** The size after which a chunk takes no further row. */
+  public static final int MAX_BYTES = 512 << 10;
 
   /** Limit on the total size of the row names that one event deletes. */
   static final int MAX_DELETED_BYTES = 4 << 20;
@@ -45,13 +47,18 @@ public record SnapshotChunk(Position at, List<Row> rows, byte[] next) {
    * @param from the row at which to start; empty for the first chunk
    */
   public static SnapshotChunk read(RowScan scan, Position at, byte[] from) {
+    return read(scan, at, from, MAX_BYTES);
+  }
+
+  /** Reads one chunk, which takes no further row once it has {@code maxBytes}. */
+  public static SnapshotChunk read(RowScan scan, Position at, byte[] from, int maxBytes) {
     List<Row> rows = new ArrayList<>();
     long bytes = 0;
     if (from.length > 0) {
       scan.seek(from);
     }
     while (scan.next()) {
-      if (bytes >= MAX_BYTES) {
+      if (bytes >= maxBytes) {
         return new SnapshotChunk(at, rows, scan.row());
       }
       Row row = new Row(scan.row(), scan.value());

@@ -14,6 +14,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.cluster.ddata.typed.javadsl.DistributedData;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,7 +53,11 @@ class BucketRegistryTest {
             kit.system(),
             kit.spawn(
                 SettingsKeeper.create(
-                    directory, snapshot::publish, Clock.systemUTC(), Duration.ofMinutes(1))),
+                    directory,
+                    DistributedData.get(kit.system()).replicator(),
+                    snapshot::publish,
+                    Clock.systemUTC(),
+                    Duration.ofMinutes(1))),
             snapshot);
   }
 

@@ -42,6 +42,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.cluster.ddata.typed.javadsl.DistributedData;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -107,7 +108,11 @@ class ConsistencyChangeTest {
               kit.system(),
               kit.spawn(
                   SettingsKeeper.create(
-                      directory, snapshot::publish, Clock.systemUTC(), Duration.ofMinutes(1))),
+                      directory,
+                      DistributedData.get(kit.system()).replicator(),
+                      snapshot::publish,
+                      Clock.systemUTC(),
+                      Duration.ofMinutes(1))),
               snapshot);
       // Wait until the settings have loaded.
       buckets.change("none", BucketUpdate.RESET).toCompletableFuture().join();

@@ -10,11 +10,13 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
+import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +58,7 @@ public final class DataDirectory implements Closeable {
 
   private final Path path;
   private final DirectoryLock lock;
+  private final RandomGenerator random;
   private final OrphanedDataMover orphaned;
   private final AtomicFile identityFile;
   private final AtomicFile ringFile;
@@ -73,9 +76,10 @@ public final class DataDirectory implements Closeable {
   private volatile DirectoryIdentity identity;
   private volatile long start;
 
-  private DataDirectory(Path path, DirectoryLock lock) {
+  private DataDirectory(Path path, DirectoryLock lock, RandomGenerator random) {
     this.path = path;
     this.lock = lock;
+    this.random = random;
     this.orphaned = new OrphanedDataMover(path);
     this.identityFile = new AtomicFile(path, IDENTITY);
     this.ringFile = new AtomicFile(path, "ring");
@@ -99,6 +103,12 @@ public final class DataDirectory implements Closeable {
    *     damaged
    */
   public static DataDirectory open(Path folder, NodeId node, String cluster) throws IOException {
+    return open(folder, node, cluster, new SecureRandom());
+  }
+
+  /** Opens the directory, and draws its ids from {@code random}. */
+  public static DataDirectory open(Path folder, NodeId node, String cluster, RandomGenerator random)
+      throws IOException {
     Path path = folder.toAbsolutePath().normalize();
     // Read the identity file first, so that a directory in an unsupported format is rejected before
     // its permissions or lock file are changed.
@@ -113,7 +123,7 @@ public final class DataDirectory implements Closeable {
     DirectoryLock lock =
         DirectoryLock.acquire(path.resolve("lock"), new DirectoryCheck(path)::inUse);
     try {
-      DataDirectory directory = new DataDirectory(path, lock);
+      DataDirectory directory = new DataDirectory(path, lock, random);
       // Check the feature level before reading any file that only a newer version could decode.
       if (!directory.level().isKnown()) {
         throw new DataDirectoryException(
@@ -178,8 +188,8 @@ public final class DataDirectory implements Closeable {
     return folder;
   }
 
-  private static String newId() {
-    return UUID.randomUUID().toString().replace("-", "").substring(0, 16);
+  private String newId() {
+    return HexFormat.of().toHexDigits(random.nextLong());
   }
 
   private void keepIdentity(DirectoryIdentity next) throws IOException {

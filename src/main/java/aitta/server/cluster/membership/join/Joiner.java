@@ -1,13 +1,10 @@
 package aitta.server.cluster.membership.join;
 
-import aitta.server.cluster.membership.view.Addresses;
 import aitta.server.cluster.membership.view.ExitReason;
+import aitta.server.cluster.membership.view.Gossip;
 import aitta.server.support.config.HostPort;
 import java.util.List;
 import java.util.Optional;
-import org.apache.pekko.cluster.typed.Cluster;
-import org.apache.pekko.cluster.typed.Join;
-import org.apache.pekko.cluster.typed.JoinSeedNodes;
 import org.slf4j.Logger;
 
 /**
@@ -15,15 +12,15 @@ import org.slf4j.Logger;
  * thread-safe.
  */
 public final class Joiner {
-  private final Cluster cluster;
+  private final Gossip gossip;
   private final HostPort self;
   private final Logger log;
   private List<HostPort> through = List.of();
   private long sinceMillis = -1;
   private long quietSinceMillis;
 
-  public Joiner(Cluster cluster, HostPort self, Logger log, long nowMillis) {
-    this.cluster = cluster;
+  public Joiner(Gossip gossip, HostPort self, Logger log, long nowMillis) {
+    this.gossip = gossip;
     this.self = self;
     this.log = log;
     this.quietSinceMillis = nowMillis;
@@ -70,7 +67,7 @@ public final class Joiner {
       return;
     }
     log.info("Joining through {}", seeds);
-    cluster.manager().tell(new JoinSeedNodes(seeds.stream().map(Addresses::toPekko).toList()));
+    gossip.join(seeds);
     through = seeds;
     sinceMillis = nowMillis;
   }
@@ -83,7 +80,7 @@ public final class Joiner {
           self);
       through = List.of(self);
     }
-    cluster.manager().tell(Join.create(cluster.selfMember().address()));
+    gossip.formAlone();
   }
 
   /** Abandons the current join attempt, because no peer is left to join through. */

@@ -1,8 +1,8 @@
 package aitta.server.cluster.membership.view;
 
 /**
- * The restart history of the actor systems in this process. All times are {@link System#nanoTime}
- * values in milliseconds.
+ * The restart history of the actor systems in this process. All times are readings of the monotonic
+ * clock in milliseconds.
  *
  * @param unservingSinceMillis when the process started, or when the last actor system that had
  *     joined a cluster terminated
@@ -13,13 +13,12 @@ public record RestartHistory(long unservingSinceMillis, int merges, long lastMer
   private static final long FIRST_PAUSE_MILLIS = 15_000;
   private static final long LONGEST_PAUSE_MILLIS = 300_000;
 
-  public static RestartHistory now() {
-    return new RestartHistory(System.nanoTime() / 1_000_000, 0, 0);
+  public static RestartHistory startingAt(long nowMillis) {
+    return new RestartHistory(nowMillis, 0, 0);
   }
 
   /** Returns the history that the next actor system starts with after this restart. */
-  public RestartHistory after(ExitReason.Restart restart) {
-    long now = System.nanoTime() / 1_000_000;
+  public RestartHistory after(ExitReason.Restart restart, long now) {
     return new RestartHistory(
         restart.port() == ExitReason.Port.OTHER ? unservingSinceMillis : now,
         restart.merging() ? merges + 1 : merges,

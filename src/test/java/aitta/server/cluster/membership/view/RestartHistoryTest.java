@@ -20,11 +20,11 @@ class RestartHistoryTest {
   @Test
   void recordedOutageStartTimeIsKeptWhenTheNodeRestartsOnAnotherPort() {
     RestartHistory before = new RestartHistory(-5, 0, 0);
-    assertThat(before.after(new Restart(Port.OTHER, false, "")).unservingSinceMillis())
+    assertThat(before.after(new Restart(Port.OTHER, false, ""), 7).unservingSinceMillis())
         .isEqualTo(-5);
-    RestartHistory merging = before.after(new Restart(Port.SAME, true, ""));
-    assertThat(merging.unservingSinceMillis()).isNotEqualTo(-5);
+    RestartHistory merging = before.after(new Restart(Port.SAME, true, ""), 7);
+    assertThat(merging.unservingSinceMillis()).isEqualTo(7);
     assertThat(merging.merges()).isOne();
-    assertThat(merging.after(new Restart(Port.SAME, false, "")).merges()).isOne();
+    assertThat(merging.after(new Restart(Port.SAME, false, ""), 7).merges()).isOne();
   }
 }

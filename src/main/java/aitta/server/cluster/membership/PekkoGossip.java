@@ -1,0 +1,112 @@
+package aitta.server.cluster.membership;
+
+import aitta.server.cluster.membership.view.Addresses;
+import aitta.server.cluster.membership.view.Gossip;
+import aitta.server.cluster.membership.view.ObservedMember;
+import aitta.server.support.config.HostPort;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.cluster.ClusterEvent.ClusterDomainEvent;
+import org.apache.pekko.cluster.ddata.typed.javadsl.DistributedData;
+import org.apache.pekko.cluster.ddata.typed.javadsl.Replicator;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Down;
+import org.apache.pekko.cluster.typed.Join;
+import org.apache.pekko.cluster.typed.JoinSeedNodes;
+import org.apache.pekko.cluster.typed.Subscribe;
+import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
+
+/** The {@link Gossip} of a real node: Pekko Cluster and Distributed Data over Artery. */
+public final class PekkoGossip implements Gossip {
+  private final ActorSystem<?> system;
+  private final Cluster cluster;
+  private final MemberReader reader;
+  private final ProcessWatch processes;
+  private volatile Runnable onProcessChanged = () -> {};
+
+  public PekkoGossip(ActorSystem<?> system) {
+    this.system = system;
+    this.cluster = Cluster.get(system);
+    this.reader = new MemberReader(org.apache.pekko.cluster.Cluster.get(system).failureDetector());
+    this.processes = new ProcessWatch(system, () -> onProcessChanged.run());
+    StuckConnections.giveUp(system);
+  }
+
+  @Override
+  public HostPort address() {
+    return Addresses.of(cluster.selfMember().address());
+  }
+
+  @Override
+  public long uid() {
+    return cluster.selfMember().uniqueAddress().longUid();
+  }
+
+  @Override
+  public <T> void subscribe(ActorContext<T> actor, T changed, Function<String, T> quarantined) {
+    ActorRef<T> subscriber = actor.getSelf();
+    onProcessChanged = () -> subscriber.tell(changed);
+    ActorRef<ClusterDomainEvent> events =
+        actor.messageAdapter(ClusterDomainEvent.class, event -> changed);
+    cluster.subscriptions().tell(Subscribe.create(events, ClusterDomainEvent.class));
+    ActorRef<ThisActorSystemQuarantinedEvent> quarantines =
+        actor.messageAdapter(
+            ThisActorSystemQuarantinedEvent.class, event -> quarantined.apply(event.toString()));
+    system
+        .classicSystem()
+        .eventStream()
+        .subscribe(Adapter.toClassic(quarantines), ThisActorSystemQuarantinedEvent.class);
+  }
+
+  /** A member whose process has exited is unreachable, whatever the failure detector says. */
+  @Override
+  public List<ObservedMember> members() {
+    List<ObservedMember> members = reader.read(cluster.state());
+    HostPort self = address();
+    processes.watch(
+        members.stream()
+            .filter(member -> member.reachable() && !member.isSameSystem(self, uid()))
+            .map(ObservedMember::at)
+            .collect(Collectors.toSet()));
+    return members.stream()
+        .map(member -> processes.hasExited(member.at()) ? member.ended() : member)
+        .toList();
+  }
+
+  @Override
+  public boolean isTerminated() {
+    return cluster.isTerminated();
+  }
+
+  @Override
+  public void join(List<HostPort> through) {
+    cluster.manager().tell(new JoinSeedNodes(through.stream().map(Addresses::toPekko).toList()));
+  }
+
+  @Override
+  public void formAlone() {
+    cluster.manager().tell(Join.create(cluster.selfMember().address()));
+  }
+
+  @Override
+  public void down(HostPort at) {
+    Address own = cluster.selfMember().address();
+    cluster.manager().tell(new Down(at.equals(address()) ? own : Addresses.toPekko(at)));
+  }
+
+  @Override
+  public void send(HostPort at, String name, Object message) {
+    Addresses.tell(system, at, name, message);
+  }
+
+  @Override
+  public ActorRef<Replicator.Command> replicator() {
+    return DistributedData.get(system).replicator();
+  }
+}

@@ -1,0 +1,221 @@
+package aitta.server.node;
+
+import aitta.core.codec.FeatureLevel;
+import aitta.core.model.NodeId;
+import aitta.core.ring.Ring;
+import aitta.server.cluster.NodeContext;
+import aitta.server.cluster.membership.directory.ConfigCompatibility;
+import aitta.server.cluster.membership.directory.DataDirectory;
+import aitta.server.cluster.membership.directory.MemberRoles;
+import aitta.server.cluster.membership.join.JoinTimeouts;
+import aitta.server.cluster.membership.view.ExitReason;
+import aitta.server.cluster.membership.view.Founders;
+import aitta.server.cluster.membership.view.Gossip;
+import aitta.server.cluster.membership.view.RestartHistory;
+import aitta.server.support.clock.NodeClock;
+import aitta.server.support.config.Settings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides what one process does before, between and after its actor systems, and assembles the
+ * guardian actor of each. It never waits, so both {@link NodeLoop} and the simulation can drive it.
+ * Not thread-safe.
+ */
+public final class Lifecycle {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeLoop.class);
+
+  private final Settings settings;
+  private final DataDirectory directory;
+  private final NodeClock clock;
+  private final RandomGenerator random;
+  private final JoinTimeouts times;
+  private RestartHistory history;
+
+  /**
+   * Creates the lifecycle of a process that is starting now.
+   *
+   * @param random draws the id and the signing secret of a new ring, so it must be secure
+   */
+  public Lifecycle(
+      Settings settings,
+      DataDirectory directory,
+      NodeClock clock,
+      RandomGenerator random,
+      JoinTimeouts times) {
+    this.settings = settings;
+    this.directory = directory;
+    this.clock = clock;
+    this.random = random;
+    this.times = times;
+    this.history = RestartHistory.startingAt(clock.nanos() / 1_000_000);
+  }
+
+  /**
+   * Checks and prepares the data directory for the first actor system.
+   *
+   * @return the reason why the node must not start, or empty if it may
+   */
+  public Optional<ExitReason.Exit> begin() throws IOException {
+    if (directory.hasLeft()) {
+      return Optional.of(alreadyLeft());
+    }
+    Optional<String> secondCluster = directory.secondCluster();
+    if (secondCluster.isPresent()) {
+      return Optional.of(inSecondCluster(secondCluster.get()));
+    }
+    requireReadableMetadata();
+    requireMatchingRing();
+    orphanIfRemoved(false);
+    return Optional.empty();
+  }
+
+  /**
+   * Prepares the data directory for another actor system.
+   *
+   * @param port the port of the previous actor system
+   * @return the ports to try, in order, where 0 means any free port
+   */
+  public List<Integer> restart(ExitReason.Restart restart, int port) throws IOException {
+    history = history.after(restart, clock.nanos() / 1_000_000);
+    orphanIfRemoved(restart.asNew());
+    return restart.port() == ExitReason.Port.SAME
+        ? List.of(port)
+        : Ports.fallback(settings.cluster().port(), port, settings.cluster().fallbackPorts());
+  }
+
+  /**
+   * Records in the data directory what later processes must know about this exit.
+   *
+   * @param reason why the last actor system terminated; not a restart
+   */
+  public ExitReason.Exit end(ExitReason reason) throws IOException {
+    if (reason instanceof ExitReason.SecondCluster) {
+      directory.markSecondCluster(reason.reason());
+      return inSecondCluster(reason.reason());
+    }
+    if (reason.equals(ExitReason.left())) {
+      directory.markLeft();
+    }
+    return (ExitReason.Exit) reason;
+  }
+
+  /** Durably counts the start of an actor system, and returns the roles that it announces. */
+  public MemberRoles nextRoles() throws IOException {
+    return new MemberRoles(
+        settings.node().id(),
+        settings.node().zone(),
+        settings.node().weight(),
+        settings.httpAddress(),
+        directory.nextStart(),
+        directory.ring().map(Ring::id).orElse(""),
+        directory.id(),
+        FeatureLevel.NEWEST.number(),
+        settings.cluster().port(),
+        Founders.of(settings.cluster()).isOnly(settings.cluster().address()));
+  }
+
+  /**
+   * Returns the guardian actor of the next actor system.
+   *
+   * @param gossip is called after the actor system has bound its port
+   * @param end requests the termination of the actor system; it may be called more than once
+   * @param made receives the node's context before the front ends and the data plane start
+   */
+  public Behavior<Node.Command> guardian(
+      MemberRoles roles,
+      Function<ActorSystem<?>, Gossip> gossip,
+      Part front,
+      Part dataPlane,
+      Consumer<ExitReason> end,
+      Consumer<NodeContext> made) {
+    return Node.create(
+        new Node.Wiring(
+            settings, directory, clock, random, times, history, front, dataPlane, end, made),
+        roles,
+        gossip);
+  }
+
+  /**
+   * Returns the result of starting a node that has left its cluster. Kubernetes restarts every
+   * container that exits, and systemd starts an enabled unit at each boot. Neither must undo the
+   * operator's decision. The exit code is 0, so that other supervisors do not retry.
+   */
+  private ExitReason.Exit alreadyLeft() {
+    return new ExitReason.Exit(
+        0,
+        "it has left the cluster and does not rejoin by itself. To add it as a new node, delete the"
+            + " file "
+            + directory.path().resolve(DataDirectory.LEFT)
+            + " and start it again");
+  }
+
+  /**
+   * Returns the result of running a node that another cluster counts as a member. The finding is
+   * stored, because a supervisor would otherwise restart the node and let it serve again.
+   */
+  private ExitReason.Exit inSecondCluster(String explanation) {
+    return new ExitReason.Exit(
+        1,
+        explanation
+            + ". To keep this node's data instead, stop the other cluster for good and delete the file "
+            + directory.path().resolve(DataDirectory.SECOND_CLUSTER));
+  }
+
+  /**
+   * Reads the metadata files that cannot be recreated, so that corruption is reported before
+   * anything starts.
+   */
+  private void requireReadableMetadata() throws IOException {
+    directory.claims();
+    directory.secrets();
+    directory.settings();
+  }
+
+  private void requireMatchingRing() throws IOException {
+    Optional<Ring> ring = directory.ring();
+    if (ring.isPresent()) {
+      ConfigCompatibility kept =
+          ConfigCompatibility.of(
+              settings.cluster().name(), ring.get().ranges(), ring.get().replicas());
+      List<String> mismatches = kept.refusals(compatibility(settings));
+      if (!mismatches.isEmpty()) {
+        throw new IOException(
+            "the data in "
+                + directory.path()
+                + " was created with different settings: "
+                + String.join("; ", mismatches));
+      }
+    }
+  }
+
+  /**
+   * If this node was removed from the ring, moves its data aside so that it rejoins as a new node.
+   * Its old replicas lack the writes that followed the removal.
+   */
+  private void orphanIfRemoved(boolean known) throws IOException {
+    NodeId self = settings.node().id();
+    if (known || directory.ring().filter(ring -> ring.isRemoved(self)).isPresent()) {
+      Path kept = directory.orphan(Instant.ofEpochMilli(clock.ownMillis()));
+      LOG.warn(
+          "Node {} was removed from its ring and rejoins as a new node; its old data is kept in {}",
+          self,
+          kept);
+    }
+  }
+
+  static ConfigCompatibility compatibility(Settings settings) {
+    return ConfigCompatibility.of(
+        settings.cluster().name(), settings.ring().ranges(), settings.ring().replicas());
+  }
+}

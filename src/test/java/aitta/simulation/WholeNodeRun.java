@@ -1,0 +1,324 @@
+package aitta.simulation;
+
+import aitta.core.model.NodeId;
+import aitta.core.ring.Ring;
+import aitta.server.cluster.peer.Envelope;
+import aitta.server.support.config.HostPort;
+import aitta.server.support.io.Folders;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/**
+ * Runs a plan with {@link Option#WHOLE_NODES}. The nodes start from empty directories, create their
+ * ring themselves, and learn from a model of Pekko Cluster which peers are reachable. The plan's
+ * founders are the seeds.
+ */
+final class WholeNodeRun {
+  private static final long MILLI = 1_000_000;
+  private static final long SECOND = 1_000 * MILLI;
+  private static final int MAX_REST_SECONDS = 400;
+  private static final long FAST_BYTES_PER_SECOND = 8 << 20;
+
+  /** The time in which a second cluster must have stopped, once it is reachable. */
+  private static final long SECOND_CLUSTER_NANOS = 45 * SECOND;
+
+  private final Timeline timeline;
+  private final Plan plan;
+  private final BugHooks bug;
+  private final Path home;
+  private final SimulatedNetwork network;
+  private final List<WholeNode> nodes = new ArrayList<>();
+  private final List<EventTrace.TraceEntry> trace = new ArrayList<>();
+  private final Audit audit = new Audit(this::log);
+  private final WholeNodeClients clients = new WholeNodeClients(this);
+  private final Set<String> servedRings = new LinkedHashSet<>(); // oldest first
+  private boolean haveAllSeedsLostTheRing;
+  private long lastUid;
+
+  private WholeNodeRun(World world, Plan plan, BugHooks bug, Path home) {
+    this.timeline = world.timeline();
+    this.plan = plan;
+    this.bug = bug;
+    this.home = home;
+    this.network =
+        new SimulatedNetwork(
+            timeline, plan.seed(), true, plan.has(Option.HELD_MESSAGES), this::deliver);
+    SplittableRandom random = new SplittableRandom(plan.seed());
+    for (int i = 0; i < plan.nodes(); i++) {
+      nodes.add(new WholeNode(i, world.machine(i), this, random.split()));
+    }
+  }
+
+  static Simulation.Result run(World world, Plan plan, BugHooks bug) {
+    WholeNodeRun run = new WholeNodeRun(world, plan, bug, temporaryFolder());
+    try {
+      return run.run();
+    } finally {
+      run.nodes.forEach(WholeNode::crash);
+      world.timeline().reset();
+      WholeNode.unchecked(() -> Folders.delete(run.home));
+    }
+  }
+
+  /** Prefers a file system in memory, because the nodes fsync every file that they write. */
+  private static Path temporaryFolder() {
+    Path memory = Path.of("/dev/shm");
+    Path parent = Files.isWritable(memory) ? memory : Path.of(System.getProperty("java.io.tmpdir"));
+    try {
+      return Files.createTempDirectory(parent, "aitta-simulation");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private Simulation.Result run() {
+    network.calm();
+    network.limit(FAST_BYTES_PER_SECOND);
+    if (plan.has(Option.TRANSFER_DEADLINE)) {
+      new TransferCheck(this, clients).start();
+    }
+    for (Plan.Action action : plan.actions()) {
+      timeline.runUntil(action.atMillis() * MILLI);
+      if (audit.isClean()) {
+        act(action, new SplittableRandom(action.number()));
+      }
+    }
+    timeline.runUntil(plan.endMillis() * MILLI);
+    if (audit.isClean()) {
+      rest();
+    }
+    String statistics =
+        "%s, %d messages, %d actor systems, %d s"
+            .formatted(clients.summary(), network.sent, lastUid, timeline.now() / SECOND);
+    return new Simulation.Result(plan, audit, new EventTrace(List.copyOf(trace)), statistics);
+  }
+
+  // Actions
+
+  private void act(Plan.Action action, SplittableRandom random) {
+    int index = action.owner() == Plan.ANY ? random.nextInt(60) : Plan.NODES - action.owner();
+    WholeNode node = nodes.get(index % nodes.size());
+    long lasts = action.lastsMillis() * MILLI;
+    switch (action.kind()) {
+      case JOIN -> node.start();
+      case CRASH -> {
+        node.crash();
+        node.startAfter(lasts);
+      }
+      case FREEZE -> {
+        node.freeze();
+        timeline.after(lasts, node::thaw);
+      }
+      case ISOLATE -> cutOff(List.of(node), lasts);
+      case CUT -> cutOff(nodes.stream().filter(any -> random.nextBoolean()).toList(), lasts);
+      case DISTURB -> {
+        log(() -> "links lose and delay messages");
+        network.disturb(random.nextDouble(0.2), 0.05, random.nextDouble(0.3), 2_000);
+        timeline.after(lasts, () -> network.disturb(0, 0, 0.02, 50));
+      }
+      case LIMIT_BANDWIDTH -> {
+        log(() -> "links carry " + action.lastsMillis() + " bytes per second");
+        network.limit(action.lastsMillis());
+      }
+      case LOSE_DISK -> loseDisk(node, lasts);
+      case STOP_FOUNDING -> stopFounding(node);
+      case WRITE -> clients.write(node);
+      case SIZED_WRITE -> clients.writeStrong(node, (int) action.lastsMillis());
+      case CHANGE_SETTING -> clients.changeSetting(node, random);
+      default -> throw new IllegalArgumentException(action.kind() + " needs a ring at the start");
+    }
+  }
+
+  private void cutOff(List<WholeNode> group, long lasts) {
+    String names = group.stream().map(node -> node.id).toList().toString();
+    log(() -> "cut off: " + names);
+    setLinks(group, true);
+    timeline.after(
+        lasts,
+        () -> {
+          log(() -> "reconnected: " + names);
+          setLinks(group, false);
+        });
+  }
+
+  private void setLinks(List<WholeNode> group, boolean isCut) {
+    for (WholeNode inside : group) {
+      for (WholeNode outside : nodes) {
+        if (!group.contains(outside)) {
+          network.set(inside.id, outside.id, isCut);
+          network.set(outside.id, inside.id, isCut);
+        }
+      }
+    }
+  }
+
+  private void stopFounding(WholeNode node) {
+    if (!node.joinsOnly() && nodes.stream().anyMatch(WholeNode::hasRingOnDisk)) {
+      node.stopFounding();
+    }
+  }
+
+  /**
+   * Replaces a node's disk, if the guarantee of explicit membership tolerates that: another seed
+   * has the ring, or a seed has {@code AITTA_INITIAL_NODES=0}. The last copy of the ring is never
+   * lost, because a new cluster would then be the only way to continue.
+   */
+  private void loseDisk(WholeNode node, long down) {
+    List<WholeNode> keepers =
+        nodes.stream().filter(other -> other != node && other.hasRingOnDisk()).toList();
+    List<WholeNode> seeds = nodes.subList(0, plan.founders());
+    boolean isTolerated =
+        keepers.isEmpty()
+            || seeds.stream().anyMatch(seed -> seed.joinsOnly() || keepers.contains(seed));
+    boolean isLastCopy = keepers.isEmpty() && node.hasRingOnDisk();
+    if (!isLastCopy && (isTolerated || plan.has(Option.ALL_SEEDS_LOST))) {
+      haveAllSeedsLostTheRing |= !isTolerated;
+      node.loseDisk();
+      node.startAfter(down);
+    }
+  }
+
+  // Checks
+
+  /** Is called when a node is about to serve requests. */
+  void onServing(WholeNode node) {
+    Ring ring = node.ring();
+    node.log("serves ring " + ring.id() + " of " + new TreeSet<>(ring.members().keySet()));
+    if (servedRings.add(ring.id())) {
+      audit.require(
+          Check.ONE_CLUSTER,
+          servedRings.size() == 1
+              || audit.exempts(Exemption.RING_LOST_BY_ALL_SEEDS, haveAllSeedsLostTheRing),
+          () -> node.id + " serves a second ring, " + ring.id());
+    }
+  }
+
+  private void rest() {
+    log(() -> "everything heals");
+    network.calm();
+    network.limit(FAST_BYTES_PER_SECOND);
+    nodes.forEach(WholeNode::thaw);
+    nodes.forEach(WholeNode::start);
+    String unsettled = whatIsUnsettled();
+    for (int i = 0; i < MAX_REST_SECONDS && unsettled != null && audit.isClean(); i++) {
+      if (plan.founders() == 1) {
+        stopFounding(nodes.get(0)); // A node that would found a cluster alone admits no other.
+      }
+      timeline.runUntil(timeline.now() + SECOND);
+      if (servedRings.size() > 1 && audit.isClean()) {
+        checkThatSecondClusterStops();
+        return;
+      }
+      unsettled = whatIsUnsettled();
+    }
+    if (audit.isClean()) {
+      String problem = unsettled;
+      audit.require(Check.COMES_TO_REST, problem == null, () -> problem);
+    }
+  }
+
+  private void checkThatSecondClusterStops() {
+    timeline.runUntil(timeline.now() + SECOND_CLUSTER_NANOS);
+    String first = servedRings.iterator().next();
+    for (WholeNode seed : nodes.subList(0, plan.founders())) {
+      audit.require(
+          Check.SECOND_CLUSTER_STOPS,
+          !seed.isReady() || seed.ring().id().equals(first),
+          () -> seed.id + " still serves the second ring, although the first one counts it");
+    }
+  }
+
+  /** Describes why the nodes are not yet one cluster that has all data, or returns null. */
+  private String whatIsUnsettled() {
+    for (WholeNode node : nodes) {
+      if (!node.isReady()) {
+        return node.id + " is not ready: " + node.readiness().reason();
+      }
+    }
+    for (WholeNode node : nodes) {
+      for (WholeNode other : nodes) {
+        if (!node.context().view().get().isDirect(other.id)) {
+          return node.id + " does not reach " + other.id;
+        }
+        if (!node.ring().members().containsKey(other.id) || !node.ring().equals(other.ring())) {
+          return node.id + " and " + other.id + " have different versions of the ring";
+        }
+      }
+    }
+    return clients.whatIsUnsettled();
+  }
+
+  // What the nodes use
+
+  private void deliver(NodeId to, Envelope envelope) {
+    for (WholeNode node : nodes) {
+      if (node.id.equals(to) && node.data() != null) {
+        node.data().received(envelope);
+      }
+    }
+  }
+
+  /** Returns the node on the host of this address, whichever port it uses. */
+  WholeNode nodeAt(HostPort at) {
+    for (WholeNode node : nodes) {
+      if (node.address.host().equals(at.host())) {
+        return node;
+      }
+    }
+    throw new IllegalArgumentException("no node has the address " + at);
+  }
+
+  boolean areConnected(WholeNode from, WholeNode to) {
+    return !to.isFrozen() && !network.isCut(from.id, to.id) && !network.isCut(to.id, from.id);
+  }
+
+  boolean anyNodeHasRaftLogs() {
+    return nodes.stream().anyMatch(node -> node.data() != null && node.data().runsRaft());
+  }
+
+  long nextUid() {
+    return ++lastUid;
+  }
+
+  List<WholeNode> nodes() {
+    return nodes;
+  }
+
+  Timeline timeline() {
+    return timeline;
+  }
+
+  SimulatedNetwork network() {
+    return network;
+  }
+
+  Plan plan() {
+    return plan;
+  }
+
+  BugHooks bug() {
+    return bug;
+  }
+
+  Audit audit() {
+    return audit;
+  }
+
+  /** Returns the folder that holds the data directories of this run. */
+  Path home() {
+    return home;
+  }
+
+  void log(Supplier<String> what) {
+    trace.add(new EventTrace.TraceEntry(timeline.now(), what));
+  }
+}

@@ -1,0 +1,150 @@
+package aitta.simulation;
+
+import aitta.core.model.Key;
+import aitta.simulation.Plan.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+
+/** Plans in which the nodes start from empty directories. See {@link WholeNodeRun}. */
+final class WholeNodeScenarios {
+  private static final List<Key> KEYS = List.of(Key.of("plain", "unused"));
+  private static final Kind[] FAULTS = {
+    Kind.CRASH, Kind.CRASH, Kind.FREEZE, Kind.ISOLATE, Kind.CUT, Kind.DISTURB, Kind.LOSE_DISK
+  };
+
+  /** The bandwidths of slow links in bytes per second. They stand for 2, 8 and 32 Mbit/s. */
+  private static final int[] BANDWIDTHS = {16 << 10, 64 << 10, 256 << 10};
+
+  private final SplittableRandom random;
+  private final Script script;
+  private final int seeds;
+  private final int nodes;
+
+  private WholeNodeScenarios(SplittableRandom random, int seeds, int others) {
+    this.random = random;
+    this.script = new Script(random, KEYS);
+    this.seeds = seeds;
+    this.nodes = seeds + others;
+  }
+
+  /** Faults are frequent in the first seconds, in which the nodes join and vote on the ring. */
+  static Plan firstStart(long seed, SplittableRandom random) {
+    WholeNodeScenarios story =
+        new WholeNodeScenarios(random, Math.min(3, 1 + random.nextInt(5)), random.nextInt(3));
+    story.startAll(random.nextBoolean() ? 100 : 2_500);
+    story.script.after(random.nextLong(3_000));
+    for (int faults = 1 + random.nextInt(7); faults > 0; faults--) {
+      story.requests(random.nextLong(random.nextBoolean() ? 500 : 4_000));
+      long lasts = random.nextLong(20, random.nextBoolean() ? 1_000 : 15_000);
+      story.script.add(FAULTS[random.nextInt(FAULTS.length)], 0, Plan.ANY, lasts);
+    }
+    story.requests(random.nextLong(10_000));
+    return story.plan(seed);
+  }
+
+  /** A member fails within the second in which it may admit a new node. */
+  static Plan interruptedJoin(long seed, SplittableRandom random) {
+    WholeNodeScenarios story = new WholeNodeScenarios(random, 3, 1);
+    for (int node = 0; node < story.seeds; node++) {
+      story.add(Kind.JOIN, node, 0);
+    }
+    story.requests(6_000);
+    story.add(Kind.JOIN, story.seeds, 0);
+    story.script.after(random.nextLong(300, 700));
+    Kind fault = random.nextInt(4) == 0 ? Kind.LOSE_DISK : Kind.CRASH;
+    story.add(fault, random.nextInt(story.seeds), random.nextLong(20, 8_000));
+    story.requests(5_000);
+    return story.plan(seed);
+  }
+
+  static Plan replacedDisks(long seed, SplittableRandom random) {
+    WholeNodeScenarios story = new WholeNodeScenarios(random, 3, random.nextInt(3));
+    story.startAll(500);
+    story.requests(12_000);
+    int keeper = random.nextInt(story.nodes);
+    if (keeper >= story.seeds || random.nextInt(4) == 0) {
+      story.add(Kind.STOP_FOUNDING, random.nextInt(story.seeds), 0);
+      story.requests(8_000);
+    }
+    long away = random.nextLong(8_000, 30_000);
+    story.add(random.nextBoolean() ? Kind.ISOLATE : Kind.CRASH, keeper, away);
+    for (int node = 0; node < story.nodes; node++) {
+      if (node != keeper && random.nextInt(5) > 0) {
+        story.add(Kind.LOSE_DISK, node, random.nextLong(20, 3_000));
+        story.requests(random.nextLong(1_000));
+      }
+    }
+    story.requests(away);
+    return story.plan(seed);
+  }
+
+  static Plan secondCluster(long seed, SplittableRandom random) {
+    WholeNodeScenarios story = new WholeNodeScenarios(random, 2 + random.nextInt(2), 1);
+    story.startAll(500);
+    story.requests(12_000);
+    long away = random.nextLong(5_000, 25_000);
+    story.add(random.nextBoolean() ? Kind.ISOLATE : Kind.CRASH, story.seeds, away);
+    for (int node = 0; node < story.seeds; node++) {
+      story.add(Kind.LOSE_DISK, node, random.nextLong(20, 3_000));
+    }
+    story.requests(away);
+    return story.plan(seed).with(Option.ALL_SEEDS_LOST);
+  }
+
+  /**
+   * Returns a plan in which a node misses more Raft entries than the leader keeps, or loses its
+   * disk. The writes that follow use a small part of the bandwidth.
+   */
+  static Plan slowLinks(long seed, SplittableRandom random) {
+    WholeNodeScenarios story = new WholeNodeScenarios(random, 3, 0);
+    story.startAll(100);
+    story.requests(8_000);
+    story.strongWrites(10, 1 << 10, 50);
+    story.add(random.nextBoolean() ? Kind.CRASH : Kind.LOSE_DISK, random.nextInt(3), 12_000);
+    story.requests(5_000);
+    story.strongWrites(120, 1 << 10, 50);
+    story.script.after(500);
+    story.script.add(
+        Kind.LIMIT_BANDWIDTH, 0, Plan.ANY, BANDWIDTHS[(int) (seed % BANDWIDTHS.length)]);
+    story.strongWrites(2 * (TransferCheck.DEADLINE_SECONDS + 15), 32, 500);
+    return story.plan(seed);
+  }
+
+  private void add(Kind kind, int node, long lastsMillis) {
+    script.add(kind, 0, Plan.nodeAt(node), lastsMillis);
+  }
+
+  /** Starts the nodes in a random order, at most {@code apartMillis} apart. */
+  private void startAll(long apartMillis) {
+    List<Integer> waiting = new ArrayList<>(IntStream.range(0, nodes).boxed().toList());
+    while (!waiting.isEmpty()) {
+      add(Kind.JOIN, waiting.remove(random.nextInt(waiting.size())), 0);
+      script.after(random.nextLong(apartMillis));
+    }
+  }
+
+  /** Adds writes and changes of settings through random nodes for this long. */
+  private void requests(long millis) {
+    for (long left = millis; left > 0; ) {
+      long pause = Math.min(left, random.nextLong(1, 1_500));
+      script.after(pause);
+      left -= pause;
+      script.add(random.nextInt(3) == 0 ? Kind.CHANGE_SETTING : Kind.WRITE, 0, Plan.ANY, 0);
+    }
+  }
+
+  private void strongWrites(int count, int bytes, long apartMillis) {
+    for (int i = 0; i < count; i++) {
+      script.add(Kind.SIZED_WRITE, 0, Plan.ANY, bytes);
+      script.after(apartMillis);
+    }
+  }
+
+  private Plan plan(long seed) {
+    return new Plan(seed, seeds, nodes, 3, KEYS, script.actions())
+        .with(Option.WHOLE_NODES)
+        .with(Option.SMALL_SKEW);
+  }
+}
