@@ -14,6 +14,7 @@ import aitta.server.cluster.membership.view.Founders;
 import aitta.server.cluster.membership.view.Gossip;
 import aitta.server.cluster.membership.view.LocalNode;
 import aitta.server.cluster.membership.view.MemberDirectory;
+import aitta.server.cluster.membership.view.MemberStage;
 import aitta.server.cluster.membership.view.NodeStatus;
 import aitta.server.cluster.membership.view.ObservedMember;
 import aitta.server.cluster.membership.view.Readiness;
@@ -120,6 +121,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
   private Optional<RingState> state;
   private List<byte[]> secrets;
+  private long admittedAtMillis; // when this node last had no entry in the cluster's members
   private boolean settled;
   private boolean ringExists;
   private boolean ended;
@@ -210,7 +212,10 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     if (watch.isUp()) {
       maintainMembership();
     } else if (watch.ownStatus().isEmpty() && !watch.hasBeenMember()) {
+      admittedAtMillis = nowMillis();
       join();
+    } else if (watch.ownStatus().equals(Optional.of(MemberStage.JOINING))) {
+      restartIfForgotten();
     }
     tellReadiness();
     return this;
@@ -231,6 +236,21 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 probes.recent(now),
                 candidates));
     joiner.follow(step, now).ifPresent(this::end);
+  }
+
+  /**
+   * Starts over if this node was admitted long ago and is still not up. If the member that admitted
+   * it has died before gossiping that news, the other members ignore this actor system forever.
+   */
+  private void restartIfForgotten() {
+    long waitedMillis = nowMillis() - admittedAtMillis;
+    if (waitedMillis >= setup.times().aloneAfter()) {
+      end(
+          ExitReason.restart(
+              "this node was admitted to the cluster, but was not up after "
+                  + waitedMillis
+                  + " ms"));
+    }
   }
 
   private Behavior<Command> onProbe(Probe message) {

@@ -17,7 +17,7 @@ import java.time.Duration;
  * @param joinTimeout the timeout for a join that the peers are expected to accept
  * @param blockedJoinTimeout the timeout for a join that is known to be blocked
  * @param aloneAfter the time without a cluster after which a node with a ring serves requests by
- *     itself
+ *     itself, and after which a node that was admitted but is not up joins again
  * @param splitCheckEvery the interval between checks for split clusters
  */
 public record JoinTimeouts(
