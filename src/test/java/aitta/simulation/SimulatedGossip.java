@@ -29,7 +29,7 @@ import org.apache.pekko.cluster.ddata.typed.javadsl.Replicator;
  * <ul>
  *   <li>A member ignores gossip from an actor system that it does not know, so clusters that formed
  *       separately never merge.
- *   <li>While a member is unreachable, the leader removes nobody, and admits new members only as
+ *   <li>While a member is unreachable, the leader removes no member, and admits new members only as
  *       weakly up.
  *   <li>An actor system cannot join while an earlier one with its address is still a member.
  *   <li>A removed actor system is quarantined as soon as it contacts a member.

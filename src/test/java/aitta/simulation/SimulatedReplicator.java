@@ -126,7 +126,7 @@ final class SimulatedReplicator {
     ReplicatedData merged = before == null ? received : before.merge(received);
     if (!merged.equals(before)) {
       values.put(id, merged);
-      subscribers.getOrDefault(id, nobody -> {}).accept(merged);
+      subscribers.getOrDefault(id, ignored -> {}).accept(merged);
     }
   }
 }

@@ -61,7 +61,7 @@ final class WholeNodeRun {
   static Simulation.Result run(World world, Plan plan, BugHooks bug) {
     WholeNodeRun run = new WholeNodeRun(world, plan, bug, temporaryFolder());
     try {
-      return run.run();
+      return LoggedViolations.watch(run.audit, run::run);
     } finally {
       run.nodes.forEach(WholeNode::crash);
       world.timeline().reset();
