@@ -106,6 +106,9 @@ enum KnownDifference {
   /** Lua 5.1 ends a pattern at its first zero byte. */
   PATTERN_ZERO_BYTE(c -> c.is("EVAL.*") && c.hasWord(".*:(find|gsub).*") && c.hasWord(".*\0.*")),
 
+  /** For WATCH, Aitta also counts XSETID and the changes of a consumer group as writes. */
+  WATCHED_STREAM(c -> c.is("EXEC") && c.weSay("no array|nil") && c.theirs().items() != null),
+
   /** Redis hashes nil as an empty string, while Aitta raises an error. */
   HASH_OF_NIL(c -> c.weSay(".*'sha1hex' \\(string expected.*")),
 
