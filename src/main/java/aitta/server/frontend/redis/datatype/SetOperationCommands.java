@@ -35,21 +35,20 @@ final class SetOperationCommands {
    * @param weight the factor by which scores are multiplied
    */
   private record Source(Fields members, double weight) {
-    /** Returns the member's weighted score, or null if this input does not contain the member. */
+    /**
+     * Returns the member's weighted score, or null if this input does not contain the member. As in
+     * Redis, a product of infinity and zero stays NaN here, and is left to the aggregate function.
+     */
     Double score(byte[] name) {
       if (members instanceof StoredSortedSet sortedSet) {
         Double score = sortedSet.score(name);
-        return score == null ? null : weighted(score);
+        return score == null ? null : score * weight;
       }
-      return members.has(name) ? weighted(1) : null;
+      return members.has(name) ? weight : null;
     }
 
     double score(Field member) {
-      return weighted(members instanceof StoredSortedSet ? Score.of(member) : 1);
-    }
-
-    private double weighted(double score) {
-      double product = score * weight;
+      double product = (members instanceof StoredSortedSet ? Score.of(member) : 1) * weight;
       return Double.isNaN(product) ? 0 : product;
     }
   }
@@ -121,8 +120,8 @@ final class SetOperationCommands {
     DoubleBinaryOperator aggregate =
         switch (options.has("AGGREGATE") ? call.word(options.at("AGGREGATE")) : "SUM") {
           case "SUM" -> SetOperationCommands::sum;
-          case "MIN" -> Math::min;
-          case "MAX" -> Math::max;
+          case "MIN" -> (least, next) -> next < least ? next : least;
+          case "MAX" -> (most, next) -> next > most ? next : most;
           default -> throw new RedisError(RedisError.SYNTAX);
         };
     double[] weights = null;
