@@ -73,7 +73,7 @@
     <tests.tier>!extended &amp; !external</tests.tier>
     <tests.endurance>!endurance</tests.endurance>
     <!-- Unit tests finish before the optimizing JIT compiler would pay off. Override this for long simulations. -->
-    <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm>
+    <test.jvm>-Xms1g -Xmx1g -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm>
   </properties>
 
   <dependencyManagement>
