@@ -95,9 +95,9 @@ class PipelineTest {
       client.pipeline(List.of("GET a", "INCR b", "EVAL x 0"));
       Sent first = expectOnly("GET a", "INCR b", "EVAL x 0");
       assertThat(first.request().isRead()).isFalse();
-      long received = REDIS.traffic.heldBytes();
+      long received = REDIS.traffic.receivedBytes();
       client.send("INCR", "d");
-      await().until(() -> REDIS.traffic.heldBytes() > received + 256);
+      await().until(() -> REDIS.traffic.receivedBytes() > received);
       first.reply("$-1", "-ERR wrong");
       assertThat(client.read(2)).containsExactly("nil", "-ERR wrong");
       expectOnly("EVAL x 0", "INCR d").reply(":3", ":4");
