@@ -1,5 +1,8 @@
 package aitta;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.server.support.clock.NodeClock;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
@@ -7,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -14,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.AbstractScheduler;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -32,6 +37,7 @@ import scala.concurrent.duration.FiniteDuration;
  */
 public final class VirtualTime {
   private static final long SETTLE_TIMEOUT_NANOS = Duration.ofSeconds(60).toNanos();
+  private static final Duration MAX_WAIT = Duration.ofMinutes(3);
   // The number of queued or running tasks of all actors.
   private static final AtomicInteger PENDING_TASKS = new AtomicInteger();
   // Tasks for the test thread to run. This queue's monitor guards the queue and isSettling.
@@ -47,9 +53,10 @@ public final class VirtualTime {
   public static Config config() {
     return ConfigFactory.parseString(
         """
-        pekko.scheduler.implementation = "%s"
+        pekko.scheduler.implementation = "%1$s"
         pekko.actor.internal-dispatcher = "pekko.actor.default-dispatcher"
-        pekko.actor.default-dispatcher.executor = "%s"
+        pekko.actor.default-dispatcher.executor = "%2$s"
+        aitta.storage-dispatcher.executor = "%2$s"
         """
             .formatted(Timers.class.getName(), Threads.class.getName()));
   }
@@ -75,6 +82,31 @@ public final class VirtualTime {
     while (timers.fireNext(until)) {
       settle();
     }
+  }
+
+  /**
+   * Advances the time in small steps until a condition holds. The condition must depend only on
+   * actors and timers, because this method does not wait for other threads or for the network.
+   */
+  public void advanceUntil(BooleanSupplier condition) {
+    long until = nanos() + MAX_WAIT.toNanos();
+    advance(Duration.ZERO);
+    while (!condition.getAsBoolean()) {
+      assertThat(nanos()).as("virtual time while waiting for the condition").isLessThan(until);
+      advance(Duration.ofMillis(1));
+    }
+  }
+
+  /** Advances the time until a future is complete, and returns its result. */
+  public <T> T get(CompletableFuture<T> future) {
+    advanceUntil(future::isDone);
+    return future.join();
+  }
+
+  /** Returns a clock that shows the virtual time, beginning at the current wall-clock time. */
+  public NodeClock clock() {
+    long beginMillis = System.currentTimeMillis() - nanos() / 1_000_000;
+    return new NodeClock(() -> beginMillis + nanos() / 1_000_000, this::nanos, Duration.ofDays(1));
   }
 
   /** Runs pending actor tasks until all actors are idle, without advancing the time. */
@@ -195,6 +227,11 @@ public final class VirtualTime {
     public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory threads) {
       return () ->
           new ThreadPoolExecutor(4, 4, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads) {
+            {
+              // Pekko shuts down an executor on a timer, which never fires after the test's end.
+              allowCoreThreadTimeOut(true);
+            }
+
             @Override
             public void execute(Runnable task) {
               synchronized (TEST_THREAD_TASKS) {

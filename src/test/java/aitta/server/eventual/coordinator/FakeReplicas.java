@@ -321,7 +321,6 @@ final class FakeReplicas implements AutoCloseable {
   }
 
   private static final long BEGIN_MILLIS = 1_700_000_000_000L;
-  private static final Duration MAX_WAIT = Duration.ofMinutes(3);
 
   final ActorTestKit kit =
       ActorTestKit.create(VirtualTime.config().withFallback(ConfigFactory.load()));
@@ -406,19 +405,11 @@ final class FakeReplicas implements AutoCloseable {
   }
 
   void passUntil(BooleanSupplier condition) {
-    long begin = time.nanos();
-    time.advance(Duration.ZERO);
-    while (!condition.getAsBoolean()) {
-      assertThat(time.nanos() - begin)
-          .as("simulated time spent waiting for the condition")
-          .isLessThan(MAX_WAIT.toNanos());
-      time.advance(Duration.ofMillis(1));
-    }
+    time.advanceUntil(condition);
   }
 
   <T> T get(CompletableFuture<T> answer) {
-    passUntil(answer::isDone);
-    return answer.join();
+    return time.get(answer);
   }
 
   /** Advances time until no node has a request in progress. */

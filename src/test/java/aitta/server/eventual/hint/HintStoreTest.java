@@ -2,7 +2,6 @@ package aitta.server.eventual.hint;
 
 import static aitta.server.eventual.hint.HintsUnderTest.get;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
@@ -42,7 +41,7 @@ class HintStoreTest {
 
   @BeforeEach
   void start() {
-    system = TestSystem.with(journal, dir);
+    system = TestSystem.onVirtualTime(journal, dir);
   }
 
   @AfterEach
@@ -75,7 +74,7 @@ class HintStoreTest {
         .filteredOn(hints::mayHaveLive)
         .containsExactly("bucket", "maps");
     targets.reach(B);
-    await().atMost(HintsUnderTest.TIMEOUT).until(() -> !hints.mayHaveLive("bucket"));
+    system.awaitUntil(() -> !hints.mayHaveLive("bucket"));
   }
 
   @Test
@@ -87,7 +86,7 @@ class HintStoreTest {
     hints.awaitCounts(Map.of());
     assertThat(hints.held(KEY)).containsExactly(0);
     journal.release();
-    await().atMost(HintsUnderTest.TIMEOUT).until(() -> hints.held(KEY).length == 0);
+    system.awaitUntil(() -> hints.held(KEY).length == 0);
   }
 
   @Test
@@ -195,9 +194,7 @@ class HintStoreTest {
     NewVersion third = hints.assign(Writes.add(KEY, "third"), A, B);
     assertThat(third.writer()).isNotEqualTo(first.writer());
     get(third.stored());
-    await()
-        .atMost(HintsUnderTest.TIMEOUT)
-        .until(() -> targets.siblings(A, KEY).versions().size() == 3);
+    system.awaitUntil(() -> targets.siblings(A, KEY).versions().size() == 3);
   }
 
   @Test
@@ -251,7 +248,7 @@ class HintStoreTest {
   }
 
   private void awaitHeld() {
-    await().atMost(HintsUnderTest.TIMEOUT).until(() -> journal.held() == 1);
+    system.awaitUntil(() -> journal.held() == 1);
   }
 
   private static void requireRefused(PeerMessage.PeerResponse reply, Reason reason) {

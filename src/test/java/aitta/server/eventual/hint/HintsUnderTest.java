@@ -1,7 +1,5 @@
 package aitta.server.eventual.hint;
 
-import static org.awaitility.Awaitility.await;
-
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Request;
@@ -35,7 +33,8 @@ final class HintsUnderTest {
   static final Duration TIMEOUT = Duration.ofSeconds(30);
   static final int BATCH_COUNT = 10;
 
-  final NodeClock clock = NodeClock.system(Duration.ofMinutes(1));
+  private final TestSystem system;
+  final NodeClock clock;
   final AtomicBoolean diskFull = new AtomicBoolean();
   final ActorRef<HintedHandoff.Command> actor;
   final Peers peers;
@@ -54,6 +53,8 @@ final class HintsUnderTest {
       Duration maxAge,
       boolean copied,
       long forgottenBeforeMillis) {
+    this.system = system;
+    clock = system.clock();
     peers =
         new Peers(
             SELF,
@@ -139,7 +140,7 @@ final class HintsUnderTest {
   }
 
   void awaitReady() {
-    await().atMost(TIMEOUT).until(() -> get(fetchAny()) instanceof PeerMessage.DataReply);
+    system.awaitUntil(() -> get(fetchAny()) instanceof PeerMessage.DataReply);
   }
 
   private CompletableFuture<PeerMessage.PeerResponse> fetchAny() {
@@ -199,7 +200,7 @@ final class HintsUnderTest {
   }
 
   void awaitCounts(Map<NodeId, Long> expected) {
-    await().atMost(TIMEOUT).until(() -> expected.equals(counts()));
+    system.awaitUntil(() -> expected.equals(counts()));
   }
 
   static <T> T get(CompletableFuture<T> future) {

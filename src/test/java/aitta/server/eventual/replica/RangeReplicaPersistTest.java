@@ -3,7 +3,6 @@ package aitta.server.eventual.replica;
 import static aitta.server.eventual.replica.ReplicaFixture.requireRefused;
 import static aitta.server.eventual.replica.ReplicaUnderTest.get;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
 import aitta.core.ring.ReplicaSet;
@@ -15,7 +14,6 @@ import aitta.server.persistence.CommandQueue;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.TableMark;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +35,7 @@ class RangeReplicaPersistTest {
 
   @BeforeEach
   void start() {
-    system = TestSystem.with(journal, dir);
+    system = TestSystem.onVirtualTime(journal, dir);
   }
 
   @AfterEach
@@ -157,15 +155,15 @@ class RangeReplicaPersistTest {
     get(first.store(OTHER, later));
     system.close();
     TestSystem.loseUnflushedRows(dir);
-    system = TestSystem.with(journal, dir);
+    system = TestSystem.onVirtualTime(journal, dir);
     RowChange damage = RowChange.put(RowNames.of(KEY), new byte[] {9, 9, 9});
     system.store().apply(ReplicaUnderTest.TABLE, flushed.seqNr(), List.of(damage), flushed.note());
 
     ReplicaUnderTest replica = ReplicaUnderTest.lost(system);
 
     assertThat(replica.replica().table()).isEqualTo(ReplicaUnderTest.TABLE.next());
-    await().untilAsserted(() -> assertThat(replica.fetch(OTHER)).isEqualTo(later));
-    await().untilAsserted(() -> assertThat(replica.fetch(KEY)).isEqualTo(overwrite));
+    system.awaitUntil(() -> replica.fetch(OTHER).equals(later));
+    system.awaitUntil(() -> replica.fetch(KEY).equals(overwrite));
   }
 
   @Test
@@ -197,7 +195,7 @@ class RangeReplicaPersistTest {
     assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
     journal.release();
     get(first);
-    await().atMost(Duration.ofSeconds(30)).until(() -> replica.budget.used() == 0);
+    system.awaitUntil(() -> replica.budget.used() == 0);
     assertThat(get(replica.store(OTHER, second))).isInstanceOf(PeerMessage.Stored.class);
   }
 
@@ -226,9 +224,10 @@ class RangeReplicaPersistTest {
         replica.store(KEY, Writes.set(PEER, 1, "v"));
     awaitHeld();
 
-    VersionRequester.Assignment assigned = get(replica.assign(Writes.put(OTHER, "x")).assigned());
+    var assignment = replica.assign(Writes.put(OTHER, "x")).assigned();
+    system.awaitUntil(assignment::isDone);
 
-    assertThat(((VersionRequester.Refused) assigned).reason()).isEqualTo(Reason.STALLED);
+    assertThat(((VersionRequester.Refused) get(assignment)).reason()).isEqualTo(Reason.STALLED);
     journal.release();
     assertThat(get(stalled)).isInstanceOf(PeerMessage.Stored.class);
     assertThat(replica.fetch(OTHER)).isEqualTo(Siblings.EMPTY);
@@ -243,11 +242,12 @@ class RangeReplicaPersistTest {
     replica.rows.isFull = true;
 
     CompletableFuture<PeerMessage.PeerResponse> stored = replica.store(KEY, both);
-    await().until(() -> replica.rows.refusedWrites.get() > 0);
+    system.awaitUntil(() -> replica.rows.refusedWrites.get() > 0);
 
     assertThat(replica.fetch(KEY)).isEqualTo(first);
     assertThat(stored).isNotDone();
     replica.rows.isFull = false;
+    system.awaitUntil(stored::isDone);
     assertThat(get(stored)).isInstanceOf(PeerMessage.Stored.class);
     assertThat(replica.fetch(KEY)).isEqualTo(both);
     assertThat(journal.events(RangeReplica.VersionsStored.class)).hasSize(2);
@@ -265,6 +265,6 @@ class RangeReplicaPersistTest {
   }
 
   private void awaitHeld() {
-    await().atMost(Duration.ofSeconds(30)).until(() -> journal.held() == 1);
+    system.awaitUntil(() -> journal.held() == 1);
   }
 }

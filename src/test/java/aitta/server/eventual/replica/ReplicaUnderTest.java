@@ -45,7 +45,8 @@ public final class ReplicaUnderTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  final NodeClock clock = NodeClock.system(Duration.ofMinutes(1));
+  private final TestSystem system;
+  final NodeClock clock;
   public final AtomicBoolean diskFull = new AtomicBoolean();
   public final ReplicaStatistics statistics = new ReplicaStatistics();
   public final PeerPositions peerPositions = new PeerPositions();
@@ -88,6 +89,8 @@ public final class ReplicaUnderTest {
       int epoch,
       int forced,
       SiblingLimits limits) {
+    this.system = system;
+    clock = system.clock();
     budget = new ByteBudget(budgetBytes);
     rows = new CountedRows(system.store(), first);
     ReplicaSetup shared =
@@ -239,7 +242,7 @@ public final class ReplicaUnderTest {
   }
 
   public void awaitReady() {
-    await().atMost(TIMEOUT).until(() -> statistics.readyRanges() == 1);
+    system.awaitUntil(() -> statistics.readyRanges() == 1);
   }
 
   public CompletableFuture<PeerMessage.PeerResponse> store(Key key, Siblings siblings) {

@@ -1,17 +1,24 @@
 package aitta.server.eventual.replica;
 
+import static org.awaitility.Awaitility.await;
+
+import aitta.VirtualTime;
 import aitta.server.persistence.journal.JournalMonitor;
 import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.StorageSetup;
+import aitta.server.support.clock.NodeClock;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
@@ -22,6 +29,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.persistence.testkit.javadsl.EventSourcedBehaviorTestKit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An actor system for tests, with RocksDB in a directory and either the production journal or a
@@ -33,6 +41,8 @@ public final class TestSystem implements AutoCloseable {
 
   private final StateStore store;
   private final ActorTestKit kit;
+  private NodeClock clock = NodeClock.system(Duration.ofMinutes(1));
+  private @Nullable VirtualTime time;
 
   private TestSystem(Path dir, TestJournal journal, StateSettings state) {
     this(dir, journal, state, ConfigFactory.empty());
@@ -78,6 +88,35 @@ public final class TestSystem implements AutoCloseable {
   /** Opens a system with the in-memory journal of Pekko's persistence test kit. */
   public static TestSystem withTestKitJournal(Path dir) {
     return new TestSystem(dir, null, STATE, EventSourcedBehaviorTestKit.config());
+  }
+
+  /**
+   * Like {@link #with}, but timers and {@link #clock} advance only while the test waits in {@link
+   * #awaitUntil} or {@link #get}.
+   */
+  public static TestSystem onVirtualTime(TestJournal journal, Path dir) {
+    TestSystem system = new TestSystem(dir, journal, STATE, VirtualTime.config());
+    system.time = VirtualTime.of(system.kit.system());
+    system.clock = system.time.clock();
+    return system;
+  }
+
+  public NodeClock clock() {
+    return clock;
+  }
+
+  /** Waits for a condition, in virtual time if this system uses it. */
+  public void awaitUntil(BooleanSupplier condition) {
+    if (time == null) {
+      await().until(condition::getAsBoolean);
+    } else {
+      time.advanceUntil(condition);
+    }
+  }
+
+  /** Waits for a result, in virtual time if this system uses it. */
+  public <T> T get(CompletableFuture<T> future) {
+    return time == null ? future.join() : time.get(future);
   }
 
   public ActorTestKit kit() {

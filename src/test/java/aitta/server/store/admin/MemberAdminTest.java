@@ -3,6 +3,7 @@ package aitta.server.store.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import aitta.VirtualTime;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
@@ -16,6 +17,7 @@ import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.cluster.membership.view.Peer;
 import aitta.server.cluster.membership.view.Readiness;
+import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +27,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -36,6 +39,7 @@ import org.junit.jupiter.api.Test;
 /** Tests leaves and removals, from the operator's request until the departing node exits. */
 class MemberAdminTest {
   private static ActorTestKit kit;
+  private static VirtualTime time;
 
   private final TestProbe<RingKeeper.Command> keeper = kit.createTestProbe();
   private final TestProbe<Membership.Command> membership = kit.createTestProbe();
@@ -55,7 +59,8 @@ class MemberAdminTest {
 
   @BeforeAll
   static void start() {
-    kit = ActorTestKit.create();
+    kit = ActorTestKit.create(VirtualTime.config().withFallback(ConfigFactory.load()));
+    time = VirtualTime.of(kit.system());
   }
 
   @AfterAll
@@ -128,7 +133,8 @@ class MemberAdminTest {
   void aDryRunChangesNothing() throws Exception {
     assertThat(of(admin.leave("n2", false, true))).isInstanceOf(MemberOutcome.Planned.class);
     assertThat(of(admin.remove("n4", false, true))).isInstanceOf(MemberOutcome.Planned.class);
-    keeper.expectNoMessage(Duration.ofMillis(50));
+    time.settle();
+    keeper.expectNoMessage(Duration.ZERO);
   }
 
   @Test
@@ -141,7 +147,8 @@ class MemberAdminTest {
         .isInstanceOfSatisfying(
             MemberOutcome.Conflict.class,
             conflict -> assertThat(conflict.detail()).contains("is alive"));
-    keeper.expectNoMessage(Duration.ofMillis(50));
+    time.settle();
+    keeper.expectNoMessage(Duration.ZERO);
   }
 
   @Test
@@ -232,7 +239,8 @@ class MemberAdminTest {
     emptied.set(true);
     alone = true;
     runChecks(decommission, 10); // no other node can be reached
-    keeper.expectNoMessage(Duration.ofMillis(50));
+    time.settle();
+    keeper.expectNoMessage(Duration.ZERO);
     alone = false;
 
     runChecks(decommission, 4);
@@ -247,7 +255,7 @@ class MemberAdminTest {
         true); // the node that did not acknowledge is known to be unreachable
     keep();
     assertThat(ring.isRemoved(self)).isTrue();
-    ExitReason reason = membership.expectMessageClass(Membership.Terminate.class).reason();
+    ExitReason reason = awaitExit();
     assertThat(reason).isInstanceOf(ExitReason.Exit.class);
     assertThat(((ExitReason.Exit) reason).code()).isZero();
   }
@@ -261,12 +269,13 @@ class MemberAdminTest {
     runChecks(
         decommission, 3); // the node must stay, or the others would never learn of its removal
     alone = false;
-    membership.expectNoMessage(Duration.ofMillis(1200));
+    time.advance(Duration.ofSeconds(2));
+    membership.expectNoMessage(Duration.ZERO);
     runChecks(decommission, 3);
-    ExitReason reason = membership.expectMessageClass(Membership.Terminate.class).reason();
+    ExitReason reason = awaitExit();
     assertThat(reason).isInstanceOf(ExitReason.Restart.class);
     assertThat(((ExitReason.Restart) reason).asNew()).isTrue();
-    membership.expectNoMessage();
+    membership.expectNoMessage(Duration.ZERO);
   }
 
   /** Responds to the node's request to propagate the ring to the other nodes. */
@@ -282,6 +291,18 @@ class MemberAdminTest {
               isNonRingMemberUnreachable = isOneAway;
               ((RingKeeper.Spread) asked).replyTo().tell(heard);
             });
+  }
+
+  private ExitReason awaitExit() {
+    // Another thread may start the exit timer, so one advance of the time might come too early.
+    AtomicReference<Membership.Command> received = new AtomicReference<>();
+    await()
+        .untilAsserted(
+            () -> {
+              time.advance(Duration.ofSeconds(1));
+              received.set(membership.receiveMessage(Duration.ofMillis(1)));
+            });
+    return ((Membership.Terminate) received.get()).reason();
   }
 
   private static void runChecks(Decommission decommission, int times) {

@@ -14,6 +14,7 @@ import aitta.core.raft.Position;
 import aitta.core.strong.BucketSize;
 import aitta.core.version.Dot;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.eventual.replica.TestJournal;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
@@ -32,6 +33,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -61,12 +63,15 @@ class RaftReplicaTest {
   }
 
   @Test
-  void expiredObjectIsDeletedWithoutBeingRead() {
+  void expiredObjectIsDeletedWithoutBeingRead(@TempDir Path otherDir) {
+    system.close();
+    system = TestSystem.onVirtualTime(new TestJournal(), otherDir);
+    replica = new RaftReplicaUnderTest(system, TABLE);
     replica.delete(KEY); // waits until the replica is the leader
     replica.write(KEY, "12", replica.nowMillis() + 3_000);
     // The three entries are the leader's no-op, the write, and the deletion of the expired object.
-    await().atMost(TIMEOUT).until(() -> replica.statistics.committedCount() == 3);
-    await().atMost(TIMEOUT).until(() -> replica.rows().isEmpty());
+    system.awaitUntil(() -> replica.statistics.committedCount() == 3);
+    system.awaitUntil(() -> replica.rows().isEmpty());
   }
 
   @Test
@@ -121,8 +126,14 @@ class RaftReplicaTest {
 
   @Test
   void fieldsOfADeletedMapAreRemovedInBatches() {
-    for (int i = 0; i < 1_500; i++) {
-      replica.write(KEY.inMap("sack" + i), "1", 0);
+    replica.delete(KEY); // waits until the replica is the leader
+    Request.Content value = new Request.Content(new byte[1], "text/plain", "", 0);
+    for (int first = 0; first < 1_500; first += 100) {
+      IntStream.range(first, first + 100)
+          .mapToObj(i -> RaftReplicaUnderTest.write(KEY.inMap("sack" + i), value))
+          .map(write -> replica.send(write, TIMEOUT))
+          .toList()
+          .forEach(CompletableFuture::join);
     }
     await().atMost(TIMEOUT).until(() -> replica.rows().size() > 1_500);
     assertThat(replica.delete(KEY)).isInstanceOf(Outcome.WriteDone.class);

@@ -67,11 +67,7 @@ public final class RaftReplicaUnderTest {
   private final TestSystem system;
   private final TableId table;
 
-  private final NodeClock clock =
-      new NodeClock(
-          () -> System.currentTimeMillis() + aheadMillis.get(),
-          () -> System.nanoTime() + aheadNanos.get(),
-          Duration.ofDays(1));
+  private final NodeClock clock;
   private final RedisCommandExecutor commands =
       new RedisCommandExecutor(new Random(1), new LuaScripts(), Duration.ofSeconds(3));
   final RaftRouter router;
@@ -157,6 +153,11 @@ public final class RaftReplicaUnderTest {
     this.aheadMillis.set(aheadMillis);
     this.system = system;
     this.table = table;
+    clock =
+        new NodeClock(
+            () -> system.clock().millis() + this.aheadMillis.get(),
+            () -> system.clock().nanos() + aheadNanos.get(),
+            Duration.ofDays(1));
     Peers peers =
         new Peers(
             SELF,
@@ -203,12 +204,13 @@ public final class RaftReplicaUnderTest {
             await()
                 .atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
+                .pollInSameThread()
                 .until(() -> ask(request), PeerMessage.Forwarded.class::isInstance))
         .outcome();
   }
 
   private PeerMessage.PeerResponse ask(Request request) {
-    return send(request, TIMEOUT).join();
+    return system.get(send(request, TIMEOUT));
   }
 
   /** Sends a request once, with the given timeout, and returns the future response. */
