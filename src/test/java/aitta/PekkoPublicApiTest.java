@@ -27,6 +27,7 @@ import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.persistence.JournalProtocol;
 import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.stream.impl.FanIn;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scala.PartialFunction;
 import scala.runtime.BoxedUnit;
@@ -36,6 +37,7 @@ import scala.runtime.BoxedUnit;
  * package named {@code impl} or {@code internal}, is annotated as internal, or is declared {@code
  * private[...]} in Scala, which the Java compiler sees as public.
  */
+@Tag("extended")
 class PekkoPublicApiTest {
   private static final Pattern INTERNAL_PACKAGE = Pattern.compile("\\.(impl|internal)(\\.|$)");
 

@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the results, retries and failures of single calls against scripted nodes. */
@@ -309,6 +310,7 @@ class AittaClientTest {
     }
   }
 
+  @Tag("extended")
   @Test
   void exceptionIncludesTheErrorOfAnEarlierAttemptIfTheLastRetryTimesOut() throws Exception {
     CountDownLatch over = new CountDownLatch(1);
@@ -338,6 +340,7 @@ class AittaClientTest {
     }
   }
 
+  @Tag("extended")
   @Test
   void exceptionIncludesTheErrorOfAnEarlierAttemptIfTheLastRetryIsDisconnected() {
     int[] received = {0};

@@ -18,9 +18,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests key listings that are streamed line by line in one response. */
+@Execution(ExecutionMode.CONCURRENT)
 class KeyStreamReaderTest {
   private static final int MAX = 1 << 16;
 
@@ -105,6 +109,7 @@ class KeyStreamReaderTest {
    * This test runs many listings, because the JDK's threads may see the response headers and the
    * disconnect in either order.
    */
+  @Tag("extended")
   @Test
   void disconnectRightAfterTheHeadersCountsAsAnInterruptedStream() {
     try (RawNode node = new RawNode((number, out) -> begin(out));
@@ -124,6 +129,7 @@ class KeyStreamReaderTest {
     }
   }
 
+  @Tag("extended")
   @Test
   void keyListingFailsAfterRepeatedDisconnectsThatDeliverNoNewKey() {
     try (RawNode node =

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the {@link TestCluster} fixture itself, with fake node processes. */
+@Tag("extended")
 class TestClusterTest {
   @TempDir static Path folder;
   private static Path fake;

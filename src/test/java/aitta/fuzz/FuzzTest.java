@@ -22,9 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
  * refused in the documented way. Any other exception, an error in the log, a stack overflow, an
  * exhausted heap or a hang is a finding.
  *
- * <p>Every build runs the seeds and the saved findings, without Jazzer. The profile {@code fuzz}
- * then starts Jazzer in a JVM of its own, because Jazzer instruments the classes that it loads and
- * searches only one target per JVM.
+ * <p>The ordinary tiers run the seeds and the saved findings, without Jazzer. The profile {@code
+ * fuzz} then starts Jazzer in a JVM of its own, because Jazzer instruments the classes that it
+ * loads and searches only one target per JVM.
  */
 public abstract class FuzzTest {
   private static final Path FINDINGS = Path.of("src/test/resources/aitta/fuzz");

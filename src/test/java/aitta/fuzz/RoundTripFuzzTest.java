@@ -24,6 +24,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks that whatever can be stored can be read over both ports, dumped and restored, exported and
  * imported, and backed up and restored. Each round stores random objects in a new node.
  */
+@Tag("extended")
 class RoundTripFuzzTest {
   private static final int OBJECTS = 24;
   private static final long HOUR = 3_600_000;

@@ -9,8 +9,13 @@ import aitta.core.codec.Rope;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Map;
@@ -107,6 +112,7 @@ class GrowingFormatsTest {
     Set<String> readers =
         new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+                .withImportOption(GrowingFormatsTest::mentionsInput)
                 .importPackages("aitta")
                 .stream()
                 .filter(GrowingFormatsTest::reads)
@@ -117,6 +123,16 @@ class GrowingFormatsTest {
     // This class is encoded as CBOR, so the scan does not find it.
     known.remove("server.eventual.replica.table.TombstoneCollection");
     assertThat(readers).as("a new reader needs a sample above").isEqualTo(known);
+  }
+
+  /** Importing all classes would take seconds, so this skips those that cannot be decoders. */
+  private static boolean mentionsInput(Location classFile) {
+    try (InputStream in = classFile.asURI().toURL().openStream()) {
+      return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1)
+          .contains(Input.class.getName().replace('.', '/'));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static boolean reads(JavaClass type) {

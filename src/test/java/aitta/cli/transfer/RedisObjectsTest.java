@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -112,6 +113,7 @@ class RedisObjectsTest {
     return lines.toString(StandardCharsets.UTF_8);
   }
 
+  @Tag("extended")
   @Test
   void importedListKeepsItsExpiryDespiteALongerBucketTtl() throws IOException {
     edge.backend.properties.put(
@@ -123,6 +125,7 @@ class RedisObjectsTest {
     assertThat(Duration.ofMillis(left)).isPositive().isLessThan(Duration.ofDays(1));
   }
 
+  @Tag("extended")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void veryLongSortedSetMembersAndHashFieldsSurviveExportAndImport(boolean isTar)

@@ -41,6 +41,7 @@ import java.util.regex.Pattern;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -373,6 +374,7 @@ class TransferTest {
     assertThat(export("from", Format.NDJSON).to(file, checkpointFile, true)).isNull();
   }
 
+  @Tag("extended")
   @Test
   void resumedImportDetectsKeysDeletedSinceTheInterruption() throws IOException {
     fill("from", 1500);

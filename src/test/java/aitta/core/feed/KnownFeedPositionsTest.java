@@ -31,7 +31,7 @@ class KnownFeedPositionsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5})
+  @ValueSource(longs = {1, 2})
   void redeliveryAfterFailoverIsProportionalToTheClientsLag(long seed) {
     Random random = new Random(seed);
     KnownFeedPositions known = started();

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -27,6 +28,7 @@ class ReaderSearchTest {
   private record Trace(FeedModel world, List<Step> steps) {}
 
   /** Explores the short histories of two owners and one key breadth-first. */
+  @Tag("extended")
   @Test
   void feedClientMissesNoChangeInAnyShortHistory() {
     assertThat(search(Mistake.NONE)).isEmpty();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Collection;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Verifies the test harness itself: the model checker or a random walk must detect every
  * deliberately injected bug.
  */
+@Tag("extended")
 class RaftFlawsTest {
   private static final int WALKS = Integer.getInteger("aitta.log.flaw-walks", 20_000);
 

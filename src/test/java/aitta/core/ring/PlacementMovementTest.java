@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Measures how many replicas move when one node joins or leaves, relative to the minimum. The
  * results are in the table of the package documentation.
  */
+@Tag("extended")
 class PlacementMovementTest {
   private static final int SEEDS = 20;
 

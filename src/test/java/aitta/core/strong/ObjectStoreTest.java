@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ObjectStoreTest {
@@ -161,6 +162,7 @@ class ObjectStoreTest {
     assertThat(decided.sought).isLessThan(20 * members);
   }
 
+  @Tag("extended")
   @Test
   void randomSelectionOfSetMembersAndKeysIsRoughlyUniform() {
     Random random = new Random(5);

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 class StoredSortedSetTest {
   private static final Key KEY = Key.of("b", "best");
@@ -29,10 +29,19 @@ class StoredSortedSetTest {
   private final Random random = new Random(3);
   private String prefix;
 
+  @Test
+  void ranksAreRightWhileASortedSetGrowsAndShrinks() {
+    growAndShrink(1);
+  }
+
+  @Tag("extended")
+  @Test
+  void ranksOfLongMembersAreRightWhileASortedSetGrowsAndShrinks() {
+    growAndShrink(1_500);
+  }
+
   /** The sizes are chosen so that segments of the rank index are split, emptied and dropped. */
-  @ParameterizedTest
-  @ValueSource(ints = {1, 1_500})
-  void ranksAreRightWhileASortedSetGrowsAndShrinks(int prefixBytes) {
+  private void growAndShrink(int prefixBytes) {
     prefix = "m".repeat(prefixBytes);
     for (int size :
         new int[] {

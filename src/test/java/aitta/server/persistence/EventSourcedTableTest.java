@@ -15,11 +15,14 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Tests that a table stays consistent with its event journal, including when they differ at
  * startup.
  */
+@Execution(ExecutionMode.CONCURRENT)
 class EventSourcedTableTest {
   private static final TableId TABLE = TableId.range(3, 1);
 

@@ -22,6 +22,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests hint delivery from a table with a corrupt RocksDB block that compaction has not yet
  * detected.
  */
+@Tag("extended")
 class DamagedHintsTest {
   private static final NodeId A = new NodeId("a");
   private static final NodeId B = new NodeId("b");

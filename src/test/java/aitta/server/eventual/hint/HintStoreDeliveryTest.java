@@ -23,8 +23,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests hint delivery with RocksDB and the production event journal. */
+@Execution(ExecutionMode.CONCURRENT)
 class HintStoreDeliveryTest {
   private static final NodeId A = new NodeId("a");
   private static final NodeId B = new NodeId("b");

@@ -12,6 +12,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ConnectionServerTest {
@@ -46,6 +47,7 @@ class ConnectionServerTest {
     return opened.poll(30, TimeUnit.SECONDS);
   }
 
+  @Tag("extended")
   @Test
   void newConnectionEvictsTheLongestIdleConnectionWhenTheConnectionLimitIsReached()
       throws Exception {

@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,6 +64,7 @@ class ConnectionTest {
     }
   }
 
+  @Tag("extended")
   @Test
   void headerTimeoutAppliesOnlyToPartiallyReceivedRequests() throws Exception {
     try (RawConnection idle = http.connect();
@@ -101,6 +103,7 @@ class ConnectionTest {
     secure.afterAll(null);
   }
 
+  @Tag("extended")
   @Test
   void newConnectionWaitsAtTheConnectionLimitIfNoOpenConnectionIsIdle() throws Exception {
     TestHttpServer small = TestHttpServer.start(TestHttpServer.withConnections(1));

@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.api.Json;
 import aitta.api.Problem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the responses to requests that the HTTP parser rejects before any handler sees them. */
+@Execution(ExecutionMode.CONCURRENT)
 class ParserProblemsTest {
   private static final String PATH = "/v1/buckets/b/keys/";
 
@@ -116,6 +120,7 @@ class ParserProblemsTest {
     assertThat(response.header("connection")).isEqualTo("close");
   }
 
+  @Tag("extended")
   @ParameterizedTest
   @ValueSource(strings = {"hello", "GET /v1/cluster HTTP/1.1\r\nHost: e"})
   void incompleteRequestHeadersTimeOutWith400(String text) throws Exception {

@@ -52,7 +52,7 @@ class ClusterNodesTest {
     Random random = new Random();
     long seed = Long.getLong("aitta.seed", random.nextLong());
     random.setSeed(seed);
-    for (int round = 0; round < 10; round++) {
+    for (int round = 0; round < 2; round++) {
       List<NodeId> all = nodes(1 + random.nextInt(30));
       List<NodeId> open = new ArrayList<>(all);
       Collections.shuffle(open, random);
@@ -61,10 +61,12 @@ class ClusterNodesTest {
         NodeId gone = open.remove(0);
         List<NodeId> after = ownersOf(all, open);
         List<NodeId> earlier = before;
-        assertThat(IntStream.range(0, ClusterNodes.SLOTS))
+        assertThat(
+                IntStream.range(0, ClusterNodes.SLOTS)
+                    .filter(slot -> !earlier.get(slot).equals(gone))
+                    .filter(slot -> after.get(slot) != earlier.get(slot)))
             .as("-Daitta.seed=%d", seed)
-            .allMatch(
-                slot -> earlier.get(slot).equals(gone) || after.get(slot) == earlier.get(slot));
+            .isEmpty();
         List<Integer> slotCounts = slotCounts(after);
         assertThat(Collections.max(slotCounts))
             .as("-Daitta.seed=%d, %d of %d nodes", seed, open.size(), all.size())

@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -231,24 +232,37 @@ class CommandsTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"GET a", "SET a 1", "INCR a", "HGETALL a"})
-  void retryableErrorsAreReturnedOnlyIfTheCommandHadNoEffect(String command) {
-    try (RespClient client = REDIS.connect()) {
-      boolean isRead = command.contains("GET");
-      answerWith(new Outcome.QuorumNotMet(2, 1, "too few"));
-      assertThat(client.ask(command.split(" ")))
-          .isEqualTo(isRead ? "-CLUSTERDOWN too few" : "-ERR too few");
-      answerWith(new Outcome.Overloaded("busy"));
-      assertThat(client.ask(command.split(" "))).isEqualTo("-TRYAGAIN busy; nothing was done");
-      REDIS.backend.script =
-          request -> {
-            throw new IllegalStateException("a defect");
-          };
-      assertThat(client.ask(command.split(" "))).startsWith("-ERR internal error");
-      REDIS.backend.notReady = "no ring yet";
-      assertThat(client.ask(command.split(" "))).isEqualTo("-LOADING no ring yet");
-      assertThat(client.ask("PING")).isEqualTo("+PONG");
+  @Test
+  void retryableErrorsAreReturnedOnlyIfTheCommandHadNoEffect() {
+    String[] commands = {"GET a", "HGETALL a", "SET a 1", "INCR a"};
+    answerWith(new Outcome.QuorumNotMet(2, 1, "too few"));
+    assertThat(askConcurrently(commands))
+        .containsExactly(
+            "-CLUSTERDOWN too few", "-CLUSTERDOWN too few", "-ERR too few", "-ERR too few");
+    answerWith(new Outcome.Overloaded("busy"));
+    assertThat(askConcurrently(commands)).containsOnly("-TRYAGAIN busy; nothing was done");
+    REDIS.backend.script =
+        request -> {
+          throw new IllegalStateException("a defect");
+        };
+    assertThat(askConcurrently(commands)).allMatch(one -> one.startsWith("-ERR internal error"));
+    REDIS.backend.notReady = "no ring yet";
+    assertThat(askConcurrently(commands)).containsOnly("-LOADING no ring yet");
+  }
+
+  /**
+   * Sends each command on its own connection, so that the node's retries overlap, and checks that
+   * the connections stay usable.
+   */
+  private static List<String> askConcurrently(String... commands) {
+    List<RespClient> clients =
+        Stream.of(commands).map(command -> REDIS.connect().send(command.split(" "))).toList();
+    try {
+      List<String> replies = clients.stream().map(RespClient::read).toList();
+      assertThat(clients).extracting(client -> client.ask("PING")).containsOnly("+PONG");
+      return replies;
+    } finally {
+      clients.forEach(RespClient::close);
     }
   }
 

@@ -17,11 +17,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Execution(ExecutionMode.CONCURRENT)
 class DiskFailureTest {
   private static final IOException FULL = new IOException("No space left on device");
   private static final IOException BROKEN = new IOException("Input/output error");
@@ -227,6 +231,7 @@ class DiskFailureTest {
    * Runs a workload repeatedly, failing a different disk call in each run, until every call has
    * been covered.
    */
+  @Tag("extended")
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
   void acknowledgedWritesSurviveFailureOfAnyDiskCall(int failures) {
@@ -237,7 +242,7 @@ class DiskFailureTest {
       FaultyDisk faulty = new FaultyDisk();
       faulty.failing = new FaultyDisk.Range(first, failures);
       List<String> acknowledged = runWorkload(home, faulty);
-      try (OpenJournal journal = OpenJournal.in(home)) {
+      try (OpenJournal journal = OpenJournal.in(home, new FaultyDisk())) {
         // A failed write may reappear if the new segment could not be written either, so compare
         // only the acknowledged prefix.
         List<String> found = journal.replay("a").stream().map(DiskFailureTest::label).toList();

@@ -8,7 +8,10 @@ import java.nio.file.Path;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A disk on which tests can inject failures, lack of space and stalled fsyncs. */
+/**
+ * A disk on which tests can inject failures, lack of space and stalled fsyncs. An fsync does not
+ * reach the real disk, because no test could observe its effect.
+ */
 final class FaultyDisk implements Disk {
   private final Disk disk = new FileDisk();
   final AtomicInteger forces = new AtomicInteger();
@@ -65,7 +68,6 @@ final class FaultyDisk implements Disk {
     if (directoryFailure != null) {
       throw directoryFailure;
     }
-    disk.forceDirectory(dir);
   }
 
   @Override
@@ -104,7 +106,6 @@ final class FaultyDisk implements Disk {
       if (forceFailure != null) {
         throw forceFailure;
       }
-      file.force();
     }
 
     @Override

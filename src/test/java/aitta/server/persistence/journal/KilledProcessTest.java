@@ -11,10 +11,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills a child process during its writes, several times, and checks what the journal replays. */
+@Tag("extended")
 class KilledProcessTest {
   private static final int ROUNDS = 3;
   private static final int ACKNOWLEDGED_BEFORE_KILL = 1000;

@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -120,6 +121,7 @@ class StateDamageTest {
   /**
    * Corrupts either the SST file's first block, which holds the table's metadata, or a later block.
    */
+  @Tag("extended")
   @ParameterizedTest(name = "byte {0}")
   @ValueSource(longs = {200, 10_000})
   void compactionResumesAfterCorruptTablesAreDroppedOnReopen(long at) throws Exception {

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,6 +65,7 @@ class StateRescueTest {
     }
   }
 
+  @Tag("extended")
   @ParameterizedTest
   @ValueSource(strings = {"CURRENT", "MANIFEST", "OPTIONS"})
   void storeOpensOrIsRecreatedWhenAMetadataFileHasACorruptByte(String kind) throws IOException {

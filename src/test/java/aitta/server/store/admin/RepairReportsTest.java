@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RepairReportsTest {
@@ -74,6 +75,7 @@ class RepairReportsTest {
   /**
    * Node n1 has caught up in no range, n2 has caught up in only one range, and n3 does not respond.
    */
+  @Tag("extended")
   @Test
   void acceptLossCommandAffectsOnlyRangesWhoseReplicasAllReportMissingData() {
     Ring ring = ring(2);

@@ -28,8 +28,11 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests the {@link Feeds} actor on a node that is the only owner of a single range. */
+@Execution(ExecutionMode.CONCURRENT)
 class FeedsTest {
   private static final NodeId SELF = new NodeId("a");
 

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -536,6 +537,7 @@ class FollowedBucketTest {
     assertThat(client.reader.failure().trouble()).isEqualTo(RangeFetcher.StopReason.SILENCE);
   }
 
+  @Tag("extended")
   @ParameterizedTest
   @ValueSource(longs = {0, 1000, 2000, 3000, 4000, 5000})
   void feedClientsConvergeToTheStateOfTheReplicasUnderRandomFaults(long firstSeed) {

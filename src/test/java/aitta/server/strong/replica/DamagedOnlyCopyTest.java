@@ -40,10 +40,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how a Raft replica handles corrupt rows when it holds the only copy of its range. */
+@Execution(ExecutionMode.CONCURRENT)
 class DamagedOnlyCopyTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final TableId TABLE = TableId.log(RANGE);

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -110,6 +111,7 @@ class LongScriptTest {
     }
   }
 
+  @Tag("extended")
   @Test
   void scriptThatHasWrittenCanBeStoppedOnlyByItsTimeout() {
     CompletableFuture<PeerMessage.PeerResponse> script = loop("redis.call('SET', 'rye', 5)");
@@ -126,6 +128,7 @@ class LongScriptTest {
     assertThat(run("GET", "rye")).isEqualTo("$1\r\n2\r\n");
   }
 
+  @Tag("extended")
   @Test
   void longScriptMayDeleteButNotAddDataWhenTheDiskIsFull() {
     replica.isDiskFull.set(true);

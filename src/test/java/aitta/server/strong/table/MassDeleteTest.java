@@ -19,6 +19,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks that the cost of a command, measured in RocksDB entries skipped, does not grow with the
  * number of earlier deletes.
  */
+@Tag("extended")
 class MassDeleteTest {
   private static final TableId TABLE = new TableId(TableId.RAFT_LOG, 0, 1);
   private static final Key SORTED = Key.of("b", "a");

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.Options;
@@ -16,6 +17,7 @@ import org.rocksdb.Options;
  * only once per process. To simulate a temporary directory that is mounted with noexec, the tests
  * use a regular file, because mounting needs privileges.
  */
+@Tag("extended")
 class NativeLibraryTest {
   @TempDir Path folder;
 

@@ -41,6 +41,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -48,6 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests operations on a whole replica: anti-entropy, recovery, tombstone garbage collection, and
  * copying the readable keys of damaged tables.
  */
+@Execution(ExecutionMode.CONCURRENT)
 class WholeRangeTest extends ReplicaFixture {
   private static final long PEER = 1L << 20;
   private static final int RANGE = TABLE.range();

@@ -14,6 +14,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ class ScriptLimitsTest {
     }
   }
 
+  @Tag("extended")
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -58,6 +60,7 @@ class ScriptLimitsTest {
         .matches("-ERR the script has run for more than .* nothing was done");
   }
 
+  @Tag("extended")
   @ParameterizedTest
   @ValueSource(
       strings = {

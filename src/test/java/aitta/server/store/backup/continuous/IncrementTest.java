@@ -26,6 +26,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Backs up three owners of a range during random writes, and checks that every point in time can be
  * restored.
  */
+@Tag("extended")
 class IncrementTest {
   private static final int KEYS = 30;
   private static final Duration KEEP = Duration.ofMinutes(60);

@@ -9,6 +9,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -165,6 +166,7 @@ class DumpTest {
     }
   }
 
+  @Tag("extended")
   @Test
   void listThatDoesNotFitIntoOneWriteIsRefusedForThatReason() {
     String node = bytes("02") + listpack(bytes("0101"), 4000);
