@@ -6,19 +6,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.server.frontend.redis.RespClient;
 import aitta.server.node.ServingNode;
-import java.io.ByteArrayOutputStream;
+import java.io.BufferedInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A node that receives raw HTTP requests. The strong bucket {@code redis-0} has one object of each
  * kind, named after that kind. In the eventual bucket {@code barn}, {@code rye} has two siblings.
  */
 final class NodeUnderTest implements AutoCloseable {
+  private static final Pattern LENGTH = Pattern.compile("\r\nContent-Length: (\\d+)");
+
   final ServingNode node;
 
   NodeUnderTest(Path home) throws IOException {
@@ -52,7 +57,7 @@ final class NodeUnderTest implements AutoCloseable {
    * Sends a request, and fails the test if the response reports an internal error.
    *
    * @param head the method and the target, followed by one line per header
-   * @return the response, or only its status if the request might open a feed that stays open
+   * @return the response, or only its head if the request might open a feed that stays open
    */
   String send(String head, String body) throws IOException {
     String request =
@@ -60,24 +65,30 @@ final class NodeUnderTest implements AutoCloseable {
                 .replaceFirst("\n", " HTTP/1.1\nHost: localhost\nConnection: close\n")
                 .replace("\n", "\r\n")
             + "Content-Length: %d\r\n\r\n%s".formatted(body.length(), body);
-    ByteArrayOutputStream received = new ByteArrayOutputStream();
+    StringBuilder response = new StringBuilder();
     try (Socket socket = new Socket("127.0.0.1", node.httpPort)) {
       socket.setSoTimeout(90_000);
+      socket.setSoLinger(true, 0); // Closed connections must not use up the ephemeral ports.
       socket.getOutputStream().write(bytes(request));
       if (head.toLowerCase(Locale.ROOT).matches("(?s).*(content-length|transfer-encoding).*")) {
         socket.shutdownOutput(); // Otherwise the node might wait for the rest of the body.
       }
-      if (head.contains("changes") && (head.contains("wait") || head.contains("%"))) {
-        received.write(socket.getInputStream().readNBytes("HTTP/1.1 200".length()));
-      } else {
-        socket.getInputStream().transferTo(received);
+      InputStream in = new BufferedInputStream(socket.getInputStream());
+      for (int b = in.read(); b >= 0; b = response.indexOf("\r\n\r\n") < 0 ? in.read() : -1) {
+        response.append((char) b);
+      }
+      // After a syntax error, the node closes the connection only when a timeout has passed.
+      Matcher length = LENGTH.matcher(response);
+      if (length.find()) {
+        response.append(text(in.readNBytes(Integer.parseInt(length.group(1)))));
+      } else if (!head.contains("wait") && !head.contains("%")) {
+        response.append(text(in.readAllBytes()));
       }
     } catch (SocketException e) {
       // The node resets a connection whose request it refuses without reading all of it.
     }
-    String response = text(received.toByteArray());
     assertThat(response).doesNotStartWith("HTTP/1.1 500").doesNotContain("\"status\":500");
-    return response;
+    return response.toString();
   }
 
   @Override
