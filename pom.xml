@@ -339,15 +339,15 @@
         </configuration>
       </plugin>
       <!--
-        Tests named *IT start real node processes from the packaged jar, and kill or partition them. They run in parallel
-        JVMs, so that tests that wait for failure detection overlap with CPU-bound tests.
+        Tests named *IT run whole nodes, either in the test JVM or as processes of the packaged jar. They run in two JVMs,
+        so that tests that wait for failure detection overlap with CPU-bound tests.
       -->
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
           <forkCount>2</forkCount>
-          <!-- Tests share clusters, so they must run in the same order on every machine. -->
+          <!-- Tests share clusters, so their order is fixed. It starts with the longest class, WholeClusterIT. -->
           <runOrder>reversealphabetical</runOrder>
           <argLine>${jvm.opens} -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Daitta.fork=${surefire.forkNumber}</argLine>
           <trimStackTrace>false</trimStackTrace>
@@ -768,17 +768,8 @@
       </build>
     </profile>
     <profile>
-      <!--
-        Builds the release archive, whose contents src/release/archive.xml lists. The profile is active whenever tests are,
-        because ArchiveIT needs the archive. The plugins run in the order in which they are listed.
-      -->
+      <!-- Builds the archive that src/release/archive.xml describes. The plugins run in the order in which they are listed. -->
       <id>release</id>
-      <activation>
-        <property>
-          <name>skipTests</name>
-          <value>!true</value>
-        </property>
-      </activation>
       <properties>
         <release.name>aitta-${project.version}</release.name>
         <release.directory>${project.build.directory}/release</release.directory>

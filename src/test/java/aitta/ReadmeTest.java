@@ -15,10 +15,11 @@ class ReadmeTest {
   private static final Path README = Path.of("README.md");
 
   @Test
-  void lastCommandIsTheOneThatCiRuns() throws IOException {
+  void ciRunsTheLastCommandAndAlsoBuildsTheArchive() throws IOException {
     List<ShellBlock> blocks = ShellBlock.of(README);
     assertThat(blocks.get(blocks.size() - 1).commands()).isEqualTo("mvn -B verify\n");
-    assertThat(Files.readAllLines(Path.of(".ci", "run"))).containsOnlyOnce("mvn -B verify");
+    assertThat(Files.readAllLines(Path.of(".ci", "run")))
+        .containsOnlyOnce("mvn -B verify" + " -Prelease");
   }
 
   @Test

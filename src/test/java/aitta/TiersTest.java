@@ -71,18 +71,34 @@ class TiersTest {
   }
 
   @Test
-  void testsThatTheDocumentationNamesForGuaranteesRunWithoutAProfile() throws IOException {
+  void guaranteesStateTheTierOfEachTest() throws IOException {
     List<MatchResult> named =
-        matches(Path.of("src/site/markdown/guarantees.md"), "`(\\w+IT)#(\\w+)`");
-    assertThat(named).isNotEmpty();
-    for (MatchResult test : named) {
-      String code = SOURCES.get(Path.of("src/test/java/aitta/cluster", test.group(1) + ".java"));
-      String declaration = "void " + test.group(2) + "(";
-      assertThat(code).as(test.group()).contains(declaration).doesNotContain("\n@Tag");
-      int method = code.indexOf(declaration);
-      String annotations = code.substring(code.lastIndexOf("\n\n", method), method);
-      assertThat(annotations).as(test.group()).doesNotContain("@Tag");
-    }
+        matches(
+            Path.of("src/site/markdown/guarantees.md"), "`(\\w+)#(\\w+)`(?: \\((\\w+) tier\\))?");
+    assertThat(named)
+        .isNotEmpty()
+        .allSatisfy(
+            test ->
+                assertThat(test.group(3))
+                    .as(test.group())
+                    .isEqualTo(tier(test.group(1), test.group(2))));
+  }
+
+  /** Returns the tier of a test method, as the profiles in pom.xml derive it from the tags. */
+  private static String tier(String className, String method) {
+    String declaration = "void " + method + "(";
+    List<Path> found =
+        files((file, code) -> file.endsWith(className + ".java") && code.contains(declaration));
+    assertThat(found).as("classes that declare %s#%s", className, method).hasSize(1);
+    String code = SOURCES.get(found.get(0));
+    int start = code.indexOf(declaration);
+    String annotations = code.substring(code.lastIndexOf("\n\n", start), start);
+    int body = code.indexOf("class " + className);
+    String tags = code.substring(0, body) + annotations;
+    return Stream.of("endurance", "external", "extended")
+        .filter(tag -> tags.contains("@Tag(\"" + tag + "\")"))
+        .findFirst()
+        .orElse("default");
   }
 
   private static List<Path> files(BiPredicate<Path, String> condition) {

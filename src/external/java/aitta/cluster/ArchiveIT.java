@@ -50,6 +50,7 @@ class ArchiveIT {
     Files.setAttribute(home, "unix:uid", NOBODY);
     for (String name : List.of(NAME + ".tar.gz", NAME + ".tar.gz.sha256")) {
       Path built = Path.of(System.getProperty("aitta.jar")).resolveSibling(name);
+      assertThat(built).as("the archive; 'mvn -Pexternal,release verify' builds it").exists();
       Files.setAttribute(Files.copy(built, home.resolve(name)), "unix:uid", NOBODY);
     }
     check(block("sha256sum"));

@@ -33,6 +33,7 @@ class CommandLineIT {
   }
 
   @Test
+  @Tag("extended")
   void invalidJvmClassDataSharingArchiveIsSilentlyIgnored() throws Exception {
     jar = Files.copy(jar, folder.resolve("aitta.jar"));
     Files.writeString(folder.resolve("aitta.jsa"), "of another Java");
@@ -70,6 +71,7 @@ class CommandLineIT {
   }
 
   @Test
+  @Tag("extended")
   void invalidEnvironmentVariableFailsStartupWithOneLineError() throws Exception {
     assertThat(run(Map.of("AITTA_RANGES", "100"), "node")).isEqualTo(2);
     assertThat(output("err").lines())
@@ -81,12 +83,14 @@ class CommandLineIT {
   }
 
   @Test
+  @Tag("extended")
   void errorMessageMentionsNoConfigFileIfTheInvalidValueIsADefault() throws Exception {
     assertThat(run(Map.of("AITTA_PORT", "8080"), "node")).isEqualTo(2);
     assertThat(output("err")).startsWith("aitta: aitta.http.port = 8080: must differ from");
   }
 
   @Test
+  @Tag("extended")
   void nodeRefusesToStartIfTheAccessTokenFileIsMissing() throws Exception {
     assertThat(run(Map.of("AITTA_TOKENS_FILE", "tokens"), "node")).isEqualTo(2);
     assertThat(output("err")).contains("aitta.security.tokens-file", "there is no file tokens");
@@ -107,6 +111,7 @@ class CommandLineIT {
   }
 
   @Test
+  @Tag("extended")
   void accessTokenIsReadFromAnEnvironmentVariable() throws Exception {
     try (MemoryCluster cluster = new MemoryCluster(1)) {
       String url = cluster.node(0).url();
@@ -119,6 +124,7 @@ class CommandLineIT {
   }
 
   @Test
+  @Tag("extended")
   void nonAsciiKeysAndValuesRoundTripWhenTheShellLocaleIsC() throws Exception {
     try (MemoryCluster cluster = new MemoryCluster(1)) {
       Map<String, String> environment = Map.of("AITTA_URL", cluster.node(0).url(), "LC_ALL", "C");
@@ -144,6 +150,7 @@ class CommandLineIT {
   }
 
   @Test
+  @Tag("extended")
   void watchCommandFinishesProcessingTheCurrentChangeEventAfterSigterm() throws Exception {
     try (ScriptedNode node =
         ScriptedNode.answering(
@@ -164,6 +171,7 @@ class CommandLineIT {
   }
 
   @Test
+  @Tag("extended")
   void watchStopsItsCommandAndTheCommandsDescendantsAfterSigterm() throws Exception {
     try (ScriptedNode node =
         ScriptedNode.answering(

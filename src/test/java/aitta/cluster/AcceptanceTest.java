@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Marks a test class that runs against real node processes. A failing test prints the logs of the
- * nodes, and every test times out after 10 minutes.
+ * Marks a test class that runs against complete nodes. A failing test prints the logs of the nodes,
+ * and every test times out after 10 minutes.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

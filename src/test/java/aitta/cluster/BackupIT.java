@@ -73,6 +73,7 @@ class BackupIT {
   }
 
   @Test
+  @Tag("extended")
   @FaultyCluster(nodes = 3, discardAfterTest = true, config = FaultyCluster.LONG_TIMEOUT)
   void restoredClusterContainsEveryWriteAcknowledgedBeforeTheBackup(Faults faults)
       throws IOException {

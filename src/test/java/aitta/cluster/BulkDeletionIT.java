@@ -5,10 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Deletes by prefix across real nodes, with and without working Cluster Sharding. */
 @AcceptanceTest
+@Tag("extended")
 class BulkDeletionIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 

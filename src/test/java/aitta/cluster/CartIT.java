@@ -19,6 +19,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
  * acknowledged item may be lost, and no call of the Java client may fail.
  */
 @AcceptanceTest
+@Tag("extended")
 class CartIT {
   private static final int CLIENTS = 8;
   private static final int CARTS = 2;

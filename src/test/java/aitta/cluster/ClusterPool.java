@@ -1,12 +1,14 @@
 package aitta.cluster;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
 /**
  * Keeps one running cluster per configuration, so that tests can reuse it. Only the cluster in use
- * runs; the others are suspended and use no CPU time. All clusters are stopped when the JVM exits.
+ * runs; the others are suspended and use no CPU time. An embedded cluster cannot be suspended, so
+ * it is stopped instead. All clusters are stopped when the JVM exits.
  */
 final class ClusterPool {
   private static final Map<Object, Faults> POOL = new HashMap<>();
@@ -42,14 +44,20 @@ final class ClusterPool {
 
   /** Suspends all pooled clusters. Call this before a test that uses none of them. */
   static synchronized void suspendAll() {
-    POOL.values().forEach(one -> one.cluster().freeze());
+    for (Faults one : List.copyOf(POOL.values())) {
+      if (one.cluster().isEmbedded()) {
+        drop(one);
+      } else {
+        one.cluster().freeze();
+      }
+    }
     active = null;
   }
 
-  /** Stops a cluster that may be permanently damaged, so that the next test gets a new one. */
-  static synchronized void drop(Faults damaged) {
-    POOL.values().remove(damaged);
-    active = active == damaged ? null : active;
-    damaged.close();
+  /** Stops a cluster that cannot be reused, so that the next test gets a new one. */
+  static synchronized void drop(Faults unfit) {
+    POOL.values().remove(unfit);
+    active = active == unfit ? null : active;
+    unfit.close();
   }
 }

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
  * must agree with the recorded history of writes.
  */
 @AcceptanceTest
+@Tag("extended")
 class ContinuousBackupIT {
   private static final int KEYS = 40;
   private static final int RESTORE_POINTS = 10;
@@ -87,7 +89,7 @@ class ContinuousBackupIT {
       // Stopping the backup is idempotent.
       assertThat(client.cluster().stopBackup("always").name()).isEqualTo("always");
       await().atMost(Duration.ofSeconds(30)).until(() -> aitta.run("backup") == 1);
-      TestCluster empty = TestCluster.of("restored-at", 1).with("AITTA_REPLICAS", "2");
+      TestCluster empty = TestCluster.of("restored-at", 1).embedded().with("AITTA_REPLICAS", "2");
       try (TestCluster other = empty.start();
           AittaClient restored = AittaClient.of(other.node(0).url())) {
         restore(new CommandLineRun(other.node(0).url()), saved, end, "");

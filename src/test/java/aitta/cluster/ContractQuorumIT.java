@@ -3,12 +3,11 @@ package aitta.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Tests read and write quorums over HTTP: how many replicas must respond, and how a request fails
@@ -19,9 +18,9 @@ class ContractQuorumIT {
   private final String path = Paths.key("quorum", Paths.fresh("key"));
 
   @Test
-  @FaultyCluster(nodes = 3)
-  void quorumCanBeGivenAsANumberOrAsOneQuorumOrAll(Faults faults) {
-    TestClient client = faults.node(1).client();
+  @ExtendWith(SharedCluster.class)
+  void quorumCanBeGivenAsANumberOrAsOneQuorumOrAll(TestCluster cluster) {
+    TestClient client = cluster.client(1);
     Map.of("one", 1, "1", 1, "quorum", 2, "2", 2, "all", 3, "3", 3)
         .forEach((given, atLeast) -> expectResponseCount(client, given, atLeast));
   }
@@ -46,6 +45,7 @@ class ContractQuorumIT {
   }
 
   @Test
+  @Tag("extended")
   @FaultyCluster(nodes = 3)
   void requestSucceedsOnlyIfEnoughLiveNodesRemainForItsQuorum(Faults faults) {
     TestCluster cluster = faults.cluster();
@@ -88,52 +88,6 @@ class ContractQuorumIT {
   }
 
   /**
-   * Kills one of three nodes. That node was the preferred Raft leader for about a third of the
-   * keys.
-   */
-  @Test
-  @FaultyCluster(nodes = 3)
-  void conditionalWritesAndTtlChangesNeedOnlyAMajorityOfOwners(Faults faults) {
-    TestCluster cluster = faults.cluster();
-    String bucket = cluster.client(0).createStrongBucket("locks");
-    String timeout = "?timeout=30s"; // a request may have to wait for an election
-    List<String> keys =
-        IntStream.range(0, 24).mapToObj(i -> Paths.key(bucket, "lock-" + i)).toList();
-    Map<String, String> tags = new HashMap<>();
-    for (String key : keys) {
-      Reply taken = cluster.client(0).put(key + timeout, "0", "If-None-Match", "*");
-      tags.put(key, taken.expect(204).etag());
-    }
-    TestNode dead = cluster.node(2);
-    dead.kill();
-    List<TestNode> living = cluster.nodes().subList(0, 2);
-    living.forEach(node -> TestCluster.awaitUnreachable(node, List.of(dead)));
-    for (TestNode node : living) {
-      for (String key : keys) {
-        TestClient client = node.client();
-        String url = key + timeout;
-        client.put(url, "x", "If-None-Match", "*").expectProblem(412, "precondition-failed");
-        String tag = client.put(url, node.id(), "If-Match", tags.get(key)).expect(204).etag();
-        client.put(url, "x", "If-Match", tags.get(key)).expectProblem(412, "precondition-failed");
-        client.post(key + "/touch" + timeout + "&ttl=1h", "").expect(204);
-        tags.put(key, client.get(url).expect(200).etag());
-        assertThat(tags.get(key)).isNotEqualTo(tag);
-      }
-    }
-    String free = Paths.key(bucket, "free") + timeout;
-    List<Reply> racing =
-        Workers.inParallel(
-            8, one -> cluster.client(one % 2).put(free, "" + one, "If-None-Match", "*"));
-    assertThat(racing).extracting(Reply::status).containsOnlyOnce(204).containsOnly(204, 412);
-
-    dead.startAndAwaitReady();
-    cluster.awaitAllUp();
-    for (String key : keys) {
-      dead.client().put(key + timeout, "back", "If-Match", tags.get(key)).expect(204);
-    }
-  }
-
-  /**
    * Retries the request until it fails with the expected quorum counts. A write can fail before a
    * slow owner has acknowledged it, so an attempt may report a lower count.
    */
@@ -148,6 +102,7 @@ class ContractQuorumIT {
   }
 
   @Test
+  @Tag("extended")
   @FaultyCluster(nodes = 3)
   void requestsSucceedWithOnePausedNodeAndTimeOutWithTwo(Faults faults) {
     TestCluster cluster = faults.cluster();

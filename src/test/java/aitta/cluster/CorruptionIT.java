@@ -44,12 +44,14 @@ class CorruptionIT {
 
   private final String bucket = Paths.fresh("corruption");
 
-  @ParameterizedTest
-  @ValueSource(strings = {"FLIPPED state/.*\\.sst", "CUT journal/.*\\.segment"})
+  @Test
+  @Tag("extended")
   // Damage in a block that this test does not read would surface in a later test.
   @FaultyCluster(nodes = 3, discardAfterTest = true)
-  void damagedSstOrJournalFileIsRepairedOrReportedAtStartup(String damageAndKind, Faults faults) {
-    damageAndRestart(damageAndKind, faults);
+  void damagedSstOrJournalFileIsRepairedOrReportedAtStartup(Faults faults) {
+    damageAndRestart("CUT journal/.*\\.segment", faults);
+    faults.repair();
+    damageAndRestart("FLIPPED state/.*\\.sst", faults);
   }
 
   @ParameterizedTest
@@ -74,6 +76,7 @@ class CorruptionIT {
    * cannot rebuild the state.
    */
   @Test
+  @Tag("extended")
   @FaultyCluster(nodes = 3)
   void nodeThatLostItsStateRecoversStrongObjectsFromPeers(Faults faults) {
     TestCluster cluster = faults.cluster();

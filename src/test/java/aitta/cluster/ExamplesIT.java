@@ -50,6 +50,7 @@ class ExamplesIT {
   private final AtomicBoolean stopped = new AtomicBoolean();
 
   @Test
+  @Tag("extended")
   @FaultyCluster(nodes = 3)
   void allExamplesContinueWhileANodeIsKilled(Faults faults) throws Exception {
     TestCluster cluster = faults.cluster();

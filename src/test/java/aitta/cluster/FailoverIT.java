@@ -30,6 +30,7 @@ class FailoverIT {
       Map.of(Port.REDIS, 4, Port.REDIS_CLUSTER, 160, Port.HTTP, 32);
 
   @Test
+  @Tag("extended")
   @FaultyCluster(nodes = NODES, config = FaultyCluster.LONG_TIMEOUT)
   void writesResumeAndStayLinearizableAfterTheLeaderIsKilled(Faults faults) {
     OrderedUpdateWorkload work = workload(faults);
@@ -66,6 +67,7 @@ class FailoverIT {
   }
 
   @Test
+  @Tag("extended")
   @FaultyCluster(nodes = NODES, config = FaultyCluster.LONG_TIMEOUT)
   void queueWorkersResumeAndLoseNoJobAfterTheLeaderIsKilled(Faults faults) {
     workWhileTheLeaderIsKilled(faults);

@@ -84,7 +84,8 @@ final class FaultInjection implements ParameterResolver, AfterEachCallback {
       return;
     }
     FaultyCluster wanted = context.getRequiredTestMethod().getAnnotation(FaultyCluster.class);
-    if (wanted.discardAfterTest() || context.getExecutionException().isPresent()) {
+    boolean resized = faults.cluster().nodes().size() != wanted.nodes();
+    if (wanted.discardAfterTest() || resized || context.getExecutionException().isPresent()) {
       ClusterPool.drop(faults);
       return;
     }

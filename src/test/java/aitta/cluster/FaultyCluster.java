@@ -11,9 +11,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * start of the test, all nodes are running, reachable and caught up.
  *
  * <p>The cluster is repaired afterwards and reused by the next test with an equal annotation. A
- * test must therefore use unique keys and leave the membership unchanged, and any other test may
- * have left data in the cluster. A failing test prints its random seed, which {@code -Daitta.seed=}
- * reproduces.
+ * test must therefore use unique keys, and any other test may have left data in the cluster. A
+ * cluster whose number of nodes has changed is discarded. A failing test prints its random seed,
+ * which {@code -Daitta.seed=} reproduces.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

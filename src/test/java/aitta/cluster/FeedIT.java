@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
  * each client built from the feed must equal a listing of the bucket.
  */
 @AcceptanceTest
+@Tag("extended")
 class FeedIT {
   private static final int READERS = 3;
 

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
  * operator.
  */
 @AcceptanceTest
+@Tag("extended")
 class GrowthIT {
   private static final int KEYS = 320;
   private static final int RANGES = 64;

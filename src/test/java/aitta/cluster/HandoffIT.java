@@ -33,6 +33,7 @@ class HandoffIT {
   private static final Duration LIMIT = Duration.ofSeconds(120);
 
   @Test
+  @Tag("extended")
   @FaultyCluster(nodes = 3, discardAfterTest = true)
   void nodesJoinAndLeaveUnderLoadWithoutClientErrors(Faults faults) {
     TestCluster cluster = faults.cluster();

@@ -23,6 +23,7 @@ class HealingIT {
 
   /** Hints are limited to 1 MiB here, so anti-entropy has to repair most of the missed writes. */
   @Test
+  @Tag("extended")
   @FaultyCluster(nodes = 3)
   void antiEntropyRepairsMissedWritesThatHaveNoHints(Faults faults) {
     TestCluster cluster = faults.cluster();
@@ -52,6 +53,7 @@ class HealingIT {
   }
 
   @Test
+  @Tag("extended")
   @FaultyCluster(nodes = 3)
   void rangeThatCannotCatchUpServesAgainAfterAnOperatorAcceptsDataLoss(Faults faults) {
     TestCluster cluster = faults.cluster();

@@ -22,6 +22,7 @@ class HintHolderIT {
   private static final int KILLS = 3;
 
   @Test
+  @Tag("extended")
   @FaultyCluster(nodes = 4, config = FaultyCluster.LONG_TIMEOUT)
   void hintsThatCountedTowardsAQuorumSurviveAKillAndAreDelivered(Faults faults) {
     String bucket = Paths.fresh("hinted");

@@ -10,14 +10,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import org.awaitility.core.ConditionTimeoutException;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,59 +23,33 @@ import org.junit.jupiter.params.provider.ValueSource;
  * crash the node or affect any other connection.
  */
 @AcceptanceTest
-@TestMethodOrder(OrderAnnotation.class)
 @ExtendWith(SharedCluster.class)
 class HostileInputIT {
   private static final int MEBIBYTE = 1 << 20;
 
-  private static TestNode node;
-  private static WellBehavedClient bystander;
+  private TestNode node;
+  private WellBehavedClient bystander;
 
-  /**
-   * A request whose body stops arriving. The node times it out after 10 s, while other tests run.
-   */
-  private static RawHttpConnection stalled;
-
-  @BeforeAll
-  static void start(TestCluster cluster) throws IOException {
+  @BeforeEach
+  void start(TestCluster cluster) throws IOException {
     node = cluster.node(0);
     bystander = new WellBehavedClient(node);
-    stalled = node.connect();
-    stalled.send(
-        "PUT "
-            + Paths.key("h", "stalled")
-            + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\nhalf");
-  }
-
-  @AfterAll
-  static void stop() throws IOException {
-    if (bystander != null) {
-      stalled.close();
-      bystander.close();
-      assertThat(node.log()).content().doesNotContain("OutOfMemoryError");
-    }
   }
 
   @AfterEach
   void nodeAndBystanderAreUnharmed() throws IOException {
-    assertThat(node.isRunning()).as("the node runs").isTrue();
-    assertThat(node.isReady()).as("the node is ready").isTrue();
-    WellBehavedClient current = bystander;
-    int before = current.rounds();
-    try {
+    try (WellBehavedClient client = bystander) {
+      assertThat(node.isRunning()).as("the node runs").isTrue();
+      assertThat(node.isReady()).as("the node is ready").isTrue();
+      int before = client.rounds();
       await("the well-behaved client to make progress")
-          .atMost(Duration.ofSeconds(20))
-          .pollInterval(Duration.ofMillis(50))
           .until(
               () -> {
-                current.assertNoFailure();
-                return current.rounds() > before;
+                client.assertNoFailure();
+                return client.rounds() > before;
               });
-    } catch (AssertionError | ConditionTimeoutException e) {
-      current.close();
-      bystander = new WellBehavedClient(node); // Keep this failure from affecting later tests.
-      throw e;
     }
+    assertThat(node.log()).content().doesNotContain("OutOfMemoryError");
   }
 
   @Test
@@ -285,6 +255,8 @@ class HostileInputIT {
   }
 
   @Test
+  @Tag("extended")
+  @InSeparateProcesses
   void thousandsOfIdleConnectionsDoNotBlockNewClients() throws IOException {
     List<RawHttpConnection> idle = new ArrayList<>();
     try {
@@ -306,6 +278,8 @@ class HostileInputIT {
   }
 
   @Test
+  @Tag("extended")
+  @InSeparateProcesses
   void slowUploadsDoNotBlockOtherWrites() throws IOException {
     byte[] head = RawHttpConnection.request("PUT", Paths.key("h", "slow"), new byte[MEBIBYTE]);
     List<RawHttpConnection> slow = new ArrayList<>();
@@ -326,6 +300,8 @@ class HostileInputIT {
   }
 
   @Test
+  @Tag("extended")
+  @InSeparateProcesses
   void clientsThatStopReadingDoNotBlockOtherClients() throws IOException {
     String path = Paths.key("h", "big");
     node.client().put(path + "?timeout=10s", new byte[MEBIBYTE]).expect(204);
@@ -352,8 +328,15 @@ class HostileInputIT {
   }
 
   @Test
-  @Order(Integer.MAX_VALUE)
+  @Tag("extended")
+  @InSeparateProcesses
   void stalledUploadGetsA408Response() throws IOException {
-    stalled.read().expectProblem(408, "request-timeout");
+    try (RawHttpConnection stalled = node.connect(Duration.ofSeconds(60))) {
+      stalled.send(
+          "PUT "
+              + Paths.key("h", "stalled")
+              + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\nhalf");
+      stalled.read().expectProblem(408, "request-timeout");
+    }
   }
 }

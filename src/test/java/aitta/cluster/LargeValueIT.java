@@ -26,6 +26,8 @@ class LargeValueIT {
   private static final int CLIENTS = 6;
 
   @Test
+  @Tag("extended")
+  @InSeparateProcesses
   void membersStayReachableWhileMaximumSizeValuesAreWritten(TestCluster cluster) {
     writeAndReadBack(cluster, CLIENTS, MEBIBYTE, 5);
     cluster
@@ -35,6 +37,8 @@ class LargeValueIT {
   }
 
   @Test
+  @Tag("extended")
+  @InSeparateProcesses
   void thousandConcurrentReadsOfLargeSiblingsCrashNoNode(TestCluster cluster) throws IOException {
     String path = Paths.key("large", "siblings");
     for (int i = 0; i < 2; i++) { // Two values reach the 2 MiB limit for the siblings of one key.

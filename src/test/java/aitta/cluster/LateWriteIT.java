@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * meanwhile overwrite newer data.
  */
 @AcceptanceTest
+@Tag("extended")
 class LateWriteIT {
   private static final int KEYS = 12;
 

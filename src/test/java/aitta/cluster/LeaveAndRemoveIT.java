@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @AcceptanceTest
 @TestMethodOrder(OrderAnnotation.class)
+@Tag("extended")
 class LeaveAndRemoveIT {
   private static final int KEYS = 60;
   private static final Duration LIMIT = Duration.ofSeconds(120);

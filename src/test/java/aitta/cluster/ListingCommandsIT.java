@@ -25,6 +25,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -94,6 +95,7 @@ class ListingCommandsIT {
   }
 
   @Test
+  @Tag("extended")
   void clientAndCommandLineListInspectAndDeleteKeys() {
     fill();
     assertThat(client.buckets().list(bucket)).containsExactly(bucket);
@@ -170,6 +172,7 @@ class ListingCommandsIT {
   }
 
   @Test
+  @Tag("extended")
   void bucketsAreExportedAndImportedAsNdjsonAndTar() throws IOException {
     fill();
     for (String ending : List.of("ndjson", "tar")) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,8 @@ class LoadIT {
   @TempDir Path folder;
 
   @Test
+  @Tag("extended")
+  @InSeparateProcesses
   void mixedLoadReadsCorrectValuesAndReportsServerCpuTime(TestCluster cluster) throws Exception {
     String urls =
         cluster.nodes().stream()

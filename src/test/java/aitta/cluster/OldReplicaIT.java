@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
  * nor reuse the dots (version ids) of writes that it has forgotten.
  */
 @AcceptanceTest
+@Tag("extended")
 class OldReplicaIT {
   private static final int KEYS = 30;
 

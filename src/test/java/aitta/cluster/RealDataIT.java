@@ -98,6 +98,7 @@ class RealDataIT {
   }
 
   @Test
+  @Tag("extended")
   @FaultyCluster(nodes = 3)
   void killingAllNodesLosesNoAcknowledgedWrite(Faults faults) throws IOException {
     cluster = faults.cluster();

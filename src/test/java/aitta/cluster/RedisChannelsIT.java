@@ -10,10 +10,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests Redis pub/sub while a node is killed. */
 @AcceptanceTest
+@Tag("extended")
 class RedisChannelsIT {
   private final String fresh = Paths.fresh("channels");
   private final List<Runnable> cleanups = new CopyOnWriteArrayList<>();

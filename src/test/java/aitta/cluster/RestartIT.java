@@ -24,6 +24,7 @@ class RestartIT {
    * Starts a node as a new user would. Only the ports are set, so that tests can run in parallel.
    */
   @Test
+  @Tag("extended")
   void singleNodeWithDefaultSettingsKeepsItsDataAcrossRestarts() throws IOException {
     try (TestCluster cluster = TestCluster.of("single", 1).arguments().prepare()) {
       TestNode node = cluster.node(0);

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @AcceptanceTest
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("extended")
 class SecureClusterIT {
   private static final Duration RELOAD_TIMEOUT = Duration.ofSeconds(20);
   private static final String SECRET = "twelve sacks of rye";

@@ -6,7 +6,8 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
  * A JUnit extension that injects one three-node cluster, shared by all test classes that use it.
- * Those tests must not disturb the nodes, and must use unique keys ({@link Paths#fresh}).
+ * Those tests must not disturb the nodes, and must use unique keys ({@link Paths#fresh}). The nodes
+ * run in the test JVM, unless the test method is annotated with {@link InSeparateProcesses}.
  */
 final class SharedCluster implements ParameterResolver {
   /**
@@ -22,17 +23,24 @@ final class SharedCluster implements ParameterResolver {
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    return ClusterPool.acquire(SharedCluster.class, SharedCluster::start).cluster();
+    boolean separate =
+        context
+            .getTestMethod()
+            .filter(test -> test.isAnnotationPresent(InSeparateProcesses.class))
+            .isPresent();
+    Object kind = separate ? InSeparateProcesses.class : SharedCluster.class;
+    return ClusterPool.acquire(kind, () -> start(separate)).cluster();
   }
 
-  private static Faults start() {
+  private static Faults start(boolean separate) {
     TestCluster cluster =
         TestCluster.of("shared-" + FreeTestPorts.FORK, 3)
             .config(
                 LENIENT_FAILURE_DETECTOR,
+                "aitta.cluster.join-timeout = 60s",
                 "aitta.request.timeout = 30s",
-                "aitta.http.body-timeout = 10s")
-            .start();
+                "aitta.http.body-timeout = 10s");
+    (separate ? cluster : cluster.embedded()).start();
     // A node can be ready before it sees all other nodes up and its replicas have caught up.
     cluster.awaitHealthy();
     return new Faults(cluster, null);

@@ -50,6 +50,7 @@ class SlowNotDeadIT {
   private final AtomicLong longestNanos = new AtomicLong();
 
   @Test
+  @Tag("extended")
   @FaultyCluster(nodes = NODES, config = FaultyCluster.LONG_TIMEOUT)
   void requestsBypassAFrozenNodeWithinTheirTimeout(Faults faults) {
     TestNode frozen = faults.node(SLOW);

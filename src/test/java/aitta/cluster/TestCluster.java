@@ -18,7 +18,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * A cluster of child JVMs named {@code n1}, {@code n2}, and so on. Every node is a seed node.
+ * A cluster of nodes named {@code n1}, {@code n2}, and so on. Every node is a seed node, and runs
+ * in a child JVM unless the cluster is {@linkplain #embedded embedded}.
  *
  * <pre>{@code
  * try (TestCluster cluster = TestCluster.of("carts", 3).start()) {
@@ -40,6 +41,12 @@ final class TestCluster implements AutoCloseable {
           "aitta.hint.delivery-interval = 500ms",
           "pekko.scheduler.tick-duration = 50ms");
 
+  /** Limits for embedded nodes, which would otherwise each plan with the whole heap. */
+  private static final List<String> SHARED_MEMORY =
+      List.of(
+          "aitta.http.max-bytes-in-flight = 80MiB",
+          "aitta.storage { memtable-size = 48MiB, block-cache-size = 48MiB, row-cache-percent = 3 }");
+
   /**
    * JVM options that favour fast startup over peak speed, because most test nodes live for seconds.
    */
@@ -60,6 +67,7 @@ final class TestCluster implements AutoCloseable {
   private List<String> config = List.of();
   private TestNetwork network;
   private Path home;
+  private boolean embedded;
 
   private TestCluster(String name, int size) {
     this.name = name;
@@ -81,6 +89,16 @@ final class TestCluster implements AutoCloseable {
   TestCluster program(Path other) {
     program = other.toAbsolutePath();
     return this;
+  }
+
+  /** Runs the nodes in the test JVM, as {@link EmbeddedNode}s. They share one log file. */
+  TestCluster embedded() {
+    embedded = true;
+    return this;
+  }
+
+  boolean isEmbedded() {
+    return embedded;
   }
 
   /** Sets an environment variable on every node. */
@@ -139,6 +157,7 @@ final class TestCluster implements AutoCloseable {
       home = Files.createTempDirectory("aitta-" + name + "-");
       if (arguments == null) {
         Path file = Files.write(home.resolve("nodes.conf"), QUICK);
+        Files.write(file, embedded ? SHARED_MEMORY : List.of(), StandardOpenOption.APPEND);
         Files.write(file, config, StandardOpenOption.APPEND);
         arguments = List.of("--config", file.toString());
         settings.put("AITTA_BACKUP_DIR", home.resolve("backups").toString());
@@ -163,7 +182,23 @@ final class TestCluster implements AutoCloseable {
     int httpPort = network == null ? FreeTestPorts.free() : 8080;
     Path log = Path.of("target", "cluster-logs", name, id + ".log").toAbsolutePath();
     TestNode node =
-        new TestNode(id, host, peerPort, httpPort, home.resolve(id), log, command(index));
+        embedded
+            ? new TestNode(
+                id,
+                host,
+                peerPort,
+                httpPort,
+                home.resolve(id),
+                EmbeddedNode.LOG,
+                env -> new EmbeddedNode(home.resolve("nodes.conf"), env))
+            : new TestNode(
+                id,
+                host,
+                peerPort,
+                httpPort,
+                home.resolve(id),
+                log,
+                TestNode.process(command(index), home.resolve(id), log));
     int redisPort = network == null ? FreeTestPorts.free() : 6379;
     int redisClusterPort = network == null ? FreeTestPorts.free() : 7379;
     node.env().put("AITTA_REDIS_PORT", Integer.toString(redisPort));
@@ -339,7 +374,9 @@ final class TestCluster implements AutoCloseable {
   /** Kills all nodes and deletes their network and data. This method is idempotent. */
   @Override
   public void close() {
-    nodes.stream().filter(TestNode::isRunning).forEach(TestNode::kill);
+    List<TestNode> running = nodes.stream().filter(TestNode::isRunning).toList();
+    running.forEach(TestNode::sendKill);
+    running.forEach(TestNode::kill);
     if (network != null) {
       network.close();
     }

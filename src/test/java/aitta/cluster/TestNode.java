@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * A node in a child JVM that tests can kill, pause and restart on the same data directory. Its
- * environment can be changed between starts.
+ * A node that tests can kill, pause and restart on the same data directory. Its environment can be
+ * changed between starts. It runs in a child JVM, or is an {@link EmbeddedNode}.
  */
 final class TestNode {
   /** The startup timeout. It is generous because several JVMs may start at once on two cores. */
@@ -31,39 +31,54 @@ final class TestNode {
    */
   private static final Duration TERM_LIMIT = Duration.ofSeconds(12);
 
+  /** Starts a node with the given environment variables. */
+  interface Launcher {
+    Process start(Map<String, String> environment) throws IOException;
+  }
+
   private final String id;
   private final String host;
   private final int peerPort;
   private final int httpPort;
   private final Path home;
   private final Path log;
-  private final List<String> command;
+  private final Launcher launcher;
   private final Map<String, String> env = new TreeMap<>();
   private final TestClient client;
   private Process process;
   private long logStart;
 
   TestNode(
-      String id,
-      String host,
-      int peerPort,
-      int httpPort,
-      Path home,
-      Path log,
-      List<String> command) {
+      String id, String host, int peerPort, int httpPort, Path home, Path log, Launcher launcher) {
     this.id = id;
     this.host = host;
     this.peerPort = peerPort;
     this.httpPort = httpPort;
     this.home = home;
     this.log = log;
-    this.command = Stream.concat(receivingHangUps().stream(), command.stream()).toList();
+    this.launcher = launcher;
     this.client = new TestClient(host, httpPort);
     env.put("AITTA_NODE_ID", id);
     env.put("AITTA_HOST", host);
     env.put("AITTA_PORT", Integer.toString(peerPort));
     env.put("AITTA_HTTP_PORT", Integer.toString(httpPort));
     env.put("AITTA_DATA_DIR", home.resolve("data").toString());
+  }
+
+  /** Returns a launcher that runs a command in the folder {@code home} and appends to the log. */
+  static Launcher process(List<String> command, Path home, Path log) {
+    return environment -> {
+      ProcessBuilder builder =
+          new ProcessBuilder(Stream.concat(receivingHangUps().stream(), command.stream()).toList());
+      builder.environment().keySet().removeIf(name -> name.startsWith("AITTA_"));
+      builder.environment().putAll(environment);
+      // Stray files and the default data directory end up in the node's home.
+      builder.directory(home.toFile());
+      builder
+          .redirectErrorStream(true)
+          .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+      return ChildProcesses.start(builder);
+    };
   }
 
   String id() {
@@ -143,21 +158,13 @@ final class TestNode {
   /** Starts the process and returns at once. */
   void start() {
     assertThat(isRunning()).as("%s is started twice", id).isFalse();
-    ProcessBuilder builder = new ProcessBuilder(command);
-    builder.environment().keySet().removeIf(name -> name.startsWith("AITTA_"));
-    builder.environment().putAll(env);
-    // Stray files and the default data directory end up in the node's home.
-    builder.directory(home.toFile());
-    builder
-        .redirectErrorStream(true)
-        .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
     try {
       Files.createDirectories(home);
       Files.createDirectories(log.getParent());
       logStart = Files.exists(log) ? Files.size(log) : 0;
-      process = ChildProcesses.start(builder);
+      process = launcher.start(env);
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot start " + command, e);
+      throw new UncheckedIOException("cannot start " + id, e);
     }
     ShowLogs.remember(this);
   }
@@ -195,7 +202,7 @@ final class TestNode {
   /** Kills the process with SIGKILL and waits until it has exited. */
   void kill() {
     sendKill();
-    awaitExit(Duration.ofSeconds(10));
+    awaitExit(TestCluster.HEAL_LIMIT);
   }
 
   /** Sends SIGKILL without waiting for the process to exit. */

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
  * tombstone.
  */
 @AcceptanceTest
+@Tag("extended")
 class TombstoneIT {
   private static final int KEYS = 40;
   private static final Duration LIMIT = Duration.ofSeconds(60);

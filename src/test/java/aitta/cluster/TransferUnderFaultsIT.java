@@ -43,6 +43,7 @@ class TransferUnderFaultsIT {
   private Duration limit;
 
   @Test
+  @Tag("extended")
   @FaultyCluster(nodes = 3)
   void interruptedImportAndExportNeitherLoseNorDuplicateKeys(Faults faults) throws IOException {
     importAndExport(faults, 3_000);

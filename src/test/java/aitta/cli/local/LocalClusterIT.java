@@ -14,12 +14,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests {@link LocalCluster} with fake nodes in real processes that start, crash and are killed.
  */
+@Tag("extended")
 class LocalClusterIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
