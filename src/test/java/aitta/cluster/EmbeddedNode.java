@@ -1,12 +1,7 @@
 package aitta.cluster;
 
-import aitta.server.cluster.membership.directory.DataDirectory;
-import aitta.server.cluster.membership.join.JoinTimeouts;
-import aitta.server.cluster.membership.view.ExitReason;
-import aitta.server.node.NodeLoop;
-import aitta.server.node.Parts;
+import aitta.server.node.NodeThread;
 import aitta.server.support.config.Settings;
-import aitta.server.support.security.Credentials;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -46,54 +41,29 @@ final class EmbeddedNode extends Process {
     ROOT.addAppender(file);
   }
 
-  private final NodeLoop loop;
-  private final Thread thread;
-  private volatile int exitCode = 1;
+  private final NodeThread node;
 
   /** Starts a node as {@code aitta node --config} would. */
   EmbeddedNode(Path config, Map<String, String> environment) throws IOException {
-    Settings settings = Settings.load(Optional.of(config), environment);
-    DataDirectory directory =
-        DataDirectory.open(
-            settings.node().dataDir(), settings.node().id(), settings.cluster().name());
-    loop =
-        new NodeLoop(
-            settings,
-            directory,
-            Parts.all(Credentials.NONE),
-            JoinTimeouts.of(settings.cluster().joinTimeout()));
-    thread = new Thread(() -> run(directory), "node-" + settings.node().id());
-    thread.setDaemon(true);
-    thread.start();
-  }
-
-  private void run(DataDirectory directory) {
-    try (directory) {
-      ExitReason.Exit exit = loop.run();
-      ROOT.warn("The thread {} has ended: {}", thread.getName(), exit.reason());
-      exitCode = exit.code();
-    } catch (IOException | RuntimeException e) {
-      ROOT.error("The thread {} has failed", thread.getName(), e);
-    }
+    node = new NodeThread(Settings.load(Optional.of(config), environment));
   }
 
   @Override
   public void destroy() {
-    loop.stop("the test stopped it");
+    node.loop().stop("the test stopped it");
   }
 
   @Override
-  public int waitFor() throws InterruptedException {
-    thread.join();
-    return exitCode;
+  public int waitFor() {
+    return node.exit().join().code();
   }
 
   @Override
   public int exitValue() {
-    if (thread.isAlive()) {
+    if (!node.exit().isDone()) {
       throw new IllegalThreadStateException("the node is still running");
     }
-    return exitCode;
+    return waitFor();
   }
 
   @Override
