@@ -79,6 +79,12 @@ final class Comparison {
       record(read.command(), read.theirs());
       return report(read, "the data after " + name(cases.get(cases.size() - 1).command()));
     }
+    for (Case one : cases) {
+      // Redis would continue with a stream whose entries are out of order.
+      if (KnownDifference.of(one) == KnownDifference.LAST_ID_BELOW_DELETED) {
+        askBoth(Mode.PLAIN, List.of(List.of("DEL", one.command().get(1))));
+      }
+    }
     if (read != null) {
       copyFromRedis();
     }
