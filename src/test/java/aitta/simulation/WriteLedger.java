@@ -12,9 +12,7 @@ import aitta.core.version.HybridTime;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -489,13 +487,21 @@ final class WriteLedger {
   private static Set<Dot> accounted(Account account, Siblings shown) {
     Set<Dot> roots = new HashSet<>(account.collected);
     shown.versions().forEach(version -> roots.add(version.dot()));
-    Deque<Dot> open = new ArrayDeque<>(roots);
-    while (!open.isEmpty()) {
-      AssignedWrite assigned = account.assigned.get(open.pop());
-      if (assigned != null) {
-        assigned.deadReplaced.stream().filter(roots::add).forEach(open::add);
-      }
-    }
+    // A dead sibling that an accounted version replaced at a limit accounts for its own history.
+    Set<Dot> accounted;
+    do {
+      accounted = replacedBy(account, roots);
+    } while (roots.addAll(
+        accounted.stream()
+            .map(account.assigned::get)
+            .filter(Objects::nonNull)
+            .flatMap(version -> version.deadReplaced.stream())
+            .toList()));
+    return accounted;
+  }
+
+  /** Returns the given versions, and all versions that their clients may have replaced. */
+  private static Set<Dot> replacedBy(Account account, Set<Dot> roots) {
     Set<Dot> accounted = new HashSet<>(roots);
     int before = -1; // versions with a lower number may have been overwritten
     for (Dot root : roots) {
