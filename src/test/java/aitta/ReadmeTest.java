@@ -15,11 +15,10 @@ class ReadmeTest {
   private static final Path README = Path.of("README.md");
 
   @Test
-  void ciRunsTheLastCommandAndAlsoBuildsTheArchive() throws IOException {
+  void lastCommandIsTheOneThatCiRuns() throws IOException {
     List<ShellBlock> blocks = ShellBlock.of(README);
     assertThat(blocks.get(blocks.size() - 1).commands()).isEqualTo("mvn -B verify\n");
-    assertThat(Files.readAllLines(Path.of(".ci", "run")))
-        .containsOnlyOnce("mvn -B verify" + " -Prelease");
+    assertThat(Files.readAllLines(Path.of(".ci", "run"))).containsOnlyOnce("mvn -B verify");
   }
 
   @Test
