@@ -326,6 +326,11 @@ final class WholeNode {
     return Files.exists(path.resolve("ring"));
   }
 
+  /** Returns whether the node has stopped for good, because another ring counts it as a member. */
+  boolean isInSecondCluster() {
+    return Files.exists(path.resolve(DataDirectory.SECOND_CLUSTER));
+  }
+
   boolean joinsOnly() {
     return joinsOnly;
   }

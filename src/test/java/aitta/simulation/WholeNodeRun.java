@@ -214,7 +214,10 @@ final class WholeNodeRun {
         stopFounding(nodes.get(0)); // A node that would found a cluster alone admits no other.
       }
       timeline.runUntil(timeline.now() + SECOND);
-      if (servedRings.size() > 1 && audit.isClean()) {
+      // A second cluster may also be stopped after it has stored its ring, before it ever serves.
+      boolean hasStopped =
+          haveAllSeedsLostTheRing && nodes.stream().anyMatch(WholeNode::isInSecondCluster);
+      if ((servedRings.size() > 1 || hasStopped) && audit.isClean()) {
         checkThatSecondClusterStops();
         return;
       }
