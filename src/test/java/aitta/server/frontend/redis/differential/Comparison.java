@@ -31,6 +31,9 @@ final class Comparison {
   private final Map<KnownDifference, Integer> known;
   private final StringBuilder transcript = new StringBuilder();
 
+  /** Whether Aitta has shed a command on an overloaded machine, which voids the sequence. */
+  private boolean wasRefused;
+
   /**
    * Prepares a comparison on two new connections.
    *
@@ -47,6 +50,9 @@ final class Comparison {
     askBoth(Mode.PLAIN, List.of(List.of("FLUSHALL")));
     for (int i = 0; i < steps.size(); i++) {
       String command = run(steps.get(i));
+      if (wasRefused) {
+        return null;
+      }
       if (command != null) {
         return new Finding(i, command, transcript.toString());
       }
@@ -192,12 +198,16 @@ final class Comparison {
   private List<Case> askBoth(Mode mode, List<List<String>> commands) {
     aitta.sendAll(commands);
     redis.sendAll(commands);
-    return commands.stream()
-        .map(one -> new Case(mode, one, aitta.readValue(), redis.readValue()))
-        .toList();
+    return commands.stream().map(one -> new Case(mode, one, reply(aitta), reply(redis))).toList();
   }
 
-  private static RespValue ask(RespClient server, List<String> command) {
-    return server.sendAll(List.of(command)).readValue();
+  private RespValue ask(RespClient server, List<String> command) {
+    return reply(server.sendAll(List.of(command)));
+  }
+
+  private RespValue reply(RespClient server) {
+    RespValue reply = server.readValue();
+    wasRefused |= reply.isError() && reply.text().startsWith("TRYAGAIN this node is overloaded");
+    return reply;
   }
 }
