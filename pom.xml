@@ -981,39 +981,23 @@
       </build>
     </profile>
     <profile>
-      <!-- The formatter uses the JDK compiler's internals, so formatting is checked only on JDK 17. -->
-      <id>formatted</id>
-      <activation>
-        <jdk>17</jdk>
-        <property>
-          <name>skipTests</name>
-          <value>!true</value>
-        </property>
-      </activation>
+      <!-- Checks the formatting, and compiles the main code with Error Prone and NullAway. These tools need JDK 17. -->
+      <id>analysis</id>
       <build>
+        <directory>target/analysis</directory>
         <plugins>
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
             <executions>
               <execution>
-                <!-- The check runs after the unit tests, so that `mvn test` does not wait for it. -->
-                <phase>prepare-package</phase>
+                <phase>process-sources</phase>
                 <goals>
                   <goal>check</goal>
                 </goals>
               </execution>
             </executions>
           </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- Compiles the main code with Error Prone, and checks the packages that are marked @NullMarked with NullAway. -->
-      <id>analysis</id>
-      <build>
-        <directory>target/analysis</directory>
-        <plugins>
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>

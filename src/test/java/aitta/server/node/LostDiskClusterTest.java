@@ -25,6 +25,7 @@ import org.slf4j.LoggerFactory;
 class LostDiskClusterTest {
   @TempDir Path home;
 
+  @Tag("extended")
   @Test
   void clusterGrowsOnlyOnceItsFirstNodeCanNoLongerCreateAClusterAlone() {
     try (InProcessCluster cluster = new InProcessCluster(home, 1).start()) {
