@@ -6,13 +6,11 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 
 /**
  * Fuzzes HTTP batches. Each input is sent as a plain batch and as an atomic batch. The test encodes
  * text between backticks in base64, so that the search can vary the values.
  */
-@Tag("extended")
 class BatchFuzzTest extends FuzzTest {
   private static final String JSON = "\nContent-Type: application/json";
 

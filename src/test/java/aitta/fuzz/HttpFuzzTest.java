@@ -3,13 +3,11 @@ package aitta.fuzz;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 
 /**
  * Fuzzes the paths, queries, headers and JSON bodies of the HTTP API. An input has the method and
  * the target, one line per header, an empty line, and the body.
  */
-@Tag("extended")
 class HttpFuzzTest extends FuzzTest {
   private static final String JSON = "\nContent-Type: application/json\n\n";
 

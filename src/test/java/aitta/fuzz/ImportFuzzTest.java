@@ -21,13 +21,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.zip.GZIPOutputStream;
-import org.junit.jupiter.api.Tag;
 
 /**
  * Imports each input into a node. The first byte selects the format (bits 0 and 1), an eventual
  * bucket (bit 2), and {@code --skip-bad} (bit 3).
  */
-@Tag("extended")
 class ImportFuzzTest extends FuzzTest {
   private static final int TAR_BLOCK = 512;
   private static final int TAR_CHECKSUM = 148;

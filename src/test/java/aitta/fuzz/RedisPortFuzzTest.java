@@ -10,13 +10,11 @@ import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 
 /**
  * Sends each input to both Redis ports of a node. This test covers the commands that never reach
  * the leader of a range, and the cursors of {@code SCAN}.
  */
-@Tag("extended")
 class RedisPortFuzzTest extends FuzzTest {
   private NodeUnderTest node;
 

@@ -12,10 +12,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 
 /** Adds a valid checksum to each input, and sends it to a node as a batch of restored keys. */
-@Tag("extended")
 class RestoreFuzzTest extends FuzzTest {
   private NodeUnderTest node;
 

@@ -13,13 +13,11 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 
 /**
  * Fuzzes the cursors of listings, fields and feeds, and causal contexts. The first byte of an input
  * selects a request. The other bytes are the content of its token, which gets valid checksums.
  */
-@Tag("extended")
 class TokenFuzzTest extends FuzzTest {
   private static final String BUCKETS = "/v1/buckets/";
   private static final int FEED_CHECKSUMS = KeyedChecksum.BYTES + Integer.BYTES;
