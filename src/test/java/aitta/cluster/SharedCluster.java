@@ -34,7 +34,7 @@ final class SharedCluster implements ParameterResolver {
 
   private static Faults start(boolean separate) {
     TestCluster cluster =
-        TestCluster.of("shared-" + FreeTestPorts.FORK, 3)
+        TestCluster.of((separate ? "shared-" : "embedded-") + FreeTestPorts.FORK, 3)
             .config(
                 LENIENT_FAILURE_DETECTOR,
                 "aitta.cluster.join-timeout = 60s",
