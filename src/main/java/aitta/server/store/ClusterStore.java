@@ -103,7 +103,10 @@ public final class ClusterStore implements Store {
 
   @Override
   public CompletionStage<ListOutcome> list(ListRequest request) {
-    return services.get().listings().list(request);
+    Services started = services.get();
+    return started == null
+        ? CompletableFuture.completedFuture(new ListOutcome.Incomplete("this node is starting"))
+        : started.listings().list(request);
   }
 
   @Override
