@@ -46,6 +46,7 @@ final class ConsoleBrowser implements AutoCloseable {
   private static final int WAIT_MILLIS = 30_000;
   private static final String FAULTS = resource("/aitta/console/faults.js");
 
+  private final HostNetworkLock network = HostNetworkLock.forBrowser();
   private final Playwright playwright;
   private final Browser browser;
   private final List<String> violations = new ArrayList<>();
@@ -175,5 +176,6 @@ final class ConsoleBrowser implements AutoCloseable {
   public void close() {
     browser.close();
     playwright.close();
+    network.close();
   }
 }

@@ -39,6 +39,7 @@ final class TestNetwork implements AutoCloseable {
       "aitta" + ProcessHandle.current().pid() + "x" + COUNTER.incrementAndGet();
   private final String subnet = freeSubnet();
   private final List<String> namespaces = new ArrayList<>();
+  private String hostLink; // the link in the namespace of the tests, or null if there is none
   private final int hosts;
 
   private TestNetwork(int hosts) {
@@ -65,10 +66,16 @@ final class TestNetwork implements AutoCloseable {
     addNamespace(bridge);
     ip("-n", bridge, "link", "add", "br0", "type", "bridge");
     ip("-n", bridge, "link", "set", "br0", "up");
-    ip("link", "add", bridge, "type", "veth", "peer", "name", "test", "netns", bridge);
-    ip("addr", "add", subnet + ".1/24", "dev", bridge);
-    ip("link", "set", bridge, "up");
-    plugIn("test");
+    HostNetworkLock lock = HostNetworkLock.forChange();
+    try (lock) {
+      ip("link", "add", bridge, "type", "veth", "peer", "name", "test", "netns", bridge);
+      hostLink = bridge;
+      // An IPv6 address would appear only a second or two later, when the lock is already released.
+      ip("link", "set", bridge, "addrgenmode", "none");
+      ip("addr", "add", subnet + ".1/24", "dev", bridge);
+      ip("link", "set", bridge, "up");
+      plugIn("test");
+    }
     for (int i = 0; i < hosts; i++) {
       addNamespace(host(i));
       ip("-n", host(i), "link", "set", "lo", "up");
@@ -217,6 +224,16 @@ final class TestNetwork implements AutoCloseable {
   /** Deletes the namespaces, which also deletes both ends of their virtual links. */
   @Override
   public synchronized void close() {
+    if (hostLink != null) {
+      HostNetworkLock lock = HostNetworkLock.forChange();
+      try (lock) {
+        ip("link", "del", hostLink);
+      } catch (IOException e) {
+        System.out.println(
+            "link " + hostLink + " is removed with its namespace: " + e.getMessage());
+      }
+      hostLink = null;
+    }
     for (String name : namespaces) {
       try {
         ip("netns", "del", name);
