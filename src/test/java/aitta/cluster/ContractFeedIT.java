@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -90,6 +91,7 @@ class ContractFeedIT {
   }
 
   @Test
+  @Tag("extended")
   void reportsChangesOfValuesAndMapFieldsInASingleRangeBucket() {
     change("{\"consistency\":\"strong\",\"together\":true}");
     reportsChangesOfValues();

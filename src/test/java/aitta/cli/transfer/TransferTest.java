@@ -47,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("extended")
 class TransferTest {
   private static final InputStream NOTHING = InputStream.nullInputStream();
 
@@ -374,7 +375,6 @@ class TransferTest {
     assertThat(export("from", Format.NDJSON).to(file, checkpointFile, true)).isNull();
   }
 
-  @Tag("extended")
   @Test
   void resumedImportDetectsKeysDeletedSinceTheInterruption() throws IOException {
     fill("from", 1500);

@@ -3,11 +3,13 @@ package aitta.core.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Checks Raft's safety properties in small clusters, with bounded model checking and random walks.
  */
+@Tag("extended")
 class RaftSearchTest {
   private static final int WALKS = Integer.getInteger("aitta.log.walks", 3000);
   private static final int STATES = Integer.getInteger("aitta.log.states", 6000);

@@ -31,12 +31,14 @@ import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests the rebalancer on a ring in which one node owns all ranges, and each range must gain one of
  * two new nodes as its second owner.
  */
+@Tag("extended")
 class RebalancerTest {
   private static final NodeId SELF = new NodeId("a");
   private static final NodeId B = new NodeId("b");

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Tests that well-behaved clients are still served, whatever other clients send or fail to read.
  * After each test, {@code disconnect} checks that a normal client can read and write.
  */
+@Tag("extended")
 class HostileClientsTest {
   private static final String LARGE = "x".repeat(1 << 20);
   private static final String NO_MEMORY =

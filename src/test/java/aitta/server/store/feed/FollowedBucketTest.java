@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests the change feeds of several clients of one bucket, against owners that respond late, out of
  * order, or not at all.
  */
+@Tag("extended")
 class FollowedBucketTest {
   private static final List<NodeId> NODES =
       List.of(new NodeId("a"), new NodeId("b"), new NodeId("c"));
@@ -537,7 +538,6 @@ class FollowedBucketTest {
     assertThat(client.reader.failure().trouble()).isEqualTo(RangeFetcher.StopReason.SILENCE);
   }
 
-  @Tag("extended")
   @ParameterizedTest
   @ValueSource(longs = {0, 1000, 2000, 3000, 4000, 5000})
   void feedClientsConvergeToTheStateOfTheReplicasUnderRandomFaults(long firstSeed) {
