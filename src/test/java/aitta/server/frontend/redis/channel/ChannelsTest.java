@@ -98,6 +98,13 @@ class ChannelsTest {
   @Test
   void messagesAreForwardedOnlyToNodesWithSubscribers() {
     RecordingSubscriber subscriber = listen(1, Kind.CHANNEL, "news");
+    // A node gets all messages until its first announcement of subscriptions has arrived.
+    await()
+        .until(
+            () -> {
+              nodes.sent.set(0);
+              return publish(0, "weather", "0") == 0 && nodes.sent.get() == 0;
+            });
     assertThat(publish(0, "news", "1")).isEqualTo(1);
     assertThat(publish(0, "weather", "2")).isZero();
     assertThat(nodes.sent).hasValue(1);
