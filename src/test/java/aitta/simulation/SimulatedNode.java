@@ -418,7 +418,7 @@ final class SimulatedNode {
       }
       view =
           new ClusterView(
-              id, disk.start, Optional.of(ring), List.of(), peers, disk.isNew, FeatureLevel.FIRST);
+              id, disk.start, Optional.of(ring), List.of(), peers, disk.isNew, FeatureLevel.NEWEST);
     }
     return view;
   }

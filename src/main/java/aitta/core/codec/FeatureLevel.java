@@ -20,9 +20,14 @@ public record FeatureLevel(int number, String build, String what) {
    * cannot read.
    */
   public static final List<FeatureLevel> KNOWN =
-      List.of(new FeatureLevel(1, "1.0.0", "the formats of the first release"));
+      List.of(
+          new FeatureLevel(1, "1.0.0", "the formats of the first release"),
+          new FeatureLevel(2, "1.1.0", "the formats for large data and for diagnosis"));
 
   public static final FeatureLevel FIRST = KNOWN.get(0);
+
+  /** The level of all formats that release 1.1.0 added. */
+  public static final FeatureLevel SECOND = KNOWN.get(1);
 
   /** The newest feature level that this build supports. */
   public static final FeatureLevel NEWEST = KNOWN.get(KNOWN.size() - 1);
