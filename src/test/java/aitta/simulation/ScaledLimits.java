@@ -6,6 +6,7 @@ import aitta.server.strong.replica.RaftCapacity;
 import aitta.server.strong.table.SnapshotChunk;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.config.TombstoneSettings;
+import aitta.server.support.memory.Accounts;
 import aitta.server.support.throttle.Rate;
 import aitta.server.support.throttle.ResponseThrottle;
 import java.time.Duration;
@@ -38,7 +39,8 @@ final class ScaledLimits {
             BUDGET,
             SimulatedCluster.HEDGE_AFTER,
             SimulatedCluster.FALLBACK_AFTER),
-        raft);
+        raft,
+        Accounts.of(new Accounts.Shares(BUDGET, BUDGET, BUDGET, BUDGET, BUDGET)));
   }
 
   /** Returns limits under which a few dozen values need a snapshot of several chunks. */

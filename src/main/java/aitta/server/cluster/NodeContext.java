@@ -9,6 +9,7 @@ import aitta.server.cluster.settings.BucketRegistry;
 import aitta.server.cluster.settings.RuntimeSettings;
 import aitta.server.cluster.settings.SettingsKeeper;
 import aitta.server.support.config.Settings;
+import aitta.server.support.memory.Accounts;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -16,6 +17,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * Gives the components of a running node access to its configuration and cluster state. This class
  * is thread-safe.
  *
+ * @param accounts the memory from which all work on this node draws
  * @param view supplies the latest view of the cluster; cheap to call
  * @param readiness supplies whether the node serves requests and, if not, why
  * @param runtimeSettings the settings that may change while the node runs
@@ -26,6 +28,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 public record NodeContext(
     Settings settings,
+    Accounts accounts,
     DataDirectory directory,
     Supplier<ClusterView> view,
     Supplier<Readiness> readiness,

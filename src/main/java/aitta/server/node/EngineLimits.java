@@ -10,6 +10,7 @@ import aitta.server.strong.replica.RaftCapacity;
 import aitta.server.support.config.MemoryBudget;
 import aitta.server.support.config.Settings;
 import aitta.server.support.config.TombstoneSettings;
+import aitta.server.support.memory.Accounts;
 import aitta.server.support.throttle.Rate;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
@@ -21,7 +22,12 @@ import java.util.function.Supplier;
  * and the simulation scales them down so that small runs reach them.
  */
 public record EngineLimits(
-    Replicas replicas, Hints hints, Repair repair, Requests requests, RaftCapacity raft) {
+    Replicas replicas,
+    Hints hints,
+    Repair repair,
+    Requests requests,
+    RaftCapacity raft,
+    Accounts accounts) {
   /**
    * There are more request-handling actors than threads, so one slow actor delays only a few
    * requests.
@@ -95,6 +101,7 @@ public record EngineLimits(
         new RaftCapacity(
             memory.raftLogBytes(),
             memory.raftLogBytes() / 4 / node.view().get().knownRing().ranges(),
-            isDiskFull));
+            isDiskFull),
+        node.accounts());
   }
 }

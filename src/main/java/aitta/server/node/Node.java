@@ -25,6 +25,7 @@ import aitta.server.cluster.settings.SettingsTable;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.concurrent.Stages;
 import aitta.server.support.config.Settings;
+import aitta.server.support.memory.Accounts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -190,6 +191,7 @@ public final class Node extends AbstractBehavior<Node.Command> {
     node =
         new NodeContext(
             wiring.settings(),
+            Accounts.of(wiring.settings().memory().shares()),
             directory,
             board,
             () -> readiness,

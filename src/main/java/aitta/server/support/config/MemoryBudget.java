@@ -1,5 +1,6 @@
 package aitta.server.support.config;
 
+import aitta.server.support.memory.Accounts;
 import java.util.Locale;
 
 /**
@@ -149,6 +150,12 @@ public record MemoryBudget(
 
   private static long overheadBytes(Resources resources) {
     return BASE_OVERHEAD + OVERHEAD_PER_CORE * Math.min(32, resources.cores());
+  }
+
+  /** Returns the capacities of the node's accounts. */
+  public Accounts.Shares shares() {
+    long percent = resources.heapBytes() / 100;
+    return new Accounts.Shares(8 * percent, 8 * percent, 16 * percent, 8 * percent, 10 * percent);
   }
 
   /** Returns the limit for the values that coordinators have requested from replicas. */

@@ -90,6 +90,7 @@ class MemberAdminTest {
     return new NodeContext(
         null,
         null,
+        null,
         this::view,
         () -> Readiness.READY,
         null,

@@ -1,0 +1,38 @@
+package aitta.server.support.memory;
+
+import java.util.List;
+
+/**
+ * The accounts of one node. Work that holds a permit of one account may wait only for accounts that
+ * are listed after it.
+ *
+ * @param requests what clients have sent, until their requests are answered
+ * @param replies what clients will receive, until their sockets have taken it
+ * @param execution what the leaders of ranges allocate to run requests
+ * @param sending what other nodes have not acknowledged yet
+ * @param storing what is on its way to or from the local disk
+ */
+public record Accounts(
+    Account requests, Account replies, Account execution, Account sending, Account storing) {
+
+  /** The capacities of the accounts, in bytes. */
+  public record Shares(long requests, long replies, long execution, long sending, long storing) {
+    public long total() {
+      return requests + replies + execution + sending + storing;
+    }
+  }
+
+  /** Creates empty accounts. */
+  public static Accounts of(Shares shares) {
+    return new Accounts(
+        new Account("requests", shares.requests()),
+        new Account("replies", shares.replies()),
+        new Account("execution", shares.execution()),
+        new Account("sending", shares.sending()),
+        new Account("storing", shares.storing()));
+  }
+
+  public List<Account> all() {
+    return List.of(requests, replies, execution, sending, storing);
+  }
+}

@@ -1,0 +1,131 @@
+package aitta.server.support.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class AccountTest {
+  private final Account account = new Account("test", 100);
+  private final List<String> granted = new ArrayList<>();
+
+  private Permit claim(String name, long bytes) {
+    Permit permit = account.newPermit();
+    if (permit.acquireOrWait(bytes, () -> granted.add(name))) {
+      granted.add(name);
+    }
+    return permit;
+  }
+
+  @Test
+  void permitGrowsUpToTheCapacity() {
+    Permit permit = account.newPermit();
+
+    assertThat(permit.tryGrow(101)).isFalse();
+    assertThat(permit.tryGrow(100)).isTrue();
+    assertThat(permit.tryGrow(Long.MAX_VALUE)).isFalse();
+    permit.shrinkTo(30);
+    assertThat(account.used()).isEqualTo(30);
+  }
+
+  @Test
+  void releaseIsIdempotentAndFinal() {
+    claim("other", 10);
+    Permit permit = claim("a", 40);
+
+    permit.release();
+    permit.release();
+    permit.forceGrow(5);
+
+    assertThat(permit.tryGrow(5)).isFalse();
+    assertThat(permit.acquireOrWait(5, () -> granted.add("late"))).isFalse();
+    assertThat(account.used()).isEqualTo(10);
+    assertThat(account.waiting()).isZero();
+  }
+
+  @Test
+  void largeClaimsTakeTurnsInOrderOfArrival() {
+    Permit first = claim("a", 60);
+    Permit second = claim("b", 75);
+    claim("c", 30);
+    assertThat(granted).containsExactly("a");
+
+    first.release();
+    assertThat(granted).containsExactly("a", "b");
+    second.release();
+    assertThat(granted).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void smallClaimsOvertakeWithAQuarterOfTheAccount() {
+    Permit holder = claim("holder", 50);
+    claim("large", 75);
+    Permit small = claim("small", 20);
+    claim("next", 20);
+    assertThat(granted).containsExactly("holder", "small");
+
+    small.release();
+    holder.release();
+
+    assertThat(granted).containsExactly("holder", "small", "next", "large");
+  }
+
+  @Test
+  void cancelledWaitLetsTheNextPermitIn() {
+    claim("holder", 50);
+    Permit cancelled = claim("cancelled", 75);
+    claim("next", 50);
+
+    cancelled.release();
+
+    assertThat(granted).containsExactly("holder", "next");
+  }
+
+  @Test
+  void claimBeyondTheCapacityRunsByItself() {
+    Permit holder = claim("holder", 1);
+    Permit huge = claim("huge", 500);
+    claim("second", 500);
+
+    holder.release();
+    assertThat(granted).containsExactly("holder", "huge");
+    huge.release();
+    assertThat(granted).containsExactly("holder", "huge", "second");
+  }
+
+  @Test
+  void misuseIsRejected() {
+    Permit permit = claim("a", 1);
+
+    assertThatIllegalStateException().isThrownBy(() -> permit.acquireOrWait(1, () -> {}));
+    assertThatIllegalArgumentException().isThrownBy(() -> permit.tryGrow(-1));
+  }
+
+  @Test
+  void randomClaimsStayWithinTheCapacityAndAreAllGranted() {
+    Random random = new Random(1);
+    List<Permit> holding = new ArrayList<>();
+    int claims = 0;
+    int served = 0;
+    while (claims < 10_000 || !holding.isEmpty()) {
+      if (claims < 10_000 && (holding.isEmpty() || random.nextBoolean())) {
+        Permit permit = account.newPermit();
+        if (permit.acquireOrWait(1 + random.nextInt(75), () -> holding.add(permit))) {
+          holding.add(permit);
+        }
+        claims++;
+      } else {
+        holding.remove(random.nextInt(holding.size())).release();
+        served++;
+      }
+      assertThat(account.used()).isBetween(0L, 100L);
+    }
+
+    assertThat(served).isEqualTo(claims);
+    assertThat(account.used()).isZero();
+  }
+}
