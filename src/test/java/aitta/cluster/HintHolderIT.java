@@ -3,6 +3,7 @@ package aitta.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,10 +48,14 @@ class HintHolderIT {
     holder.kill();
     holder.startAndAwaitReady();
 
+    // If the node could not join in time, it serves by itself, and closes its ports to merge later.
     await("the restarted node to report its hints")
+        .ignoreExceptionsInstanceOf(UncheckedIOException.class)
         .until(() -> NodeContents.hintsHeld(holder, absent.id()) >= paths.size());
     absent.resume();
     await("the delivery of all hints")
+        .atMost(TestCluster.HEAL_LIMIT)
+        .ignoreExceptionsInstanceOf(UncheckedIOException.class)
         .until(() -> NodeContents.hintsDelivered(holder, absent.id()) >= paths.size());
     faults.cluster().awaitAllUp();
     for (String path : paths) {

@@ -117,6 +117,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   private final PeerProbes probes;
   private final Joiner joiner;
   private final Founders founders;
+  private final long startedAtMillis;
   private final Set<String> loggedProblems = new HashSet<>();
 
   private Optional<RingState> state;
@@ -158,6 +159,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     JoinTimeouts times = setup.times();
     DataDirectory data = setup.data();
     this.setup = setup;
+    this.startedAtMillis = nowMillis();
     this.self = setup.self();
     this.gossip = setup.gossip();
     this.watch = new MemberWatch(gossip, self);
@@ -167,7 +169,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     this.secrets = data.secrets();
     this.knownPeers = new PeerDirectory(self.node(), data.peers());
     this.views = new ViewPublisher(self, data, setup.board(), knownPeers);
-    this.split = new SplitDetector(self.node(), settings.seeds());
+    this.split = new SplitDetector(self.node(), settings.seeds(), times.splitCheckEvery() / 2);
     this.probes = new PeerProbes(gossip, self, times, settings.seeds(), knownPeers);
     this.joiner = new Joiner(gossip, self.at(), context.getLog(), nowMillis());
     this.plan = JoinPlan.of(self, settings, state, claims, times);
@@ -232,6 +234,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
             new JoinPlan.Progress(
                 joiner.quietFor(now),
                 now - setup.history().unservingSinceMillis(),
+                now - startedAtMillis,
                 joiner.joiningFor(now),
                 probes.recent(now),
                 candidates));
@@ -294,7 +297,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     if (accepted.isPresent() && watch.isUp()) {
       watch.directory().provenOver(accepted.get()).forEach(this::down);
       if (probes.isFromSplitCheck(message)) {
-        follow(split.onProbeResponse(status(), accepted.get()));
+        follow(split.onProbeResponse(status(), accepted.get(), message.nonce(), nowMillis()));
       }
     }
     return this;

@@ -109,6 +109,7 @@ public record JoinPlan(
    *     join through
    * @param unservingFor the time since the process started, or since this node was last in a
    *     cluster
+   * @param runningFor the time since this actor system started
    * @param joiningFor the time since the current join attempt began, or -1 if there is none
    * @param answers the latest status of each peer that has responded recently
    * @param candidates all addresses that are being probed
@@ -116,6 +117,7 @@ public record JoinPlan(
   public record Progress(
       long quietFor,
       long unservingFor,
+      long runningFor,
       long joiningFor,
       Collection<NodeStatus> answers,
       Set<HostPort> candidates) {}
@@ -216,7 +218,11 @@ public record JoinPlan(
   }
 
   private Step follow(NodeStatus best, List<NodeStatus> suitable, Progress progress) {
-    if (hasRing() && progress.unservingFor() >= times.aloneAfter()) {
+    // A slow start may have used up all the time. The node still tries to join first, because a
+    // cluster of its own would have to merge later, and that interrupts its clients.
+    if (hasRing()
+        && progress.unservingFor() >= times.aloneAfter()
+        && progress.runningFor() >= times.blockedJoinTimeout()) {
       return FormAlone.INSTANCE;
     }
     if (suitable.stream()

@@ -15,7 +15,8 @@ import java.time.Duration;
  * @param rankStep the additional wait per rank
  * @param rankCap the maximum wait for any rank
  * @param joinTimeout the timeout for a join that the peers are expected to accept
- * @param blockedJoinTimeout the timeout for a join that is known to be blocked
+ * @param blockedJoinTimeout the timeout for a join that is known to be blocked, and the least time
+ *     for which each actor system tries to join peers that respond
  * @param aloneAfter the time without a cluster after which a node with a ring serves requests by
  *     itself, and after which a node that was admitted but is not up joins again
  * @param splitCheckEvery the interval between checks for split clusters

@@ -10,13 +10,12 @@ import java.util.Optional;
 
 /**
  * Detects that the nodes have formed separate clusters. A single probe response may be stale, for
- * example when a node has just joined, so two consecutive responses from one address must show the
- * split. Not thread-safe.
+ * example when a node has just joined, so a probe that is sent well after the first response has
+ * arrived must confirm the split. Counting responses would not do: a node that resumes from a pause
+ * answers all old probes at once, and a node on a fallback port answers at two addresses. Not
+ * thread-safe.
  */
 public final class SplitDetector {
-  /** The number of consecutive probe responses that must show a split before this node acts. */
-  private static final int REQUIRED_CONFIRMATIONS = 2;
-
   /** The conclusion drawn from the probe response of a node outside this cluster. */
   public sealed interface Finding {}
 
@@ -37,23 +36,36 @@ public final class SplitDetector {
 
   private final NodeId self;
   private final List<HostPort> seeds;
-  private final Map<HostPort, Integer> inARow = new HashMap<>();
+  private final long gossipMillis;
+  private final Map<HostPort, Long> suspectedAtMillis = new HashMap<>();
 
-  public SplitDetector(NodeId self, List<HostPort> seeds) {
+  /**
+   * Creates a detector that suspects no split.
+   *
+   * @param gossipMillis the time that gossip gets to correct a stale view, in milliseconds
+   */
+  public SplitDetector(NodeId self, List<HostPort> seeds, long gossipMillis) {
+    this.gossipMillis = gossipMillis;
     this.self = self;
     this.seeds = seeds;
   }
 
-  /** Compares the status of a node outside this cluster with that of this node. */
-  public Finding onProbeResponse(NodeStatus here, NodeStatus there) {
+  /**
+   * Compares the status of a node outside this cluster with that of this node.
+   *
+   * @param sentAtMillis when this node sent the probe, on the same clock as {@code nowMillis}
+   */
+  public Finding onProbeResponse(
+      NodeStatus here, NodeStatus there, long sentAtMillis, long nowMillis) {
     if (!SplitMergeRule.isSplit(here, there)) {
-      inARow.remove(there.at());
+      suspectedAtMillis.remove(there.at());
       return Nothing.INSTANCE;
     }
-    if (inARow.merge(there.at(), 1, Integer::sum) < REQUIRED_CONFIRMATIONS) {
+    if (sentAtMillis
+        < suspectedAtMillis.computeIfAbsent(there.at(), at -> nowMillis) + gossipMillis) {
       return Nothing.INSTANCE;
     }
-    inARow.remove(there.at());
+    suspectedAtMillis.remove(there.at());
     SplitMergeRule.Side ours = SplitMergeRule.Side.of(here);
     SplitMergeRule.Side theirs = SplitMergeRule.Side.of(there);
     List<String> differences = there.compat().refusals(here.compat());

@@ -69,11 +69,13 @@ class JoinPlanTest {
   }
 
   private static JoinPlan.Progress after(long millis, NodeStatus... answers) {
-    return new JoinPlan.Progress(millis, millis, -1, List.of(answers), new LinkedHashSet<>(SEEDS));
+    return new JoinPlan.Progress(
+        millis, millis, millis, -1, List.of(answers), new LinkedHashSet<>(SEEDS));
   }
 
   private static JoinPlan.Progress joining(long millis, NodeStatus... answers) {
-    return new JoinPlan.Progress(0, millis, millis, List.of(answers), new LinkedHashSet<>(SEEDS));
+    return new JoinPlan.Progress(
+        0, millis, millis, millis, List.of(answers), new LinkedHashSet<>(SEEDS));
   }
 
   @Test
@@ -113,7 +115,7 @@ class JoinPlanTest {
 
   @Test
   void aNodeWithoutKnownPeersFormsAClusterAtOnce() {
-    assertThat(withRing(3).next(new JoinPlan.Progress(0, 0, -1, List.of(), Set.of())))
+    assertThat(withRing(3).next(new JoinPlan.Progress(0, 0, 0, -1, List.of(), Set.of())))
         .isEqualTo(JoinPlan.FormAlone.INSTANCE);
   }
 
@@ -158,6 +160,14 @@ class JoinPlanTest {
     assertThat(withRing(3).next(joining(TIMES.aloneAfter(), peer)))
         .isEqualTo(JoinPlan.FormAlone.INSTANCE);
     assertThat(TIMES.aloneAfter()).isLessThan(28_000);
+  }
+
+  @Test
+  void ringMemberThatStartedSlowlyStillTriesToJoin() {
+    List<NodeStatus> answers = List.of(joined(1, "r", up(1)));
+    long late = 2 * TIMES.aloneAfter();
+    assertThat(withRing(3).next(new JoinPlan.Progress(0, late, 200, -1, answers, Set.of())))
+        .isInstanceOf(JoinPlan.Join.class);
   }
 
   @Test

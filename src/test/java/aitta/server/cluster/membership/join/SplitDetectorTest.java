@@ -18,15 +18,23 @@ class SplitDetectorTest {
   private final NodeStatus small = joined(3, "r", up(3));
   private final NodeStatus large = joined(1, "r", up(1), up(2));
 
+  private long nowMillis;
+
+  /** Runs the next split check, to which the other node responds at once. */
+  private SplitDetector.Finding probe(SplitDetector detector, NodeStatus here, NodeStatus there) {
+    nowMillis += 5000;
+    return detector.onProbeResponse(here, there, nowMillis, nowMillis);
+  }
+
   private static SplitDetector detector(int self) {
-    return new SplitDetector(id(self), addresses(1, 2));
+    return new SplitDetector(id(self), addresses(1, 2), 2500);
   }
 
   @Test
   void smallerClusterDissolvesAfterTwoProbesConfirmTheSplit() {
     SplitDetector detector = detector(3);
-    assertThat(detector.onProbeResponse(small, large)).isEqualTo(SplitDetector.Nothing.INSTANCE);
-    assertThat(detector.onProbeResponse(small, large)).isInstanceOf(SplitDetector.GiveUp.class);
+    assertThat(probe(detector, small, large)).isEqualTo(SplitDetector.Nothing.INSTANCE);
+    assertThat(probe(detector, small, large)).isInstanceOf(SplitDetector.GiveUp.class);
   }
 
   @Test
@@ -34,25 +42,37 @@ class SplitDetectorTest {
     SplitDetector detector = detector(3);
     NodeStatus together = joined(3, "r", up(1), up(2), up(3));
     NodeStatus knowsAll = joined(1, "r", up(1), up(2), up(3));
-    detector.onProbeResponse(small, large);
-    assertThat(detector.onProbeResponse(together, knowsAll))
+    probe(detector, small, large);
+    assertThat(probe(detector, together, knowsAll)).isEqualTo(SplitDetector.Nothing.INSTANCE);
+    assertThat(probe(detector, small, large)).isEqualTo(SplitDetector.Nothing.INSTANCE);
+  }
+
+  @Test
+  void responsesThatArriveTogetherDoNotConfirmASplit() {
+    SplitDetector detector = detector(3);
+    assertThat(detector.onProbeResponse(small, large, 0, 4900))
         .isEqualTo(SplitDetector.Nothing.INSTANCE);
-    assertThat(detector.onProbeResponse(small, large)).isEqualTo(SplitDetector.Nothing.INSTANCE);
+    assertThat(detector.onProbeResponse(small, large, 0, 4901))
+        .isEqualTo(SplitDetector.Nothing.INSTANCE);
+    assertThat(detector.onProbeResponse(small, large, 5000, 5001))
+        .isEqualTo(SplitDetector.Nothing.INSTANCE);
+    assertThat(detector.onProbeResponse(small, large, 10_000, 10_001))
+        .isInstanceOf(SplitDetector.GiveUp.class);
   }
 
   @Test
   void largerClusterKeepsRunningWhenASplitIsDetected() {
     SplitDetector detector = detector(1);
-    detector.onProbeResponse(large, small);
-    assertThat(detector.onProbeResponse(large, small)).isEqualTo(SplitDetector.Nothing.INSTANCE);
+    probe(detector, large, small);
+    assertThat(probe(detector, large, small)).isEqualTo(SplitDetector.Nothing.INSTANCE);
   }
 
   @Test
   void nodeExitsIfItsSeedBelongsToALargerClusterWithAnotherRing() {
     NodeStatus other = joined(1, "q", up(1), up(2));
     SplitDetector detector = detector(3);
-    detector.onProbeResponse(small, other);
-    assertThat(detector.onProbeResponse(small, other))
+    probe(detector, small, other);
+    assertThat(probe(detector, small, other))
         .asInstanceOf(InstanceOfAssertFactories.type(SplitDetector.Foreign.class))
         .satisfies(
             foreign -> {
@@ -66,9 +86,9 @@ class SplitDetectorTest {
     NodeStatus other = joined(9, "q", up(7), up(8), up(9));
     SplitDetector detector =
         // The seed address 9 has been reassigned to a node of another cluster.
-        new SplitDetector(id(1), addresses(1, 9));
-    detector.onProbeResponse(large, other);
-    assertThat(detector.onProbeResponse(large, other))
+        new SplitDetector(id(1), addresses(1, 9), 2500);
+    probe(detector, large, other);
+    assertThat(probe(detector, large, other))
         .asInstanceOf(InstanceOfAssertFactories.type(SplitDetector.Foreign.class))
         .extracting(SplitDetector.Foreign::ends)
         .isEqualTo(false);
@@ -91,9 +111,9 @@ class SplitDetectorTest {
             all.members(),
             FeatureLevel.FIRST);
     NodeStatus other = joined(9, "q", up(8), up(9));
-    SplitDetector detector = new SplitDetector(id(1), addresses(9));
-    detector.onProbeResponse(alone, other);
-    assertThat(detector.onProbeResponse(alone, other))
+    SplitDetector detector = new SplitDetector(id(1), addresses(9), 2500);
+    probe(detector, alone, other);
+    assertThat(probe(detector, alone, other))
         .asInstanceOf(InstanceOfAssertFactories.type(SplitDetector.Foreign.class))
         .extracting(SplitDetector.Foreign::ends)
         .isEqualTo(true);
@@ -124,8 +144,8 @@ class SplitDetectorTest {
   void nodeKeepsRunningIfAPeerFromADifferentRingIsNotASeed() {
     NodeStatus stranger = joined(9, "q", up(8), up(9));
     SplitDetector detector = detector(3);
-    detector.onProbeResponse(small, stranger);
-    assertThat(detector.onProbeResponse(small, stranger))
+    probe(detector, small, stranger);
+    assertThat(probe(detector, small, stranger))
         .asInstanceOf(InstanceOfAssertFactories.type(SplitDetector.Foreign.class))
         .extracting(SplitDetector.Foreign::ends)
         .isEqualTo(false);
