@@ -1,0 +1,42 @@
+#!/bin/bash
+# Usage: large-data.sh PROGRAM CASE SCALE [MINUTES]
+#
+# Starts three nodes of PROGRAM (for example target/aitta), and measures how they cope with gigabytes of data. SCALE
+# multiplies the amount of data, so 1 gives the sizes below and 0.1 a tenth of them.
+#
+#   catch-up          A node stops for 30 s, while a Redis database of 1.5 GB takes 2 MB of writes a second.
+#   slow-link         An emptied disk is refilled with 50 MB of a strong bucket, over a link of 20 Mbit/s.
+#   refill            An emptied disk is refilled with a million keys of 200 bytes in an eventual bucket.
+#   flushdb           500 MB are written to a Redis database, and removed with FLUSHDB.
+#   redis-expiry      500 MB are written to a Redis database, and expire.
+#   delete            500 MB are written to an eventual bucket, and deleted.
+#   expiry            500 MB are written to an eventual bucket, and expire.
+#   repair            A node has missed 1 % of a million keys of 1 KiB, and no hints are left.
+#   soak              Nodes with 10 GB each serve a mixed load for MINUTES (default 60), through a continuous backup, a
+#                     rolling restart, a replaced disk and a new node. Every acknowledged write is verified.
+#
+# These environment variables change a case. Variables that begin with AITTA_ reach the nodes.
+#
+#   VALUE_BYTES       the size of the values, except in the soak
+#   WAIT_SECONDS      how long to wait for the result (default 300; in the soak, 1800 for each operation)
+#   STRONG            if set, refill, delete and expiry use a strong bucket
+#   LINK_MBITS        the speed of the link to the third node while it recovers
+#   NODE_OPTS         the nodes' JVM options (default -Xmx512m)
+#   NODE_CONFIG       further settings, in the syntax of a configuration file
+#
+# The exit code is 1 if the result did not arrive in time or a write was lost. The script needs Linux, a JDK, and the
+# programs unshare, ip and tc. It runs in a network namespace of its own. The nodes' logs remain in target/large-data,
+# and their data is deleted.
+set -eu -o pipefail
+here=$(cd "$(dirname "$0")" && pwd)
+[ $# = 3 ] || [ $# = 4 ] || { sed -n '2,29s/^# \?//p' "$0" >&2; exit 2; }
+program=$(realpath -s "$1")
+cd "$here/../.."
+classes=target/large-data-classes
+if [ ! -d $classes ] || [ -n "$(find "$here/large-data" -newer $classes/LargeData.class)" ]; then
+  javac -J-XX:TieredStopAtLevel=1 -encoding UTF-8 -Xlint:all -d $classes "$here"/large-data/*.java
+fi
+export PATH=$PATH:/usr/sbin:/sbin
+exec unshare --map-root-user --net sh -c 'ip link set lo up && exec "$@"' - \
+  java -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dhttp.maxConnections=32 -Dfile.encoding=UTF-8 -cp $classes \
+  LargeData "$program" "${@:2}"

@@ -1,0 +1,58 @@
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+
+/** The response to one HTTP request. The JDK's blocking client is used because it needs little CPU time. */
+record Http(int status, String location, byte[] body) {
+  private static final int TIMEOUT_MILLIS = 20_000;
+
+  static Http get(String url) throws IOException {
+    return send("GET", url, null, null);
+  }
+
+  static Http json(String method, String url, String document) throws IOException {
+    return send(method, url, "application/json", document.getBytes(StandardCharsets.UTF_8));
+  }
+
+  static Http put(String url, byte[] value) throws IOException {
+    return send("PUT", url, "application/octet-stream", value);
+  }
+
+  static Http delete(String url) throws IOException {
+    return send("DELETE", url, null, null);
+  }
+
+  private static Http send(String method, String url, String type, byte[] body) throws IOException {
+    HttpURLConnection connection = (HttpURLConnection) URI.create(url).toURL().openConnection();
+    connection.setRequestMethod(method);
+    connection.setRequestProperty("Accept", "*/*");
+    connection.setConnectTimeout(TIMEOUT_MILLIS);
+    connection.setReadTimeout(TIMEOUT_MILLIS);
+    if (body != null) {
+      connection.setRequestProperty("Content-Type", type);
+      connection.setDoOutput(true);
+      try (OutputStream out = connection.getOutputStream()) {
+        out.write(body);
+      }
+    }
+    int status = connection.getResponseCode();
+    try (InputStream in = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
+      return new Http(status, connection.getHeaderField("Location"), in == null ? new byte[0] : in.readAllBytes());
+    }
+  }
+
+  String text() {
+    return new String(body, StandardCharsets.UTF_8);
+  }
+
+  /** Returns this response if its status is 2xx, and throws otherwise. */
+  Http successful() throws IOException {
+    if (status / 100 != 2) {
+      throw new IOException("status " + status + ": " + text());
+    }
+    return this;
+  }
+}

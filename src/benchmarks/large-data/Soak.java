@@ -1,0 +1,309 @@
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Runs a steady load through the routine operations of a cluster, and verifies every acknowledged write.
+ *
+ * <p>Each key belongs to one worker, which repeats a write until it is acknowledged. The expected state of a key
+ * therefore follows from its number of writes, and the program stores no values.
+ */
+final class Soak {
+  private static final int WORKERS = 8;
+  private static final int OPERATIONS_PER_SECOND = 160;
+  private static final int WAIT_SECONDS = LargeData.setting("WAIT_SECONDS", 1800);
+  private static final int REQUEST_SECONDS = 180;
+  private static final double MEAN_VALUE_BYTES = 0.7 * 200 + 0.2 * 4096 + 0.09 * 65_536 + 0.01 * 1_000_000;
+  private static final long MIN_FREE_DISK_BYTES = 2L << 30;
+
+  interface Work {
+    void run(int worker) throws Exception;
+  }
+
+  private final Cluster cluster;
+  private final double seconds;
+  private final int ttlSeconds;
+  private final int[] versions;
+  // A value with a time to live expires between these two times, in seconds since the start.
+  private final double[] expiresFrom;
+  private final double[] expiresUntil;
+  private final long start = System.nanoTime();
+  private final LongAdder writes = new LongAdder();
+  private final LongAdder reads = new LongAdder();
+  private final LongAdder retries = new LongAdder();
+  private final LongAdder wrong = new LongAdder();
+  private volatile String phase = "loading";
+  private volatile boolean isOver;
+
+  Soak(String program, double scale, double minutes) throws Exception {
+    this.seconds = 60 * minutes;
+    this.ttlSeconds = (int) Math.max(10, seconds / 12);
+    // A tenth of the keys expire, and some are deleted at any time, so there are more keys than the size needs.
+    this.versions = new int[(int) Math.max(1000, 1.15 * 10e9 * scale / MEAN_VALUE_BYTES)];
+    this.expiresFrom = new double[versions.length];
+    this.expiresUntil = new double[versions.length];
+    this.cluster = new Cluster(program, "aitta.tombstone.grace = " + ttlSeconds + "s");
+  }
+
+  /** Runs the work in several threads, and throws as soon as one of them fails. */
+  static void inParallel(int workers, Work work) throws Exception {
+    ExecutorService threads = Executors.newFixedThreadPool(workers);
+    CompletionService<Void> results = new ExecutorCompletionService<>(threads);
+    try {
+      for (int i = 0; i < workers; i++) {
+        int worker = i;
+        results.submit(() -> {
+          work.run(worker);
+          return null;
+        });
+      }
+      for (int i = 0; i < workers; i++) {
+        results.take().get();
+      }
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+
+  boolean run() throws Exception {
+    cluster.createBucket("eventual", false);
+    cluster.createBucket("strong", true);
+    Thread reporter = new Thread(this::reportRegularly);
+    reporter.setDaemon(true);
+    reporter.start();
+    forEachKey(this::write);
+    inParallel(WORKERS + 1, worker -> {
+      if (worker == WORKERS) {
+        operate();
+      } else {
+        serve(worker);
+      }
+    });
+    enter("verifying");
+    forEachKey(this::verify);
+    verifyOwners();
+    report();
+    LargeData.print("soak: %d keys, %d acknowledged writes, %d verified reads, %d retries, %d WRONG",
+        versions.length, writes.sum(), reads.sum(), retries.sum(), wrong.sum());
+    return wrong.sum() == 0;
+  }
+
+  // The operator
+
+  /** Spreads the operations over the first 60 % of the time, so that the rest shows whether the nodes stay level. */
+  private void operate() throws Exception {
+    long loaded = System.nanoTime();
+    enter("backup");
+    String schedule = String.format("{\"name\":\"soak\",\"every\":\"%ds\",\"keep\":\"%ds\"}",
+        (int) Math.max(5, seconds / 60), ttlSeconds);
+    Http.json("POST", cluster.first().url + "/v1/cluster/backup", schedule).successful();
+
+    steadyUntil(loaded, 0.15);
+    for (Node node : cluster.nodes) {
+      enter("restart " + node.name);
+      node.stop();
+      startAndAwaitHealth(node);
+    }
+
+    steadyUntil(loaded, 0.3);
+    enter("replace disk");
+    cluster.third().loseDisk();
+    startAndAwaitHealth(cluster.third());
+
+    steadyUntil(loaded, 0.55);
+    enter("new node");
+    Node added = cluster.add();
+    startAndAwaitHealth(added);
+    // The cluster also looks healthy between two transfers, so wait until the new node has about its share.
+    Cluster.require("the new node's share", WAIT_SECONDS,
+        () -> added.metric("aitta_ring_ranges_owned") >= 0.9 * cluster.first().metric("aitta_ring_ranges_owned")
+            && cluster.isHealthy());
+
+    steadyUntil(loaded, 1);
+    Cluster.require("a recent backup on every node", WAIT_SECONDS, this::isBackedUp);
+    isOver = true;
+  }
+
+  private void startAndAwaitHealth(Node node) throws Exception {
+    node.start(false);
+    node.awaitReady();
+    Cluster.require("a healthy cluster after the start of " + node.name, WAIT_SECONDS, cluster::isHealthy);
+  }
+
+  private boolean isBackedUp() throws IOException {
+    for (Node node : cluster.nodes) {
+      String metrics = Http.get(node.url + "/metrics").successful().text();
+      if (metrics.contains("aitta_backup_age_seconds NaN") || node.metric("aitta_backup_age_seconds") > ttlSeconds) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void steadyUntil(long loaded, double fraction) throws InterruptedException {
+    enter("steady");
+    Thread.sleep((long) Math.max(0, 1000 * (fraction * seconds - Cluster.secondsSince(loaded))));
+  }
+
+  private void enter(String next) {
+    LargeData.print("%6.0f s  %s", now(), next);
+    phase = next;
+  }
+
+  // The clients
+
+  private void forEachKey(Work work) throws Exception {
+    inParallel(WORKERS, worker -> {
+      for (int key = worker; key < versions.length; key += WORKERS) {
+        work.run(key);
+      }
+    });
+  }
+
+  /** Verifies a random key and then overwrites it, so that no write is replaced before it has been checked. */
+  private void serve(int worker) throws Exception {
+    long pauseNanos = 2_000_000_000L * WORKERS / OPERATIONS_PER_SECOND;
+    while (!isOver) {
+      long began = System.nanoTime();
+      int key = worker + WORKERS * ThreadLocalRandom.current().nextInt(versions.length / WORKERS);
+      verify(key);
+      write(key);
+      Thread.sleep(Math.max(0, (pauseNanos - (System.nanoTime() - began)) / 1_000_000));
+    }
+  }
+
+  private void write(int key) throws Exception {
+    versions[key]++;
+    byte[] value = value(key);
+    String query = "?strict=true" + (expires(key) ? "&ttl=" + ttlSeconds + "s" : "");
+    expiresFrom[key] = now() + ttlSeconds - 2;
+    request(key, query, url -> value == null ? Http.delete(url) : Http.put(url, value));
+    expiresUntil[key] = now() + ttlSeconds + 2;
+    writes.increment();
+  }
+
+  private void verify(int key) throws Exception {
+    double before = now();
+    Http response = request(key, "?strict=true", Http::get);
+    byte[] value = value(key);
+    boolean mayBeAbsent = value == null || expires(key) && now() > expiresFrom[key];
+    boolean mayBePresent = value != null && !(expires(key) && before > expiresUntil[key]);
+    reads.increment();
+    if (response.status() == 404 ? !mayBeAbsent : !mayBePresent || !Arrays.equals(value, response.body())) {
+      wrong.increment();
+      LargeData.print("WRONG: after write %d, %s/%s has status %d and %d bytes; its owners have %s", versions[key],
+          bucket(key), Cluster.key(key), response.status(), response.body().length, cluster.explain(bucket(key), Cluster.key(key)));
+    }
+  }
+
+  /** Checks on a sample that all three owners have the same version, since a quorum read would hide an empty replica. */
+  private void verifyOwners() throws Exception {
+    for (int i = 0; i < versions.length; i += versions.length / 500) {
+      int key = i;
+      if (value(key) != null && !expires(key)) {
+        Cluster.require("all owners to have " + bucket(key) + "/" + Cluster.key(key), WAIT_SECONDS, () -> {
+          String owners = cluster.explain(bucket(key), Cluster.key(key));
+          List<String> tags = Cluster.matches("\"etag\":\"[^\"]*\"", owners).map(match -> match.group()).toList();
+          return tags.size() == 3 && tags.stream().distinct().count() == 1;
+        });
+      }
+    }
+  }
+
+  private interface Request {
+    Http send(String url) throws IOException;
+  }
+
+  /** Sends a request to random running nodes, until one neither refuses nor fails it. */
+  private Http request(int key, String query, Request request) throws Exception {
+    long began = System.nanoTime();
+    String failure = "";
+    while (Cluster.secondsSince(began) < REQUEST_SECONDS) {
+      List<Node> running = cluster.nodes.stream().filter(Node::isRunning).toList();
+      Node node = running.get(ThreadLocalRandom.current().nextInt(running.size()));
+      try {
+        Http response = request.send(node.url + "/v1/buckets/" + bucket(key) + "/keys/" + Cluster.key(key) + query);
+        if (response.status() < 400 || response.status() == 404) {
+          return response;
+        }
+        failure = response.text();
+      } catch (IOException e) {
+        failure = e.toString();
+      }
+      retries.increment();
+      Thread.sleep(100);
+    }
+    throw new IOException(bucket(key) + "/" + Cluster.key(key) + " was unavailable for " + REQUEST_SECONDS + " s: " + failure);
+  }
+
+  // The data. A key's size, bucket and time to live depend on different digits of its number.
+
+  private static String bucket(int key) {
+    int digit = key / 100 % 10;
+    return digit < 6 ? "eventual" : digit < 9 ? "strong" : "redis-0";
+  }
+
+  private static boolean expires(int key) {
+    return (key + key / 1000) % 10 == 0;
+  }
+
+  /** Returns the value of the key's last write, or null if that was a delete, as every twentieth write is. */
+  private byte[] value(int key) {
+    SplittableRandom random = new SplittableRandom((long) key << 32 | versions[key]);
+    if (random.nextInt(20) == 0) {
+      return null;
+    }
+    int percentile = key % 100;
+    ByteBuffer value = ByteBuffer.allocate(percentile < 70 ? 200 : percentile < 90 ? 4096 : percentile < 99 ? 65_536 : 1_000_000);
+    while (value.hasRemaining()) {
+      value.putLong(random.nextLong());
+    }
+    return value.array();
+  }
+
+  // Reporting
+
+  private double now() {
+    return Cluster.secondsSince(start);
+  }
+
+  private void reportRegularly() {
+    try {
+      while (true) {
+        Thread.sleep((long) (1000 * Math.max(10, seconds / 60)));
+        report();
+        if (Cluster.DATA.toFile().getUsableSpace() < MIN_FREE_DISK_BYTES) {
+          LargeData.print("The disk is nearly full. Run the soak at a smaller scale.");
+          System.exit(1);
+        }
+      }
+    } catch (Exception e) {
+      e.printStackTrace();
+      System.exit(1);
+    }
+  }
+
+  private void report() throws Exception {
+    List<String> columns = new ArrayList<>();
+    for (Node node : cluster.nodes) {
+      String memory;
+      try {
+        memory = node.residentBytes() / 1_000_000 + "/" + node.metric("jvm_gc_live_data_size_bytes") / 1_000_000;
+      } catch (IOException | RuntimeException e) {
+        memory = "down";
+      }
+      columns.add(node.name + " " + Cluster.diskBytes(node.directory) / 1_000_000 + "/" + memory);
+    }
+    LargeData.print("%6.0f s  %-12s writes %d, retries %d; MB on disk/resident/live heap: %s; backups %d",
+        now(), phase, writes.sum(), retries.sum(), String.join(", ", columns), Cluster.diskBytes(Cluster.BACKUPS) / 1_000_000);
+  }
+}
