@@ -15,6 +15,7 @@ import aitta.core.strong.row.Scan;
 import aitta.core.strong.row.Transaction;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Indexes each object by its last change, for change feeds and incremental backups. An object with
@@ -202,34 +203,29 @@ public final class ChangeIndex {
         row -> changed(rows, bucket, row, show, time));
   }
 
+  /** Returns whether the index still has all deletions from the change {@code from} onwards. */
+  public static boolean isCompleteSince(Rows rows, long from) {
+    return from >= places(rows).highestFloor();
+  }
+
   /**
-   * Lists the keys of all buckets that were changed or deleted since a given change.
+   * Passes the keys of all buckets that were changed or deleted since a given change to {@code
+   * keys}. Deleted keys may be missing unless the index {@linkplain #isCompleteSince is complete}.
    *
    * @param from the id of the first change to include
-   * @param max the maximum number of keys
-   * @return null if there are more than {@code max} keys, or if deletions since {@code from} have
-   *     been dropped from the index
    */
-  public static List<Key> since(Rows rows, long from, int max) {
-    if (from < places(rows).highestFloor()) {
-      return null;
-    }
-    List<Key> keys = new ArrayList<>();
-    byte[] at = Layout.CHANGES;
-    while (keys.size() <= max) {
-      Row row = rows.first(at, Layout.prefixEnd(Layout.CHANGES));
-      if (row == null) {
-        return keys;
-      }
+  public static void since(Rows rows, long from, Consumer<Key> keys) {
+    byte[] end = Layout.prefixEnd(Layout.CHANGES);
+    Row row = rows.first(Layout.CHANGES, end);
+    while (row != null) {
       String bucket = Layout.bucketOf(row.name());
       if (Layout.changeOf(row.name()) < from) {
-        at = Layout.change(bucket, from);
+        row = rows.first(Layout.change(bucket, from), end);
       } else {
-        keys.add(new Key(bucket, row.value()));
-        at = Layout.next(row.name());
+        keys.accept(new Key(bucket, row.value()));
+        row = rows.first(Layout.next(row.name()), end);
       }
     }
-    return null;
   }
 
   private static Changed changed(Rows rows, String bucket, Row row, Show show, LogTime time) {

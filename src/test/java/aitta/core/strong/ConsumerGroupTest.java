@@ -190,13 +190,16 @@ class ConsumerGroupTest {
   void acknowledgingAMessageAppearsInTheChangeFeedButWakesNoBlockedClient() {
     fill(3);
     long next = rows.decide(objects -> objects.lastChange(KEY)) + 1;
-    assertThat(ChangeIndex.since(rows, next, 10)).isEmpty();
+    List<Key> changed = new ArrayList<>();
+    ChangeIndex.since(rows, next, changed::add);
+    assertThat(changed).isEmpty();
     rows.run(
         objects -> {
           group(objects).acknowledge(id(1));
           assertThat(objects.takeChanged()).isEmpty();
         });
-    assertThat(ChangeIndex.since(rows, next, 10)).containsExactly(KEY);
+    ChangeIndex.since(rows, next, changed::add);
+    assertThat(changed).containsExactly(KEY);
   }
 
   @Test

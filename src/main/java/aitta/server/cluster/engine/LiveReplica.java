@@ -28,16 +28,16 @@ public interface LiveReplica extends AutoCloseable {
    * Returns the sorted row keys of all keys that have changed since the backup reached {@code
    * place}.
    *
-   * @return null if there are too many changes, or if the replica no longer has that history
+   * @return null if backing up all keys is cheaper, or if the replica no longer has that history
    */
-  List<byte[]> changedSince(SavedPosition place);
+  Iterable<byte[]> changedSince(SavedPosition place);
 
   /**
    * Passes keys and their versions to the visitor.
    *
    * @param names the rows to visit, or null to visit all rows
    */
-  void visit(List<byte[]> names, Visitor visitor) throws IOException;
+  void visit(Iterable<byte[]> names, Visitor visitor) throws IOException;
 
   @Override
   void close();

@@ -20,21 +20,17 @@ import org.jspecify.annotations.Nullable;
  * replica keeps serving requests meanwhile.
  */
 public final class EventualLiveReplica implements LiveReplica {
-  /**
-   * The maximum number of changed keys to look up individually. Above this limit, the whole table
-   * is scanned.
-   */
-  private static final int MAX_NAMES = 50_000;
-
   private final TableRows store;
   private final TableId table;
   private final SavedPosition position;
+  private final long keys;
   private final RowScan scan;
 
-  private EventualLiveReplica(TableRows store, TableId table, SavedPosition place) {
+  private EventualLiveReplica(TableRows store, TableId table, SavedPosition place, long keys) {
     this.store = store;
     this.table = table;
     this.position = place;
+    this.keys = keys;
     this.scan = store.scan(table, new byte[0], null);
   }
 
@@ -48,14 +44,17 @@ public final class EventualLiveReplica implements LiveReplica {
   public static @Nullable EventualLiveReplica open(
       TableRows store, TableId table, TableMark mark, @Nullable SavedPosition saved) {
     FeedPosition end = SavedReplicas.placeOf(store, table, mark);
+    RangeReplica.State state = RangeReplicaSerializer.decodeState(mark.note());
     SavedPosition now =
         new SavedPosition(
             SavedPosition.part(table.range(), false),
             table.taken(),
             end.start(),
             end.number(),
-            RangeReplicaSerializer.decodeState(mark.note()).collections());
-    return now.equals(saved) ? null : new EventualLiveReplica(store, table, now);
+            state.collections());
+    return now.equals(saved)
+        ? null
+        : new EventualLiveReplica(store, table, now, state.statistics().keys());
   }
 
   @Override
@@ -70,13 +69,13 @@ public final class EventualLiveReplica implements LiveReplica {
   }
 
   @Override
-  public List<byte[]> changedSince(SavedPosition saved) {
+  public Iterable<byte[]> changedSince(SavedPosition saved) {
     FeedPosition after = new FeedPosition(saved.start(), saved.next());
-    return SavedReplicas.changedSince(after, store, table, scan, MAX_NAMES);
+    return SavedReplicas.changedSince(after, store, table, scan, keys);
   }
 
   @Override
-  public void visit(List<byte[]> names, Visitor visitor) throws IOException {
+  public void visit(Iterable<byte[]> names, Visitor visitor) throws IOException {
     if (names == null) {
       scan.seek(RowNames.FIRST_KEY);
       while (scan.next()) {

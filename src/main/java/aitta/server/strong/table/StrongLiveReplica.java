@@ -1,6 +1,7 @@
 package aitta.server.strong.table;
 
-import aitta.core.model.Key;
+import aitta.core.strong.SavedObjects;
+import aitta.server.cluster.engine.ChangedRows;
 import aitta.server.cluster.engine.LiveReplica;
 import aitta.server.cluster.engine.SavedPosition;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
@@ -8,13 +9,10 @@ import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.List;
 
 /** Gives continuous backups access to the strong-bucket objects of one range on a running node. */
 public final class StrongLiveReplica implements LiveReplica {
-  private static final int MAX_NAMES = 50_000;
-
   private final SavedPosition position;
   private final TableObjects objects;
 
@@ -50,19 +48,26 @@ public final class StrongLiveReplica implements LiveReplica {
   }
 
   @Override
-  public List<byte[]> changedSince(SavedPosition saved) {
-    List<Key> keys =
-        saved.next() > position.next() ? null : objects.changedSince(saved.next(), MAX_NAMES);
-    return keys == null
-        ? null
-        : keys.stream().map(StrongRowNames::of).sorted(Arrays::compareUnsigned).toList();
+  public Iterable<byte[]> changedSince(SavedPosition saved) {
+    if (saved.next() > position.next() || !objects.hasChangesSince(saved.next())) {
+      return null;
+    }
+    return ChangedRows.of(
+        names -> objects.changedSince(saved.next(), key -> names.accept(StrongRowNames.of(key))),
+        objects.count());
   }
 
   @Override
-  public void visit(List<byte[]> names, Visitor visitor) throws IOException {
-    objects.<IOException>visit(
-        names == null ? null : names.stream().map(StrongRowNames::keyOf).toList(),
-        (key, siblings) -> visitor.visit(StrongRowNames.of(key), siblings));
+  public void visit(Iterable<byte[]> names, Visitor visitor) throws IOException {
+    SavedObjects.Visitor<IOException> byRow =
+        (key, siblings) -> visitor.visit(StrongRowNames.of(key), siblings);
+    if (names == null) {
+      objects.visitAll(byRow);
+      return;
+    }
+    for (byte[] name : names) {
+      objects.visit(StrongRowNames.keyOf(name), byRow);
+    }
   }
 
   @Override

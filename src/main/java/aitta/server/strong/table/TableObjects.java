@@ -2,17 +2,19 @@ package aitta.server.strong.table;
 
 import aitta.core.feed.FeedPosition;
 import aitta.core.model.Key;
+import aitta.core.strong.BucketSize;
 import aitta.core.strong.ChangeIndex;
 import aitta.core.strong.SavedObjects;
 import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Rows;
 import aitta.core.strong.row.Rows.Row;
+import aitta.core.strong.row.Scan;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.persistence.state.table.TableRows;
-import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * A point-in-time view of the objects in a running Raft replica's table, as of one applied entry.
@@ -59,28 +61,33 @@ public final class TableObjects implements AutoCloseable {
     return FeedPosition.firstNumberAfter(RaftTable.appliedAt(mark));
   }
 
-  /**
-   * Returns the keys that have changed since change number {@code next}; see {@link
-   * ChangeIndex#since}.
-   */
-  public List<Key> changedSince(long next, int max) {
-    return ChangeIndex.since(rows, next, max);
+  /** See {@link ChangeIndex#isCompleteSince}. */
+  boolean hasChangesSince(long next) {
+    return ChangeIndex.isCompleteSince(rows, next);
   }
 
-  /**
-   * Visits objects as {@link SavedObjects#visitForJoin} does.
-   *
-   * @param objects the keys to visit, or null to visit all objects
-   */
-  public <E extends Exception> void visit(List<Key> objects, SavedObjects.Visitor<E> visitor)
-      throws E {
-    if (objects == null) {
-      SavedObjects.visitAllForJoin(rows, visitor);
-      return;
+  /** See {@link ChangeIndex#since}. */
+  void changedSince(long next, Consumer<Key> keys) {
+    ChangeIndex.since(rows, next, keys);
+  }
+
+  /** Returns the number of objects in all buckets. */
+  long count() {
+    long count = 0;
+    for (Row size : Scan.of(rows, Layout.SIZES)) {
+      count += BucketSize.decode(size.value()).keys();
     }
-    for (Key object : objects) {
-      SavedObjects.visitForJoin(rows, object, visitor);
-    }
+    return count;
+  }
+
+  /** Visits one object as {@link SavedObjects#visitForJoin} does. */
+  <E extends Exception> void visit(Key object, SavedObjects.Visitor<E> visitor) throws E {
+    SavedObjects.visitForJoin(rows, object, visitor);
+  }
+
+  /** Visits all objects as {@link SavedObjects#visitForJoin} does. */
+  public <E extends Exception> void visitAll(SavedObjects.Visitor<E> visitor) throws E {
+    SavedObjects.visitAllForJoin(rows, visitor);
   }
 
   @Override

@@ -235,7 +235,7 @@ class HeldRaftRowsTest {
     Map<Key, Integer> found = new HashMap<>();
     try (TableObjects objects = new TableObjects(store, TABLE)) {
       write(40);
-      objects.visit(null, into(found));
+      objects.visitAll(into(found));
     }
     assertThat(found).isEqualTo(expected);
   }

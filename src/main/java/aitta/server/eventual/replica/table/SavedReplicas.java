@@ -3,6 +3,7 @@ package aitta.server.eventual.replica.table;
 import aitta.core.feed.FeedPosition;
 import aitta.core.feed.KnownFeedPositions;
 import aitta.core.merkle.MerkleTree;
+import aitta.server.cluster.engine.ChangedRows;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.persistence.state.CheckpointReader;
 import aitta.server.persistence.state.TableScan;
@@ -10,9 +11,8 @@ import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.persistence.state.table.TableRows;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Reads a replica's table directly, without its actor. Backups use this class. */
 public final class SavedReplicas {
@@ -52,31 +52,27 @@ public final class SavedReplicas {
    *
    * @param after a position returned by {@link #placeOf}
    * @param rows a scan of the whole table
-   * @param max the maximum number of keys
-   * @return null if more than {@code max} keys have changed, or if the position is no longer valid
-   *     for this table
+   * @param keys the number of live keys in the table
+   * @return null if backing up all keys is cheaper, or if the position is no longer valid for this
+   *     table
    */
-  public static List<byte[]> changedSince(
-      FeedPosition after, TableRows state, TableId table, RowScan rows, int max) {
+  public static Iterable<byte[]> changedSince(
+      FeedPosition after, TableRows state, TableId table, RowScan rows, long keys) {
     long from =
         places(state, table).survivingChangeNumber(after.start(), after.number(), Long.MAX_VALUE);
-    if (from < 0) {
-      return null;
-    }
-    List<byte[]> changed = new ArrayList<>();
+    return from < 0 ? null : ChangedRows.of(names -> listChanges(rows, from, names), keys);
+  }
+
+  private static void listChanges(RowScan rows, long from, Consumer<byte[]> names) {
     rows.seek(RowNames.CHANGES);
     while (rows.next() && RowNames.isChange(rows.row())) {
       if (RowNames.numberOf(rows.row()) < from) {
         // Skip this bucket's older changes. The seek may reach the next bucket's rows.
         rows.seek(RowNames.change(rows.row(), from));
-      } else if (changed.size() == max) {
-        return null;
       } else {
-        changed.add(rows.value());
+        names.accept(rows.value());
       }
     }
-    changed.sort(Arrays::compareUnsigned);
-    return changed;
   }
 
   private static KnownFeedPositions places(TableRows state, TableId table) {

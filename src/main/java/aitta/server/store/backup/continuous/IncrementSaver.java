@@ -302,8 +302,8 @@ final class IncrementSaver {
     long missed = isNew ? 0 : now.collections() - saved.collections();
     List<DeadKey> forgotten = isNew || missed != 0 ? replica.collectedKeys() : List.of();
     boolean isWhole = isNew || missed != 0 && (missed != 1 || forgotten.isEmpty());
-    List<byte[]> names = isWhole ? null : replica.changedSince(saved);
-    if (names != null && names.isEmpty() && forgotten.isEmpty()) {
+    Iterable<byte[]> names = isWhole ? null : replica.changedSince(saved);
+    if (names != null && !names.iterator().hasNext() && forgotten.isEmpty()) {
       return null;
     }
     long state = SavedPosition.isStrong(now.part()) ? now.next() : now.collections();

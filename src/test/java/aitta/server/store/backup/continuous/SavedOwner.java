@@ -119,7 +119,7 @@ public final class SavedOwner implements IncrementSaver.Source {
     }
 
     @Override
-    public void visit(List<byte[]> names, Visitor visitor) throws IOException {
+    public void visit(Iterable<byte[]> names, Visitor visitor) throws IOException {
       for (byte[] name : names == null ? rows.keySet() : names) {
         visitor.visit(name, rows.get(name).siblings());
       }

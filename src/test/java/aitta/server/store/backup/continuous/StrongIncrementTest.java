@@ -123,6 +123,34 @@ class StrongIncrementTest {
     assertThat(found).containsExactly("2", "1", "x", "a", "b", "c");
   }
 
+  @Test
+  void manyChangesDoNotMakeAnIncrementalBackupSaveTheUnchangedObjects() throws IOException {
+    Instant now = Instant.parse("2026-12-21T10:00:00Z");
+    try (SavedNode node = new SavedNode(home, home, "n1", Clock.systemUTC())) {
+      WrittenRaftLog log = new WrittenRaftLog(node.store(), RANGE);
+      log.append(store -> store.setValue(Key.of("strong", "old"), bytes("1"), ObjectStore.NEVER));
+      log.append(store -> {});
+      save(node, now);
+      for (int entry = 0; entry < 51; entry++) {
+        String prefix = entry + "-";
+        log.append(
+            store -> {
+              for (int i = 0; i < 1000; i++) {
+                store.setValue(Key.of("strong", prefix + i), bytes("2"), ObjectStore.NEVER);
+              }
+            });
+      }
+      log.append(store -> {});
+      save(node, now.plusSeconds(60));
+    }
+    IncrementFolder folder = new IncrementFolder(home.resolve("b").resolve("n1"));
+    Increment second = folder.list().stream().filter(one -> one.to() == 2).findAny().orElseThrow();
+    try (IncrementReader reader = new IncrementReader(folder.file(second))) {
+      assertThat(reader.section().isWhole()).isFalse();
+    }
+    assertThat(restored(now.plusSeconds(60))).hasSize(51_001);
+  }
+
   private Consumer<ObjectStore> change(RandomGenerator random) {
     Key key = Key.of("strong", "key-" + random.nextInt(5));
     String text = "" + random.nextInt(1000);
