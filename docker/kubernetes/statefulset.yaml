@@ -22,7 +22,7 @@ spec:
       # Kubernetes would otherwise set variables such as AITTA_PORT to describe the service `aitta`.
       enableServiceLinks: false
       # This covers the preStop hook and the 10 seconds that a node may need to shut down gracefully.
-      terminationGracePeriodSeconds: 30
+      terminationGracePeriodSeconds: 360
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -86,8 +86,9 @@ spec:
               value: /etc/aitta/tls/tls.key
             - name: AITTA_TLS_CA
               value: /etc/aitta/tls/ca.crt
-            # The node ignores the next two variables. They are for commands such as `kubectl exec aitta-0 -- aitta
-            # status`. The admin token grants nothing new, because a process in this pod can read the cluster secret.
+            # The node ignores the next two variables. They are for the preStop hook and for commands such as `kubectl exec
+            # aitta-0 -- aitta status`. The admin token grants nothing new, because a process in this pod can read the
+            # cluster secret.
             - name: AITTA_URL
               value: https://$(AITTA_HOST):$(AITTA_HTTP_PORT)
             - name: AITTA_TOKEN
@@ -116,9 +117,10 @@ spec:
             timeoutSeconds: 3
             failureThreshold: 2
           lifecycle:
-            # Delay SIGTERM until the services have stopped routing new connections to this pod.
+            # A pod is ready before its node has caught up, so delay SIGTERM until the other nodes can do without this
+            # one. A hook cannot prevent the stop. The sleep lets the services stop routing new connections to this pod.
             preStop:
-              exec: { command: [sleep, "5"] }
+              exec: { command: [sh, -c, 'aitta ok-to-stop "$AITTA_NODE_ID" --wait 300s; sleep 5'] }
           volumeMounts:
             - { name: data, mountPath: /var/lib/aitta }
             - { name: backups, mountPath: /backups }

@@ -70,6 +70,37 @@ groups:
           summary: "{{ $labels.instance }} has returned status 500"
           description: "This indicates a bug or damaged data. Search the node's log for the request id of the failed response."
 
+      - alert: AittaRedisOverloaded
+        expr: sum by (instance) (rate(aitta_redis_errors_total{cause="overloaded"}[5m])) > 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} is shedding Redis commands"
+          description: "The node lacks the CPU time or memory for some commands, and rejects them. Run 'aitta top' to find the busiest clients. Add nodes or reduce the load."
+
+      - alert: AittaRedisUnavailable
+        expr: sum by (instance, cause) (rate(aitta_redis_errors_total{cause=~"unavailable|busy"}[5m])) > 0.1
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "Redis commands on {{ $labels.instance }} are failing because their range is {{ $labels.cause }}"
+          description: "If the range is unavailable, run 'aitta leaders' and look for ranges without a leader. If it is busy, a script is blocking it, and 'aitta slow' names the script and its client."
+
+      - alert: AittaRedisInternalErrors
+        expr: sum by (instance) (increase(aitta_redis_errors_total{cause="internal"}[10m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has replied to a Redis command with an internal error"
+          description: "This indicates a bug or damaged data. The cause is in the log of this node or of the range's leader."
+
+      - alert: AittaRedisRefusedAttempts
+        expr: sum by (instance) (rate(aitta_redis_errors_total{cause="unauthorized"}[5m])) > 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} is refusing unauthorized Redis commands"
+          description: "Clients are sending commands without a valid token or the required role. The file audit-refused.log in the node's data directory records wrong tokens and missing roles."
+
       - alert: AittaHintsGrow
         expr: sum by (instance, target) (delta(aitta_hint_held[15m])) > 1000
         for: 15m

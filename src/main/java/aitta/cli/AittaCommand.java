@@ -87,10 +87,12 @@ public final class AittaCommand implements Runnable {
               "Inspect a cluster",
               StatusCommand.class,
               RingCommand.class,
+              LeadersCommand.class,
               LocateCommand.class,
               ExplainCommand.class),
           TaskGroup.of(
               "Operate a cluster",
+              OkToStopCommand.class,
               RepairCommand.class,
               BackupCommand.class,
               RestoreCommand.class,

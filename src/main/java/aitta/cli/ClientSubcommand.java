@@ -1,6 +1,7 @@
 package aitta.cli;
 
 import aitta.api.ClusterReport;
+import aitta.api.MissingNode;
 import aitta.api.ProblemType;
 import aitta.cli.option.ConnectionOptions;
 import aitta.cli.output.Console;
@@ -159,6 +160,12 @@ abstract class ClientSubcommand extends Subcommand {
               + "' must be 1 to 128 characters of A-Z a-z 0-9 . _ - and not start with a dot");
     }
     return bucket;
+  }
+
+  /** Warns that a report on the whole cluster lacks the figures of some nodes. */
+  final void printMissing(List<MissingNode> missing) {
+    console().out().flush();
+    missing.forEach(node -> printNotice("The report is incomplete: node " + node + "."));
   }
 
   final void printNotice(String text) {

@@ -5,12 +5,14 @@ import aitta.api.BackupSchedule;
 import aitta.api.ClusterReport;
 import aitta.api.DurationText;
 import aitta.api.KeyText;
+import aitta.api.LeaderReport;
 import aitta.api.LocateReport;
 import aitta.api.LossReport;
 import aitta.api.MovePlan;
 import aitta.api.RepairReport;
 import aitta.api.RestoreReport;
 import aitta.api.RingReport;
+import aitta.api.StopReport;
 import aitta.client.transport.CompletionStages;
 import aitta.client.transport.Dispatcher;
 import aitta.client.transport.HttpCall;
@@ -57,6 +59,23 @@ public final class Cluster {
     TargetBuilder target =
         TargetBuilder.at("/v1/cluster/locate").with("bucket", key.bucket()).with("key", key.name());
     return report(target, LocateReport.class);
+  }
+
+  /** Returns the Raft leader of each range and Redis database, and the lag of its followers. */
+  public LeaderReport leaders() {
+    return report(TargetBuilder.at("/v1/cluster/leaders"), LeaderReport.class);
+  }
+
+  /**
+   * Checks whether every range keeps a caught-up majority of its owners without a node. The result
+   * reserves nothing, so stop only one node after each check.
+   *
+   * @throws aitta.client.error.RefusedException if the cluster has no such node
+   */
+  public StopReport okToStop(String node) {
+    HttpCall call =
+        HttpCall.read(member(node, "ok-to-stop").toString()).withDefaultTimeout(CHANGE_TIMEOUT);
+    return sent(call, StopReport.class);
   }
 
   /** Returns the anti-entropy status of each range. */

@@ -102,3 +102,16 @@ export function list(words, most = 4) {
     ? shown.join('')
     : `${shown.slice(0, -1).join(', ')} and ${shown.at(-1)}`;
 }
+
+/** Formats ascending numbers as "0–3, 7". */
+export function spans(numbers) {
+  const runs = [];
+  for (const number of numbers) {
+    if (runs.at(-1)?.[1] === number - 1) {
+      runs.at(-1)[1] = number;
+    } else {
+      runs.push([number, number]);
+    }
+  }
+  return runs.map(([first, last]) => (first === last ? first : `${first}–${last}`)).join(', ');
+}

@@ -5,6 +5,7 @@ import { ago, bytes, count, figure, many } from './format.js';
 import { depart } from './departure.js';
 import { repairOf } from './health.js';
 import * as palette from './palette.js';
+import { checkStop } from './stop-check.js';
 
 const COLUMNS = ['Node', 'Status', 'Keys', 'Values', 'Ranges', 'Hints held', 'Condition', ''];
 
@@ -50,6 +51,7 @@ export class NodeTable {
       }
       condition(cells[6], node, differing.get(node.id) ?? 0, this.#seen.get(node.id));
       row.actions.hidden = !canLeave;
+      row.stop.hidden = node.status === 'unreachable' || node.status === 'removed';
       row.leave.hidden = node.status !== 'up' && node.status !== 'joining';
       row.removal.hidden = node.status !== 'unreachable';
     });
@@ -70,10 +72,11 @@ export class NodeTable {
       share: h('span', { class: 'share', 'aria-hidden': 'true' }),
       hints: h('span'),
       hintsFor: h('span', { class: 'note' }),
+      stop: button('Safe to stop?', () => checkStop(node.id), 'quiet small', { 'aria-label': `Safe to stop? Check ${node.id}` }),
       leave: button('Leave', () => depart('leave', node.id), 'quiet small', { 'aria-label': `Let ${node.id} leave` }),
       removal: button('Remove', () => depart('remove', node.id), 'quiet small', { 'aria-label': `Remove ${node.id}` }),
     };
-    parts.actions = h('span', { class: 'actions' }, parts.leave, parts.removal);
+    parts.actions = h('span', { class: 'actions' }, parts.stop, parts.leave, parts.removal);
     const contents = [
       [pick, parts.note, parts.link], [parts.status, parts.build], [h('span')], [parts.bytes, parts.share],
       [h('span')], [parts.hints, parts.hintsFor], [], [parts.actions],

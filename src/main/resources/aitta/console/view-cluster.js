@@ -1,10 +1,11 @@
-// The Cluster page, which is the console's start page. It shows health messages, the nodes and the ring.
+// The Cluster page, which is the console's start page. It shows health messages, the nodes, the leaders and the ring.
 
 import { explain } from './api.js';
 import { backupProblems } from './backups.js';
 import { empty, h, keyed, loading, put, s, say, set } from './dom.js';
 import { count, many } from './format.js';
 import { bySeverity, findings, oneZone } from './health.js';
+import { leaders } from './leaders.js';
 import { NodeTable } from './nodes.js';
 import * as palette from './palette.js';
 import { RangeCard, RangeTable, transfers } from './ranges.js';
@@ -78,6 +79,7 @@ class ClusterPage {
     put(this.#root, this.title, this.findings,
       h('section', { class: 'card nodes-card', 'aria-labelledby': 'nodes-title' },
         h('h2', { id: 'nodes-title' }, 'Nodes'), this.nodes.element),
+      leaders(),
       h('div', { class: 'columns' },
         h('section', { class: 'card ring-card', 'aria-labelledby': 'ring-title' },
           h('div', { class: 'head' }, h('h2', { id: 'ring-title' }, 'Ring'),

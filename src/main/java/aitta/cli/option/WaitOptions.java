@@ -33,6 +33,11 @@ public final class WaitOptions {
    * @return false if the {@code --wait} timeout expired first
    */
   public boolean until(BooleanSupplier done) throws InterruptedException {
+    return until(done, limit);
+  }
+
+  /** Like {@link #until(BooleanSupplier)}, with the given timeout. Polls at least once. */
+  public static boolean until(BooleanSupplier done, Duration limit) throws InterruptedException {
     long deadline = System.nanoTime() + limit.toNanos();
     long pause = FIRST_PAUSE_MILLIS;
     while (!done.getAsBoolean()) {

@@ -49,6 +49,7 @@ import aitta.server.store.admin.ConsistencyChange;
 import aitta.server.store.admin.MetricsExchange;
 import aitta.server.store.admin.NodeReports;
 import aitta.server.store.admin.RepairReports;
+import aitta.server.store.admin.ReplicaReports;
 import aitta.server.store.backup.BackupSource;
 import aitta.server.store.backup.Backups;
 import aitta.server.store.backup.full.NodeBackup;
@@ -120,6 +121,7 @@ final class DataWiring {
   private final ConsistencyChange consistency;
   private final KeyExplainer explainer;
   private final MetricsExchange metricsExchange;
+  private final ReplicaReports replicaReports;
   private final Backups backups;
   private final Reimporter reimporter;
 
@@ -193,6 +195,13 @@ final class DataWiring {
     explainer =
         new KeyExplainer(peers, routes, new StrongExplanation(control, logTables, blocking));
     metricsExchange = new MetricsExchange(control, metrics, blocking);
+    replicaReports =
+        new ReplicaReports(
+            control,
+            owners,
+            new ReplicaReports.Sources(
+                node.readiness(), storage::isFull, local.router(), local.hintStatistics(), logs),
+            blocking);
     deletions = startSharding(guardian, node);
     backups = createBackups(node, storage);
     reimporter = Reimporter.start(shared, reimportSetup(system, node, storage.stateSettings()));
@@ -423,7 +432,8 @@ final class DataWiring {
   }
 
   ClusterAdministration.Services adminServices() {
-    return new ClusterAdministration.Services(routes, reports, repairs, backups, metricsExchange);
+    return new ClusterAdministration.Services(
+        routes, reports, repairs, replicaReports, backups, metricsExchange);
   }
 
   SharedContext shared() {

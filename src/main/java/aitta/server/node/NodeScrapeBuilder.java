@@ -15,6 +15,7 @@ import aitta.server.eventual.replica.ReplicaStatistics;
 import aitta.server.eventual.replica.table.RangeStatistics;
 import aitta.server.eventual.replica.table.RowCache;
 import aitta.server.frontend.http.HttpServer;
+import aitta.server.frontend.redis.CommandStatistics;
 import aitta.server.frontend.redis.RedisTraffic;
 import aitta.server.persistence.journal.JournalMonitor;
 import aitta.server.persistence.journal.JournalStatistics;
@@ -104,6 +105,11 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
         "aitta_redis_connections_ended",
         "Redis connections closed for lack of memory",
         redis.ended());
+    Map<String, Long> errors = new TreeMap<>();
+    for (CommandStatistics.ErrorCause cause : CommandStatistics.ErrorCause.values()) {
+      errors.put(cause.name().toLowerCase(Locale.ROOT), redis.statistics().errors(cause));
+    }
+    counters("aitta_redis_errors", "Error replies to Redis commands", "cause", errors);
     gauge("aitta_redis_held_bytes", "Memory of commands and replies, bytes", redis.heldBytes());
   }
 

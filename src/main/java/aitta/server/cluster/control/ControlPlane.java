@@ -1,14 +1,22 @@
 package aitta.server.cluster.control;
 
+import aitta.api.Json;
+import aitta.api.MissingNode;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.ControlMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.slf4j.Logger;
@@ -68,13 +76,59 @@ public final class ControlPlane implements ControlRequests {
 
   @Override
   public CompletionStage<String> ask(NodeId node, String topic, String document, int millis) {
-    return shared
-        .peers()
-        .request(node, id -> new ControlMessage.ControlRequest(id, topic, document), millis)
+    return request(node, topic, document, millis)
         .thenApply(
             reply ->
                 reply instanceof ControlMessage.ControlResponse response
                     ? response.document()
                     : null);
+  }
+
+  /**
+   * Sends a request to all reachable members, including this node, and parses their responses.
+   *
+   * @param millis how long to wait for each node
+   * @param executor parses the responses, and completes the stage
+   */
+  public <T> CompletionStage<NodeResponses<T>> askAll(
+      String topic, String document, Class<T> type, int millis, Executor executor) {
+    Set<NodeId> members = new TreeSet<>(members());
+    Map<NodeId, CompletableFuture<PeerMessage.PeerResponse>> asked = new HashMap<>();
+    for (NodeId node : members) {
+      if (isReachable(node)) {
+        asked.put(node, request(node, topic, document, millis));
+      }
+    }
+    return CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new))
+        .thenApplyAsync(
+            done -> {
+              SortedMap<String, T> byNode = new TreeMap<>();
+              List<MissingNode> missing = new ArrayList<>();
+              for (NodeId node : members) {
+                if (!asked.containsKey(node)) {
+                  missing.add(new MissingNode(node.value(), MissingNode.Reason.UNREACHABLE));
+                } else if (asked.get(node).join() instanceof ControlMessage.ControlResponse sent) {
+                  byNode.put(node.value(), Json.parse(sent.document(), type));
+                } else {
+                  missing.add(new MissingNode(node.value(), reasonOf(asked.get(node).join())));
+                }
+              }
+              return new NodeResponses<>(byNode, missing);
+            },
+            executor);
+  }
+
+  private static MissingNode.Reason reasonOf(PeerMessage.PeerResponse response) {
+    return response instanceof PeerMessage.Refused refused
+            && refused.reason() == PeerMessage.Reason.NOT_UNDERSTOOD
+        ? MissingNode.Reason.OLD_VERSION
+        : MissingNode.Reason.NO_RESPONSE;
+  }
+
+  private CompletableFuture<PeerMessage.PeerResponse> request(
+      NodeId node, String topic, String document, int millis) {
+    return shared
+        .peers()
+        .request(node, id -> new ControlMessage.ControlRequest(id, topic, document), millis);
   }
 }

@@ -21,6 +21,9 @@ public record BucketProperties(Map<BucketProperty, Object> changed) {
   /** The name of the bucket that holds the keys of Redis Cluster clients. */
   public static final String REDIS_CLUSTER_BUCKET = "redis-cluster";
 
+  /** The number of Redis databases that clients can select. */
+  public static final int REDIS_DATABASES = 16;
+
   private static final Pattern NUMBERED = Pattern.compile("redis-[0-9]{1,9}");
   // The properties of a numbered Redis database without custom properties. They are cached, because
   // most databases have none.
@@ -65,6 +68,11 @@ public record BucketProperties(Map<BucketProperty, Object> changed) {
       all.put(BucketProperty.TOGETHER, true);
     }
     return new BucketProperties(Collections.unmodifiableMap(all));
+  }
+
+  /** Returns the name of the bucket that holds a numbered Redis database. */
+  public static String redisBucket(int database) {
+    return "redis-" + database;
   }
 
   /** Returns whether the bucket holds a Redis database. */

@@ -223,6 +223,7 @@ final class ApiRoutes extends ApiDirectives {
         pathEnd(() -> getOrHead(() -> withToken(CLUSTER, cluster::cluster))),
         path("ring", () -> getOrHead(() -> withToken(CLUSTER, cluster::ring))),
         path("locate", () -> getOrHead(() -> withToken(CLUSTER, cluster::locate))),
+        path("leaders", () -> getOrHead(() -> withToken(CLUSTER, cluster::leaders))),
         path("metrics", () -> getOrHead(() -> withToken(CLUSTER, cluster::metrics))),
         path(
             "repair",
@@ -249,6 +250,9 @@ final class ApiRoutes extends ApiDirectives {
 
   private Route member(String id) {
     return concat(
+        path(
+            "ok-to-stop",
+            () -> getOrHead(() -> withToken(CLUSTER, call -> members.okToStop(call, id)))),
         path("leave", () -> post(() -> asAdmin(call -> members.leave(call, id)))),
         path("remove", () -> post(() -> asAdmin(call -> members.remove(call, id)))));
   }

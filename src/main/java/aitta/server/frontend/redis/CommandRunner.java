@@ -5,7 +5,6 @@ import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.redis.Command.Access;
 import aitta.server.frontend.redis.channel.Channels;
 import aitta.server.frontend.redis.command.Arguments;
-import aitta.server.frontend.redis.command.CommandFamily;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.frontend.redis.sentinel.Sentinel;
@@ -105,7 +104,6 @@ record CommandRunner(
   CompletionStage<Reply> run(
       Session session, List<byte[]> arguments, HeldMemory.Loan loan, Pipeline pipeline) {
     Command command = table.find(arguments.get(0));
-    CommandFamily family = command == null ? CommandFamily.OTHER : command.family();
     long begunNanos = System.nanoTime();
     session.begins(command, begunNanos);
     Invocation call = new Invocation(session, this, loan, arguments);
@@ -113,7 +111,7 @@ record CommandRunner(
         .thenApply(
             reply -> {
               long nanos = call.hasWaited() ? -1 : System.nanoTime() - begunNanos;
-              session.traffic().ended(family, reply, nanos);
+              session.traffic().ended(command, reply, nanos);
               if (reply instanceof Reply.Error error
                   && error.isFailure()
                   && call.isOnDeposedMaster()) {

@@ -1,5 +1,6 @@
 package aitta.server.frontend.redis;
 
+import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.frontend.redis.Command.Access;
 import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.KeySpec;
@@ -11,7 +12,7 @@ import java.util.concurrent.CompletionStage;
  * The commands that manage the connection, such as {@code AUTH}, {@code HELLO} and {@code SELECT}.
  */
 final class ConnectionCommands {
-  static final int DATABASES = 16;
+  static final int DATABASES = BucketProperties.REDIS_DATABASES;
 
   private ConnectionCommands() {}
 

@@ -32,6 +32,9 @@ final class InfoCommand {
   private static final Map<String, Function<Invocation, CompletionStage<List<String>>>> SECTIONS =
       new LinkedHashMap<>();
 
+  /** The long sections that, as in Redis, are not part of the default reply. */
+  private static final List<String> ON_REQUEST = List.of("Commandstats", "Latencystats");
+
   static {
     SECTIONS.put("Server", call -> now(server(call)));
     SECTIONS.put("Clients", call -> now(clients(call)));
@@ -40,6 +43,9 @@ final class InfoCommand {
     SECTIONS.put("Stats", call -> now(statistics(call)));
     SECTIONS.put("Replication", call -> now(replication(call)));
     SECTIONS.put("CPU", call -> now(processor()));
+    SECTIONS.put("Commandstats", call -> now(call.session().traffic().statistics().commandLines()));
+    SECTIONS.put("Errorstats", call -> now(call.session().traffic().statistics().errorLines()));
+    SECTIONS.put("Latencystats", call -> now(call.session().traffic().statistics().latencyLines()));
     SECTIONS.put(
         "Cluster",
         call -> now(List.of("cluster_enabled:" + (call.session().isClusterPort() ? 1 : 0))));
@@ -61,12 +67,15 @@ final class InfoCommand {
     for (int i = 1; i < call.size(); i++) {
       wanted.add(call.text(i).toLowerCase(Locale.ROOT));
     }
-    boolean isAll =
-        wanted.isEmpty()
-            || wanted.stream().anyMatch(List.of("all", "default", "everything")::contains);
+    boolean isAll = wanted.contains("all") || wanted.contains("everything");
+    boolean isDefault = wanted.isEmpty() || wanted.contains("default");
     List<String> names =
         SECTIONS.keySet().stream()
-            .filter(name -> isAll || wanted.contains(name.toLowerCase(Locale.ROOT)))
+            .filter(
+                name ->
+                    isAll
+                        || (isDefault && !ON_REQUEST.contains(name))
+                        || wanted.contains(name.toLowerCase(Locale.ROOT)))
             .toList();
     return InParallel.each(names, name -> SECTIONS.get(name).apply(call))
         .thenApply(
@@ -156,7 +165,7 @@ final class InfoCommand {
     Channels channels = call.store().notReadyBecause() == null ? call.channels() : null;
     return List.of(
         "total_connections_received:" + traffic.opened(),
-        "total_commands_processed:" + traffic.commands(),
+        "total_commands_processed:" + traffic.statistics().commands(),
         "instantaneous_ops_per_sec:" + traffic.commandsPerSecond(),
         "total_net_input_bytes:" + traffic.receivedBytes(),
         "total_net_output_bytes:" + traffic.sentBytes(),
@@ -167,7 +176,7 @@ final class InfoCommand {
         "pubsub_channels:" + (channels == null ? 0 : channels.count(Kind.CHANNEL)),
         "pubsub_patterns:" + (channels == null ? 0 : channels.count(Kind.PATTERN)),
         "pubsubshard_channels:" + (channels == null ? 0 : channels.count(Kind.SHARDED)),
-        "total_error_replies:" + traffic.errors());
+        "total_error_replies:" + traffic.statistics().errors());
   }
 
   private static List<String> processor() {

@@ -47,8 +47,7 @@ public final class RedisTraffic {
   private final AtomicInteger held = new AtomicInteger();
   private final LongAdder opened = new LongAdder();
   private final LongAdder ended = new LongAdder();
-  private final LongAdder commands = new LongAdder();
-  private final LongAdder errors = new LongAdder();
+  private final CommandStatistics statistics = new CommandStatistics();
   private final LongAdder received = new LongAdder();
   private final LongAdder sent = new LongAdder();
   private final AtomicLong loggedNanos = new AtomicLong(System.nanoTime() - LOG_NANOS);
@@ -96,12 +95,8 @@ public final class RedisTraffic {
     return maxConnections;
   }
 
-  long commands() {
-    return commands.sum();
-  }
-
-  long errors() {
-    return errors.sum();
+  public CommandStatistics statistics() {
+    return statistics;
   }
 
   long receivedBytes() {
@@ -174,17 +169,17 @@ public final class RedisTraffic {
   /**
    * Records a completed command.
    *
+   * @param command null if the command is unknown
    * @param nanos its duration; negative for a blocking command, whose latency is not recorded
    */
-  void ended(CommandFamily family, Reply reply, long nanos) {
-    commands.increment();
+  void ended(Command command, Reply reply, long nanos) {
+    statistics.ended(command == null ? null : command.name(), reply, Math.max(0, nanos));
     Result result = Result.DONE;
     if (reply instanceof Reply.Error error) {
-      errors.increment();
       result = error.isFailure() ? Result.FAILED : Result.REFUSED;
     }
     if (nanos >= 0) {
-      meter.ended(family, result, nanos);
+      meter.ended(command == null ? CommandFamily.OTHER : command.family(), result, nanos);
     }
   }
 
@@ -194,7 +189,7 @@ public final class RedisTraffic {
     if (now - sampledNanos < SAMPLE_NANOS) {
       return;
     }
-    long count = commands();
+    long count = statistics.commands();
     commandsPerSecond = Math.round((count - sampledCommands) * 1e9 / (now - sampledNanos));
     sampledCommands = count;
     sampledNanos = now;

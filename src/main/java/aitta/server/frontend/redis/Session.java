@@ -2,6 +2,7 @@ package aitta.server.frontend.redis;
 
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.Caller.RequestTrace;
+import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.frontend.connection.ClientConnection;
 import aitta.server.frontend.redis.channel.Topic.Kind;
 import aitta.server.frontend.redis.command.CommandRequest.Watched;
@@ -342,7 +343,7 @@ final class Session {
   }
 
   String bucketOf(int number) {
-    return isClusterPort() ? DataCommands.CLUSTER_BUCKET : "redis-" + number;
+    return isClusterPort() ? DataCommands.CLUSTER_BUCKET : BucketProperties.redisBucket(number);
   }
 
   /** Returns the state of the client's blocking command. May be called from any thread. */

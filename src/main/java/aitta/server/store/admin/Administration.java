@@ -4,11 +4,13 @@ import aitta.api.BackupList;
 import aitta.api.BackupReport;
 import aitta.api.BackupSchedule;
 import aitta.api.ClusterReport;
+import aitta.api.LeaderReport;
 import aitta.api.LocateReport;
 import aitta.api.LossReport;
 import aitta.api.MetricsReport;
 import aitta.api.RepairReport;
 import aitta.api.RingReport;
+import aitta.api.StopReport;
 import aitta.core.model.Key;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.cluster.settings.TooManySettingsException;
@@ -38,6 +40,17 @@ public interface Administration {
    * @return a reply whose value is null if the node is unknown
    */
   CompletionStage<NodeReply<MetricsReport>> metrics(String node, int count);
+
+  /** Asks all nodes which Raft groups they lead, and how far their followers lag. */
+  CompletionStage<NodeReply<LeaderReport>> leaders();
+
+  /**
+   * Checks whether every range keeps a caught-up majority of its owners without a node.
+   *
+   * @param node an unvalidated node id from the client
+   * @return a reply whose value is null if the node is unknown
+   */
+  CompletionStage<NodeReply<StopReport>> okToStop(String node);
 
   /**
    * Decommissions a node: the node hands off its data and then stops.

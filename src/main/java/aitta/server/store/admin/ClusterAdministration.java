@@ -4,11 +4,13 @@ import aitta.api.BackupList;
 import aitta.api.BackupReport;
 import aitta.api.BackupSchedule;
 import aitta.api.ClusterReport;
+import aitta.api.LeaderReport;
 import aitta.api.LocateReport;
 import aitta.api.LossReport;
 import aitta.api.MetricsReport;
 import aitta.api.RepairReport;
 import aitta.api.RingReport;
+import aitta.api.StopReport;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Route;
@@ -38,6 +40,7 @@ public final class ClusterAdministration implements Administration {
       Route.Routes routes,
       NodeReports reports,
       RepairReports repairs,
+      ReplicaReports replicas,
       Backups backups,
       MetricsExchange metrics) {}
 
@@ -94,6 +97,21 @@ public final class ClusterAdministration implements Administration {
     return peer.isEmpty()
         ? report(any -> null)
         : unlessNotReady(() -> services.get().metrics().of(peer.get(), count));
+  }
+
+  @Override
+  public CompletionStage<NodeReply<LeaderReport>> leaders() {
+    return whenReady(() -> services.get().replicas().leaders());
+  }
+
+  @Override
+  public CompletionStage<NodeReply<StopReport>> okToStop(String id) {
+    return whenReady(
+        () ->
+            node.view().get().knownRing().members().keySet().stream()
+                    .anyMatch(member -> member.value().equals(id))
+                ? services.get().replicas().okToStop(id)
+                : CompletableFuture.completedFuture(null));
   }
 
   @Override

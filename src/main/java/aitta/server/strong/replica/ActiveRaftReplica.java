@@ -14,6 +14,7 @@ import aitta.core.raft.Message;
 import aitta.core.raft.PersistentState;
 import aitta.core.raft.Position;
 import aitta.core.raft.RaftProtocol;
+import aitta.core.raft.ReplicaProgress;
 import aitta.core.strong.ChangeIndex;
 import aitta.core.strong.row.EntryEffects;
 import aitta.server.cluster.peer.message.PeerMessage;
@@ -234,6 +235,8 @@ final class ActiveRaftReplica {
         suspected = suspicion.leader();
         step(Fact.Signal.LEADER_SILENT);
       }
+    } else if (command instanceof RaftReplica.ReportProgress report) {
+      report.replyTo().tell(ReplicaProgress.of(raft));
     } else if (command instanceof OwnersChanged changed) {
       reconfigure(changed.members());
     } else if (command == TransferLeadership.INSTANCE) {

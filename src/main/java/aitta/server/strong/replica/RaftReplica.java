@@ -13,6 +13,7 @@ import aitta.core.raft.PersistentState;
 import aitta.core.raft.Position;
 import aitta.core.raft.Promise;
 import aitta.core.raft.RaftProtocol;
+import aitta.core.raft.ReplicaProgress;
 import aitta.core.strong.row.EntryEffects;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
@@ -100,6 +101,9 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
    */
   public record AwaitApplied(long deadlineNanos, ActorRef<AwaitResponse> replyTo)
       implements Command {}
+
+  /** Reports the replica's progress. A replica that is not ready does not respond. */
+  record ReportProgress(ActorRef<ReplicaProgress> replyTo) implements Command {}
 
   /** The failure detector's view has changed; {@code nodes} are reachable now. */
   public record ReachabilityChanged(Set<NodeId> nodes) implements Command {}

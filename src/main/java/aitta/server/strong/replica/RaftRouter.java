@@ -3,6 +3,7 @@ package aitta.server.strong.replica;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Confirmation;
 import aitta.core.raft.Message;
+import aitta.core.raft.ReplicaProgress;
 import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Ring;
@@ -175,6 +176,26 @@ public record RaftRouter(
           Runnable::run);
     }
     return Stages.nonNullResults(times);
+  }
+
+  /**
+   * Returns the progress of each replica that has been started, by range. It is {@link
+   * ReplicaProgress#UNKNOWN} if the replica is not ready or does not respond within the timeout.
+   */
+  public CompletionStage<Map<Integer, ReplicaProgress>> progress(Duration timeout) {
+    Map<Integer, CompletableFuture<ReplicaProgress>> all = new HashMap<>();
+    running.forEach(
+        (range, replica) ->
+            all.put(
+                range,
+                replica.isEmpty()
+                    ? CompletableFuture.completedFuture(ReplicaProgress.UNKNOWN)
+                    : Stages.direct(
+                            AskPattern.<RaftReplica.Command, ReplicaProgress>ask(
+                                replica.get(), RaftReplica.ReportProgress::new, timeout, scheduler))
+                        .exceptionally(timedOut -> ReplicaProgress.UNKNOWN)
+                        .toCompletableFuture()));
+    return Stages.nonNullResults(all);
   }
 
   /**

@@ -6,12 +6,14 @@ import aitta.api.BackupList;
 import aitta.api.BackupReport;
 import aitta.api.BackupSchedule;
 import aitta.api.ClusterReport;
+import aitta.api.LeaderReport;
 import aitta.api.LocateReport;
 import aitta.api.LossReport;
 import aitta.api.MetricsReport;
 import aitta.api.MovePlan;
 import aitta.api.RepairReport;
 import aitta.api.RingReport;
+import aitta.api.StopReport;
 import aitta.core.model.Key;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.store.admin.Administration;
@@ -96,6 +98,16 @@ public final class FakeAdministration implements Administration {
         node == null || node.equals("n2")
             ? new MetricsReport(9, List.of("x"), List.of(List.of(7.0, (double) count)))
             : null);
+  }
+
+  @Override
+  public CompletionStage<NodeReply<LeaderReport>> leaders() {
+    return given(new LeaderReport(List.of(), List.of(), List.of()));
+  }
+
+  @Override
+  public CompletionStage<NodeReply<StopReport>> okToStop(String node) {
+    return given(new StopReport(node, true, List.of(), List.of()));
   }
 
   @Override

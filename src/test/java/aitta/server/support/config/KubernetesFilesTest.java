@@ -13,6 +13,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.yaml.snakeyaml.Yaml;
 
@@ -190,7 +192,11 @@ class KubernetesFilesTest {
     assertThat(peers.at("/spec/clusterIP").asText()).isEqualTo("None");
     assertThat(peers.at("/spec/publishNotReadyAddresses").asBoolean()).isTrue();
     assertThat(set.at("/spec/podManagementPolicy").asText()).isEqualTo("Parallel");
-    int sleeps = container.at("/lifecycle/preStop/exec/command/1").asInt();
+    Matcher hook =
+        Pattern.compile("aitta ok-to-stop \"\\$AITTA_NODE_ID\" --wait (\\d+)s; sleep (\\d+)")
+            .matcher(container.at("/lifecycle/preStop/exec/command/2").asText());
+    assertThat(hook.matches()).isTrue();
+    int sleeps = Integer.parseInt(hook.group(1)) + Integer.parseInt(hook.group(2));
     assertThat(pod.path("terminationGracePeriodSeconds").asInt()).isGreaterThan(sleeps + 10);
     assertThat(only("PodDisruptionBudget", "aitta").at("/spec/maxUnavailable").asInt()).isOne();
   }

@@ -2,10 +2,12 @@ package aitta.server.support.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.Installed;
 import aitta.api.Json;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,6 +48,7 @@ class MonitoringFilesTest {
     JsonNode groups = Json.MAPPER.valueToTree(new Yaml().load(read("monitoring/alerts.yml")));
     for (JsonNode rule : groups.at("/groups/0/rules")) {
       assertThat(rule.path("alert").asText()).startsWith("Aitta");
+      assertThat(read("monitoring/alerts-test.yml")).contains("alertname=" + rule.path("alert"));
       assertThat(rule.at("/annotations/summary").asText()).isNotEmpty();
       assertThat(rule.at("/annotations/description").asText()).isNotEmpty();
       assertThat(rule.at("/labels/severity").asText()).isIn("warning", "critical");
@@ -52,6 +56,19 @@ class MonitoringFilesTest {
     }
     assertThat(used).hasSizeGreaterThan(10);
     assertThat(used).allSatisfy(MonitoringFilesTest::usesExistingMetrics);
+  }
+
+  @Test
+  @Tag("external")
+  void alertRulesPassTheirUnitTests() throws Exception {
+    Installed.requireProgram("promtool", "prometheus");
+    Process promtool =
+        new ProcessBuilder("promtool", "test", "rules", "alerts-test.yml")
+            .directory(DOCKER.resolve("monitoring").toFile())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(promtool.waitFor()).as(output).isZero();
   }
 
   @Test

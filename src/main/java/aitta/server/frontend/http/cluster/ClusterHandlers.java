@@ -20,9 +20,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * Handles the cluster reports ({@code /v1/cluster}, {@code /v1/cluster/ring}, {@code
- * /v1/cluster/locate}, {@code /v1/cluster/metrics}) and on-demand repair ({@code
- * /v1/cluster/repair}).
+ * Handles the reports below {@code /v1/cluster}, and on-demand repair ({@code /v1/cluster/repair}).
  */
 public record ClusterHandlers(Administration admin, IntSupplier ranges, StoreCall storeCall) {
   private static final List<String> OF_REPAIR = List.of("range", "accept-loss", "dry-run");
@@ -39,6 +37,11 @@ public record ClusterHandlers(Administration admin, IntSupplier ranges, StoreCal
   public CompletionStage<HttpResponse> ring(ApiCall call) throws Refusal {
     call.query(List.of());
     return report(admin::ring);
+  }
+
+  public CompletionStage<HttpResponse> leaders(ApiCall call) throws Refusal {
+    call.query(List.of());
+    return report(admin::leaders);
   }
 
   public CompletionStage<HttpResponse> locate(ApiCall call) throws Refusal {

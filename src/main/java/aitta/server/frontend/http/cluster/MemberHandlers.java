@@ -20,7 +20,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
  * Handles the membership changes {@code /v1/cluster/nodes/{id}/leave} and {@code
- * /v1/cluster/nodes/{id}/remove}.
+ * /v1/cluster/nodes/{id}/remove}, and the check {@code /v1/cluster/nodes/{id}/ok-to-stop}.
  */
 public record MemberHandlers(Administration admin, StoreCall storeCall) {
   private static final List<String> PARAMETERS = List.of("force", "dry-run");
@@ -39,6 +39,23 @@ public record MemberHandlers(Administration admin, StoreCall storeCall) {
   /** Removes a dead node. */
   public CompletionStage<HttpResponse> remove(ApiCall call, String encodedId) throws Refusal {
     return change(call, encodedId, admin::remove);
+  }
+
+  /** Checks whether the cluster can do without a node. */
+  public CompletionStage<HttpResponse> okToStop(ApiCall call, String encodedId) throws Refusal {
+    call.query(List.of());
+    String id = new String(PercentText.decodePath(encodedId), StandardCharsets.UTF_8);
+    String unknown = "there is no node '" + Refusal.truncate(id) + "'";
+    return storeCall.run(
+        TIMEOUT,
+        () -> admin.okToStop(id),
+        reply ->
+            Responses.of(
+                reply,
+                report ->
+                    report == null
+                        ? Problems.response(ProblemType.NOT_FOUND, unknown)
+                        : Responses.ok(report)));
   }
 
   private interface Change {

@@ -1,0 +1,242 @@
+# Unit tests of the alert rules. Run them with `promtool test rules alerts-test.yml` in this directory.
+#
+# In each test, the node `bad` has a problem, and the node `good` has a similar but harmless condition.
+rule_files: [alerts.yml]
+evaluation_interval: 1m
+tests:
+  - interval: 1m
+    input_series:
+      - { series: 'up{instance="bad",job="aitta"}', values: 0x60 }
+      - { series: 'up{instance="good",job="aitta"}', values: 1 0 1x58 }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="AittaNodeDown",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_node_ready{instance="bad"}', values: 0x60 }
+      - { series: 'aitta_node_ready{instance="good"}', values: 0 0 1x58 }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="AittaNodeNotReady",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_membership_unreachable{instance="bad"}', values: 1x60 }
+      - { series: 'aitta_membership_unreachable{instance="good"}', values: 1 1 0x58 }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="AittaNodeUnreachable",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_storage_disk_full{instance="bad"}', values: 1x60 }
+      - { series: 'aitta_storage_disk_full{instance="good"}', values: 0x60 }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="AittaDiskFull",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_storage_disk_free_bytes{instance="bad"}', values: 10000-10x60 }
+      - { series: 'aitta_storage_disk_free_bytes{instance="good"}', values: 10000-1x60 }
+      - { series: 'aitta_storage_disk_reserve_bytes{instance="bad"}', values: 100x60 }
+      - { series: 'aitta_storage_disk_reserve_bytes{instance="good"}', values: 100x60 }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="AittaDiskFillsUp",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_coordinator_rounds_total{instance="bad",kind="read",outcome="quorum_not_met"}', values: 0+60x60 }
+      - { series: 'aitta_coordinator_rounds_total{instance="good",kind="read",outcome="quorum_not_met"}', values: 0+1x60 }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="AittaQuorumFailures",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_http_requests_seconds_count{instance="bad",status="429"}', values: 0+600x60 }
+      - { series: 'aitta_http_requests_seconds_count{instance="good",status="429"}', values: 0+6x60 }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="AittaOverloaded",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_http_requests_seconds_count{instance="bad",status="500"}', values: _x55 1x5 }
+      - { series: 'aitta_http_requests_seconds_count{instance="good",status="500"}', values: 1x60 }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="AittaInternalErrors",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_redis_errors_total{instance="bad",cause="overloaded"}', values: 0+600x60 }
+      - { series: 'aitta_redis_errors_total{instance="good",cause="overloaded"}', values: 0+6x60 }
+      - { series: 'aitta_redis_errors_total{instance="bad",cause="invalid"}', values: 0x60 }
+      - { series: 'aitta_redis_errors_total{instance="good",cause="invalid"}', values: 0+600x60 }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="AittaRedisOverloaded",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_redis_errors_total{instance="bad",cause="unavailable"}', values: 0+60x60 }
+      - { series: 'aitta_redis_errors_total{instance="good",cause="unavailable"}', values: 0+1x60 }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="AittaRedisUnavailable",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_redis_errors_total{instance="bad",cause="busy"}', values: 0+60x60 }
+      - { series: 'aitta_redis_errors_total{instance="good",cause="busy"}', values: 0+1x60 }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="AittaRedisUnavailable",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_redis_errors_total{instance="bad",cause="internal"}', values: 0x55 1x4 }
+      - { series: 'aitta_redis_errors_total{instance="good",cause="internal"}', values: 1x60 }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="AittaRedisInternalErrors",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_redis_errors_total{instance="bad",cause="unauthorized"}', values: 0+600x60 }
+      - { series: 'aitta_redis_errors_total{instance="good",cause="unauthorized"}', values: 0+6x60 }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="AittaRedisRefusedAttempts",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_hint_held{instance="bad",target="n3"}', values: 0+100x60 }
+      - { series: 'aitta_hint_held{instance="good",target="n3"}', values: 5000x60 }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="AittaHintsGrow",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_hint_refused_total{instance="bad"}', values: 0+1x60 }
+      - { series: 'aitta_hint_refused_total{instance="good"}', values: 7x60 }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="AittaHintsRefused",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_replica_ranges_catching_up{instance="bad"}', values: 4x60 }
+      - { series: 'aitta_replica_ranges_catching_up{instance="good"}', values: 0x50 4x9 }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="AittaRangesCatchingUp",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_journal_fsync_seconds_bucket{instance="bad",le="0.01"}', values: 0+90x60 }
+      - { series: 'aitta_journal_fsync_seconds_bucket{instance="good",le="0.01"}', values: 0+100x60 }
+      - { series: 'aitta_journal_fsync_seconds_bucket{instance="bad",le="1"}', values: 0+100x60 }
+      - { series: 'aitta_journal_fsync_seconds_bucket{instance="good",le="1"}', values: 0+100x60 }
+      - { series: 'aitta_journal_fsync_seconds_bucket{instance="bad",le="+Inf"}', values: 0+100x60 }
+      - { series: 'aitta_journal_fsync_seconds_bucket{instance="good",le="+Inf"}', values: 0+100x60 }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="AittaFsyncSlow",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_journal_failures_total{instance="bad"}', values: 0x55 1x4 }
+      - { series: 'aitta_journal_failures_total{instance="good"}', values: 1x60 }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="AittaJournalFailures",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_storage_writes_stopped{instance="bad"}', values: 1x60 }
+      - { series: 'aitta_storage_writes_stopped{instance="good"}', values: 0x59 1 }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="AittaWritesStopped",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_security_stale_files{instance="bad"}', values: 1x60 }
+      - { series: 'aitta_security_stale_files{instance="good"}', values: 0x59 1 }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="AittaCredentialsNotTakenIn",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_security_certificate_expiry_seconds{instance="bad"}', values: 86400-60x60 }
+      - { series: 'aitta_security_certificate_expiry_seconds{instance="good"}', values: 2592000-60x60 }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="AittaCertificateExpires",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_http_requests_seconds_count{instance="bad",status="401"}', values: 0+600x60 }
+      - { series: 'aitta_http_requests_seconds_count{instance="good",status="401"}', values: 0+6x60 }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="AittaRefusedAttempts",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_clock_ahead_seconds{instance="bad"}', values: 60x60 }
+      - { series: 'aitta_clock_ahead_seconds{instance="good"}', values: 1x60 }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="AittaClockWrong",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_handoff_ranges{instance="bad"}', values: 2x60 }
+      - { series: 'aitta_handoff_ranges{instance="good"}', values: 2x60 }
+      - { series: 'aitta_handoff_bytes_left{instance="bad"}', values: 900x60 }
+      - { series: 'aitta_handoff_bytes_left{instance="good"}', values: 900-1x60 }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="AittaHandoffStuck",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_orphaned_data_folders{instance="bad",state="waiting"}', values: 1x60 }
+      - { series: 'aitta_orphaned_data_folders{instance="good",state="waiting"}', values: 0x30 1x29 }
+      - { series: 'aitta_orphaned_data_folders{instance="bad",state="done"}', values: 0x60 }
+      - { series: 'aitta_orphaned_data_folders{instance="good",state="done"}', values: 1x60 }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="AittaOrphanedData",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_coordinator_siblings_max{instance="bad"}', values: 30x60 }
+      - { series: 'aitta_coordinator_siblings_max{instance="good"}', values: 3x60 }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="AittaSiblingsPileUp",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_coordinator_hottest_key_share{instance="bad"}', values: 0.5x60 }
+      - { series: 'aitta_coordinator_hottest_key_share{instance="good"}', values: 0x57 0.5x2 }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="AittaKeyHot",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
+  - interval: 1m
+    input_series:
+      - { series: 'aitta_backup_age_seconds{instance="bad"}', values: 0+60x60 }
+      - { series: 'aitta_backup_age_seconds{instance="good"}', values: 60x60 }
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="AittaBackupOld",alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]

@@ -1,0 +1,198 @@
+package aitta.server.frontend.redis;
+
+import aitta.server.frontend.redis.protocol.Reply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
+
+/**
+ * Counts the calls, latencies and errors of Redis commands since startup, for {@code INFO} and the
+ * metrics. This class is thread-safe.
+ */
+public final class CommandStatistics {
+  /** Why a command got an error reply. The names are label values of a metric. */
+  public enum ErrorCause {
+    /** The node shed load, or lacked memory. */
+    OVERLOADED,
+    /** The range had no leader or majority, or the node was not ready. */
+    UNAVAILABLE,
+    /** A script blocked the range for the whole timeout. */
+    BUSY,
+    /** The node encountered a bug or damaged data. */
+    INTERNAL,
+    UNAUTHORIZED,
+    INVALID;
+
+    static ErrorCause of(Reply.Error error) {
+      String text = error.text();
+      if (text.startsWith("ERR internal error")) {
+        return INTERNAL;
+      } else if (text.startsWith("ERR not enough memory")) {
+        return OVERLOADED;
+      }
+      return switch (codeOf(text)) {
+        case "TRYAGAIN" -> OVERLOADED;
+        case "BUSY" -> BUSY;
+        case "NOAUTH", "NOPERM", "WRONGPASS" -> UNAUTHORIZED;
+        default -> error.isFailure() ? UNAVAILABLE : INVALID;
+      };
+    }
+  }
+
+  /** Scripts can invent error codes. Beyond this number, new codes are counted as {@code ERR}. */
+  static final int MAX_ERROR_CODES = 128;
+
+  private static final int MAX_CODE_LENGTH = 32;
+
+  private final Map<String, Calls> byCommand = new ConcurrentHashMap<>();
+  private final Map<String, LongAdder> byCode = new ConcurrentHashMap<>();
+  private final AtomicLongArray byCause = new AtomicLongArray(ErrorCause.values().length);
+
+  /**
+   * Records a completed command.
+   *
+   * @param command the name of a supported command, or null for an unknown one
+   * @param nanos its latency, or 0 if it should not count, as for a blocking command
+   */
+  void ended(String command, Reply reply, long nanos) {
+    String name = command == null ? "" : command;
+    Calls calls = byCommand.get(name);
+    if (calls == null) {
+      calls = byCommand.computeIfAbsent(name, any -> new Calls());
+    }
+    calls.add(nanos);
+    if (reply instanceof Reply.Error error) {
+      ErrorCause cause = ErrorCause.of(error);
+      byCause.incrementAndGet(cause.ordinal());
+      boolean hasRun = cause != ErrorCause.OVERLOADED && cause != ErrorCause.UNAUTHORIZED;
+      (hasRun ? calls.failed : calls.rejected).increment();
+      String code = codeOf(error.text());
+      boolean hasRoom = byCode.size() < MAX_ERROR_CODES || byCode.containsKey(code);
+      byCode.computeIfAbsent(hasRoom ? code : "ERR", any -> new LongAdder()).increment();
+    }
+  }
+
+  /** Returns the first word of an error if it has the form of a code, and otherwise {@code ERR}. */
+  private static String codeOf(String text) {
+    int end = 0;
+    while (end < text.length() && text.charAt(end) >= 'A' && text.charAt(end) <= 'Z') {
+      end++;
+    }
+    boolean isWord = end == text.length() || text.charAt(end) == ' ';
+    return isWord && end > 0 && end <= MAX_CODE_LENGTH ? text.substring(0, end) : "ERR";
+  }
+
+  long commands() {
+    return byCommand.values().stream().mapToLong(Calls::count).sum();
+  }
+
+  long errors() {
+    return byCode.values().stream().mapToLong(LongAdder::sum).sum();
+  }
+
+  /** Returns the number of error replies with this cause. */
+  public long errors(ErrorCause cause) {
+    return byCause.get(cause.ordinal());
+  }
+
+  /** Returns the lines of {@code INFO commandstats}. As in Redis, a rejected call is not a call. */
+  List<String> commandLines() {
+    List<String> lines = new ArrayList<>();
+    supported()
+        .forEach(
+            (name, calls) -> {
+              long rejected = calls.rejected.sum();
+              long count = calls.count() - rejected;
+              long micros = calls.nanos.sum() / 1000;
+              lines.add(
+                  String.format(
+                      Locale.ROOT,
+                      "cmdstat_%s:calls=%d,usec=%d,usec_per_call=%.2f,rejected_calls=%d,failed_calls=%d",
+                      name,
+                      count,
+                      micros,
+                      micros / (double) Math.max(1, count),
+                      rejected,
+                      calls.failed.sum()));
+            });
+    return lines;
+  }
+
+  /** Returns the lines of {@code INFO errorstats}. */
+  List<String> errorLines() {
+    return new TreeMap<>(byCode)
+        .entrySet().stream()
+            .map(code -> "errorstat_" + code.getKey() + ":count=" + code.getValue().sum())
+            .toList();
+  }
+
+  /** Returns the lines of {@code INFO latencystats}. */
+  List<String> latencyLines() {
+    List<String> lines = new ArrayList<>();
+    supported()
+        .forEach(
+            (name, calls) ->
+                lines.add(
+                    String.format(
+                        Locale.ROOT,
+                        "latency_percentiles_usec_%s:p50=%d.000,p99=%d.000,p99.9=%d.000",
+                        name,
+                        calls.micros(0.5),
+                        calls.micros(0.99),
+                        calls.micros(0.999))));
+    return lines;
+  }
+
+  private Map<String, Calls> supported() {
+    Map<String, Calls> sorted = new TreeMap<>();
+    byCommand.forEach((name, calls) -> sorted.put(name.toLowerCase(Locale.ROOT), calls));
+    sorted.remove("");
+    return sorted;
+  }
+
+  /**
+   * The calls of one command. The histogram divides each power of two of microseconds into eight
+   * buckets, so a percentile is at most 12.5 % too high.
+   */
+  private static final class Calls {
+    private static final int STEP_BITS = 3;
+    private static final int STEPS = 1 << STEP_BITS;
+    private static final long MAX_MICROS = (1L << 28) - 1; // 268 s
+
+    final LongAdder nanos = new LongAdder();
+    final LongAdder rejected = new LongAdder();
+    final LongAdder failed = new LongAdder();
+    private final AtomicLongArray buckets = new AtomicLongArray(bucketOf(MAX_MICROS) + 1);
+
+    void add(long latencyNanos) {
+      nanos.add(latencyNanos);
+      buckets.incrementAndGet(bucketOf(Math.min(MAX_MICROS, latencyNanos / 1000)));
+    }
+
+    long count() {
+      return IntStream.range(0, buckets.length()).mapToLong(buckets::get).sum();
+    }
+
+    /** Returns the highest latency of the bucket that contains a quantile. */
+    long micros(double quantile) {
+      long left = (long) Math.ceil(quantile * count());
+      int bucket = 0;
+      while (bucket < buckets.length() - 1 && left > buckets.get(bucket)) {
+        left -= buckets.get(bucket++);
+      }
+      int shift = Math.max(0, bucket / STEPS - 1);
+      return ((bucket - (long) shift * STEPS + 1) << shift) - 1;
+    }
+
+    private static int bucketOf(long micros) {
+      int shift = Math.max(0, Long.SIZE - 1 - Long.numberOfLeadingZeros(micros) - STEP_BITS);
+      return shift * STEPS + (int) (micros >> shift);
+    }
+  }
+}

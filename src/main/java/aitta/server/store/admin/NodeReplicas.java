@@ -1,0 +1,21 @@
+package aitta.server.store.admin;
+
+import aitta.core.raft.ReplicaProgress;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The state of one node's replicas in both engines, which the node sends as JSON on request.
+ *
+ * @param problem why none of the node's replicas can be relied on, such as {@code has a full disk};
+ *     null if there is no such reason
+ * @param hintTargets the nodes for which this node holds hints
+ * @param caughtUp the epoch of each replica of eventual buckets that counts towards strict quorums,
+ *     by range
+ * @param raft the progress of each Raft replica that the node has started, by range
+ */
+record NodeReplicas(
+    String problem,
+    Set<String> hintTargets,
+    Map<Integer, Integer> caughtUp,
+    Map<Integer, ReplicaProgress> raft) {}
