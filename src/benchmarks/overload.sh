@@ -1,14 +1,23 @@
 #!/bin/bash
-# Measures the successful throughput of three warm nodes that are offered five times their capacity.
+# Measures the successful throughput of three warm nodes that are offered more than their capacity.
 #
-#   overload.sh <seconds of warm-up> <seconds per measurement>
+#   overload.sh <seconds of warm-up> <seconds per measurement> [http-storm] [redis-storm] [patient] [frozen]
 #
-# Needs target/aitta (or $AITTA), curl, and a hard limit of at least 10,000 open files. Works in target/overload, on
+# In a storm, clients give up after 500 ms and reconnect. The other scenarios use HTTP clients that wait for their
+# responses. All scenarios run by default, and each protocol has a warm-up of its own.
+#
+# Needs target/aitta (or $AITTA), bash 5, curl, and a hard limit of at least 10,000 open files. Works in target/overload, on
 # ports from 18500 (or $PORT).
 set -eu -o pipefail
-[ $# -eq 2 ] || { sed -n 4p "$0"; exit 2; }
+export LC_ALL=C
+[ $# -ge 2 ] || { sed -n 4p "$0"; exit 2; }
 cd "$(dirname "$0")/../.."
 warmup=$1 seconds=$2 aitta=${AITTA:-target/aitta} port=${PORT:-18500} work=target/overload
+shift 2
+[ $# -gt 0 ] || set -- http-storm redis-storm patient frozen
+for scenario; do
+  [[ $scenario =~ ^(http-storm|redis-storm|patient|frozen)$ ]] || { echo "unknown scenario: $scenario" >&2; exit 2; }
+done
 rm -rf $work
 mkdir -p $work
 pids=()
@@ -17,43 +26,87 @@ trap 'kill -9 "${pids[@]}"; wait 2> /dev/null' EXIT
 seeds=$(seq -s , -f 127.0.0.1:%g $((port + 11)) $((port + 13)))
 for i in 1 2 3; do
   AITTA_NODE_ID=n$i AITTA_DATA_DIR=$work/n$i AITTA_SEEDS=$seeds AITTA_PORT=$((port + 10 + i)) AITTA_HTTP_PORT=$((port + i)) \
-    JAVA_OPTS='-Xmx512m -XX:+UseSerialGC -XX:NewRatio=1' "$aitta" node > $work/n$i.log 2>&1 &
+    AITTA_REDIS_PORT=$((port + 20 + i)) JAVA_OPTS='-Xmx512m -XX:+UseSerialGC -XX:NewRatio=1' "$aitta" node > $work/n$i.log 2>&1 &
   pids+=($!)
 done
 for i in 1 2 3; do
   curl -sf --retry 120 --retry-delay 1 --retry-connrefused -o /dev/null http://127.0.0.1:$((port + i))/health/ready
 done
 
-# Runs half reads and half writes against the first $1 nodes. A connection retries at once after a refusal.
+# Runs half reads and half writes over $protocol against the first $1 nodes. A connection retries at once after a refusal.
 load() {
-  JAVA_OPTS='-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1' "$aitta" load --quiet \
-    --url "$(seq -s , -f http://127.0.0.1:%g $((port + 1)) $((port + $1)))" "${@:2}" > $work/last.log
+  local base=$port
+  [ "$protocol" = http ] || base=$((port + 20))
+  JAVA_OPTS='-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1' "$aitta" load --quiet --protocol "$protocol" \
+    --url "$(seq -s , -f "$protocol://127.0.0.1:%g" $((base + 1)) $((base + $1)))" "${@:2}" > $work/last.log
 }
 
-# Prints one measurement, and sets $served to its successful operations per second.
+# Runs one measurement, in which requests may fail.
 measure() {
-  load "${@:2}" --no-fill --conflicts keep --duration "${seconds}s" || true
-  served=$(awk '/ a second$/ { print $6 }' $work/last.log)
-  awk -v name="$1" -v capacity="${capacity:-$served}" '
+  load "$@" --no-fill --conflicts keep || true
+}
+
+# Prints the last measurement under the name $1.
+report() {
+  awk -v name="$protocol, $1" -v capacity="$capacity" '
     / a second$/ { all = $1 / $4; served = $6 }
     /^failed/ { failures = match($0, /[{].*[}]/) ? substr($0, RSTART, RLENGTH) : "" }
     /^servers/ { nodes = $2 }
     /^this command/ { generator = $3 }
     END {
-      printf "%-34s %6d sent/s %6d served/s %4d %%  cores: nodes %.2f, generator %.2f  %s\n",
+      printf "%-42s %6d sent/s %6d served/s %4d %%  cores: nodes %.2f, generator %.2f  %s\n",
         name, all, served, 100 * served / capacity, nodes * all / 1e6, generator * all / 1e6, failures
     }' $work/last.log
 }
 
-load 3 --warmup 0s --duration "${warmup}s"
-measure "64 connections" 3 --warmup 2s
-capacity=$served
-flood=(--rate $((5 * capacity)) --warmup 3s)
-measure "1,200 connections" 3 --connections 1200 "${flood[@]}"
-measure "8,000 connections" 3 --connections 8000 "${flood[@]}"
-# A short timeout frees each connection sooner, so that more of the scheduled requests are really sent.
-measure "8,000 connections, 500 ms timeout" 3 --connections 8000 --timeout 500ms "${flood[@]}"
-measure "64 connections again" 3 --warmup 2s
-kill -STOP "${pids[2]}"
-measure "1,200 connections, one node frozen" 2 --connections 1200 "${flood[@]}"
-measure "8,000 connections, one node frozen" 2 --connections 8000 "${flood[@]}"
+# Sets $protocol to $1, and $capacity to the operations per second that 64 connections reach.
+declare -A warm
+use() {
+  protocol=$1
+  [ -n "${warm[$protocol]:-}" ] || load 3 --warmup 0s --duration "${warmup}s"
+  warm[$protocol]=yes
+  measure 3 --warmup 2s --duration "${seconds}s"
+  capacity=$(awk '/ a second$/ { print $6 }' $work/last.log)
+  report "64 connections"
+}
+
+# Offers $1 tenths of the capacity. The remaining arguments are those of measure.
+flood() {
+  measure "${@:2}" --rate $(($1 * capacity / 10)) --warmup 3s --duration "${seconds}s"
+}
+
+storm() {
+  use "$1"
+  for tenths in 15 30; do
+    flood $tenths 3 --connections 8000 --timeout 500ms
+    local ended=$EPOCHREALTIME
+    report "storm at $((tenths / 10)).$((tenths % 10)) times the capacity"
+    measure 3 --warmup 1500ms --duration 2s
+    report "2 s that end $(awk "BEGIN { printf \"%.1f\", $EPOCHREALTIME - $ended }") s after the storm"
+  done
+}
+
+# Offers five times the capacity to the first $1 nodes, and appends $2 to the names of the measurements.
+patient() {
+  for connections in 1200 8000; do
+    flood 50 "$1" --connections $connections
+    report "$connections connections$2"
+  done
+}
+
+for scenario; do
+  case $scenario in
+    http-storm) storm http ;;
+    redis-storm) storm redis ;;
+    patient)
+      use http
+      patient 3 ""
+      ;;
+    frozen)
+      use http
+      kill -STOP "${pids[2]}"
+      patient 2 ", one node frozen"
+      kill -CONT "${pids[2]}"
+      ;;
+  esac
+done

@@ -8,7 +8,9 @@ import java.nio.channels.Selector;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
@@ -21,13 +23,19 @@ final class LoadDriver implements AutoCloseable {
   private static final long GIVE_UP_NANOS = Duration.ofSeconds(10).toNanos();
   private static final long PARK_NANOS = 50_000;
 
+  /**
+   * The maximum number of requests between two polls for responses. Without this limit, responses
+   * that have arrived in time would time out while the generator catches up with its schedule.
+   */
+  private static final int BURST = 256;
+
   private final Selector selector;
   private final List<LoadConnection> connections;
   private final Deque<LoadConnection> idle = new ArrayDeque<>();
+  private final Set<LoadConnection> inFlight = new LinkedHashSet<>(); // in the order of sending
   private final ByteBuffer scratch = ByteBuffer.allocateDirect(SCRATCH_BYTES);
   private OperationSource source;
   private LoadStatistics statistics;
-  private int inFlight;
   private long aliveNanos; // The last time at which any connection was open.
   private IOException lastConnectFailure; // The most recent failure to connect.
 
@@ -58,19 +66,23 @@ final class LoadDriver implements AutoCloseable {
     long sent = 0;
     boolean more = true;
     long nextSweep = now + SWEEP_NANOS;
-    sweep(now, bounds.timeout().toNanos());
+    sweep(now);
     long nextInterval = now + INTERVAL_NANOS;
-    while (more || inFlight > 0) {
+    while (more || !inFlight.isEmpty()) {
       more = more && now - end < 0 && sent < bounds.operations();
-      while (more && !idle.isEmpty() && now - schedule.dueNanos(now) >= 0) {
+      for (int i = 0;
+          i < BURST && more && !idle.isEmpty() && now - schedule.dueNanos(now) >= 0;
+          i++) {
         more = send(schedule, now);
         sent += more ? 1 : 0;
         more = more && sent < bounds.operations();
       }
-      await(more ? Math.min(end, schedule.isOpen() ? schedule.dueNanos(now) : end) : end, now);
+      boolean maySend = more && (schedule.isOpen() || !idle.isEmpty());
+      await(maySend ? Math.min(end, schedule.dueNanos(now)) : end, now);
       now = System.nanoTime();
+      giveUpOnOverdue(now, bounds.timeout().toNanos());
       if (now - nextSweep >= 0) {
-        sweep(now, bounds.timeout().toNanos());
+        sweep(now);
         nextSweep = now + SWEEP_NANOS;
       }
       if (now - nextInterval >= 0) {
@@ -90,9 +102,9 @@ final class LoadDriver implements AutoCloseable {
     }
     idle.poll();
     connection.dueNanos = schedule.dueNanos(now);
-    connection.sentNanos = now;
+    connection.sentNanos = System.nanoTime();
     schedule.take();
-    inFlight++;
+    inFlight.add(connection);
     try {
       connection.send(source.values());
     } catch (IOException e) {
@@ -105,7 +117,7 @@ final class LoadDriver implements AutoCloseable {
   /** Handles I/O events, waiting for them at most until {@code dueNanos}. */
   private void await(long dueNanos, long now) throws IOException {
     long wait = dueNanos - now;
-    if (wait > 2_000_000 || inFlight == 0 && idle.isEmpty()) {
+    if (wait > 2_000_000 || inFlight.isEmpty() && idle.isEmpty()) {
       selector.select(this::onReady, Math.max(1, Math.min(100, wait / 2_000_000)));
     } else if (selector.selectNow(this::onReady) == 0 && wait > 0) {
       // The wait is too short for the selector, whose timeout is at least 1 ms, so park the thread
@@ -126,7 +138,17 @@ final class LoadDriver implements AutoCloseable {
       if (key.isWritable()) {
         connection.flush();
       }
-      if (key.isReadable() && connection.receive(scratch)) {
+      if (key.isReadable()) {
+        receive(connection);
+      }
+    } catch (IOException e) {
+      broken(connection, e);
+    }
+  }
+
+  private void receive(LoadConnection connection) {
+    try {
+      if (connection.receive(scratch)) {
         answered(connection);
       }
     } catch (IOException e) {
@@ -147,7 +169,7 @@ final class LoadDriver implements AutoCloseable {
     String failure =
         verdict == OperationSource.Verdict.FAILED ? "status " + response.status() : null;
     statistics.done(operation.read, verdict, failure, System.nanoTime() - connection.dueNanos);
-    inFlight--;
+    inFlight.remove(connection);
     connection.busy = false;
     if (response.closes()) {
       connection.close();
@@ -159,7 +181,7 @@ final class LoadDriver implements AutoCloseable {
   /** Closes a failed connection. The next periodic {@link #sweep} reconnects it. */
   private void broken(LoadConnection connection, IOException why) {
     if (connection.busy) {
-      failed(connection, why instanceof TimeoutException ? "timed out" : "connection lost");
+      failed(connection, "connection lost");
     } else {
       idle.remove(connection);
       lastConnectFailure = why;
@@ -170,12 +192,30 @@ final class LoadDriver implements AutoCloseable {
   private void failed(LoadConnection connection, String failure) {
     source.onResponse(connection.operation, 0, new byte[0], 0, 0);
     statistics.done(connection.operation.read, OperationSource.Verdict.FAILED, failure, 0);
-    inFlight--;
+    inFlight.remove(connection);
   }
 
-  private static final class TimeoutException extends IOException {}
+  /**
+   * Closes the connections whose requests have timed out, and reconnects them at once, as a client
+   * that retries does.
+   */
+  private void giveUpOnOverdue(long now, long timeoutNanos) {
+    while (!inFlight.isEmpty()) {
+      LoadConnection oldest = inFlight.iterator().next();
+      if (now - oldest.sentNanos <= timeoutNanos) {
+        return;
+      }
+      // On a busy machine, a response may be waiting that the selector has not reported yet.
+      receive(oldest);
+      if (oldest.busy) {
+        failed(oldest, "timed out");
+        oldest.close();
+      }
+      connect(oldest, now);
+    }
+  }
 
-  private void sweep(long now, long timeoutNanos) throws IOException {
+  private void sweep(long now) throws IOException {
     boolean anyReady = connections.stream().anyMatch(LoadConnection::isReady);
     aliveNanos = anyReady ? now : aliveNanos;
     if (now - aliveNanos > GIVE_UP_NANOS) {
@@ -183,9 +223,6 @@ final class LoadDriver implements AutoCloseable {
       throw new IOException("no node has accepted a connection for 10 s" + why, lastConnectFailure);
     }
     for (LoadConnection connection : connections) {
-      if (connection.busy && now - connection.sentNanos > timeoutNanos) {
-        broken(connection, new TimeoutException());
-      }
       connect(connection, now);
     }
   }

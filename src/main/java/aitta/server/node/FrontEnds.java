@@ -2,6 +2,7 @@ package aitta.server.node;
 
 import aitta.core.model.NodeId;
 import aitta.server.cluster.NodeContext;
+import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.http.HttpServer;
 import aitta.server.frontend.http.settings.HttpServerSettings;
 import aitta.server.frontend.http.settings.ServerNames;
@@ -86,7 +87,13 @@ public final class FrontEnds implements Part {
             data.storeServices(),
             new ClusterAdministration(system, node, data.adminServices(), metrics::history),
             metrics::ended);
-    return HttpServer.bind(system, httpSettings, store, metrics, protection)
+    AdmissionQueue admission =
+        new AdmissionQueue(
+            system.executionContext(),
+            System::nanoTime,
+            httpSettings.defaultTimeout().toNanos() / 2,
+            httpSettings.maxRequests());
+    return HttpServer.bind(system, httpSettings, store, admission, metrics, protection)
         .thenApply(
             bound -> {
               http = bound;
@@ -95,6 +102,7 @@ public final class FrontEnds implements Part {
                       system,
                       settings,
                       store,
+                      admission,
                       data.channels(),
                       protection,
                       node.view(),

@@ -9,24 +9,27 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 
 /**
- * Admission control for both front ends: an adaptive limit on concurrent requests, with a FIFO
- * queue for the rest. Running more requests than the CPU can handle would only make all of them
- * late.
+ * Admission control for all client ports of a node: an adaptive limit on concurrent requests, with
+ * a queue for the rest. Running more requests than the CPU can handle would only make all of them
+ * late. This class is thread-safe.
  *
  * <p>The limit follows the time that a probe task waits for a dispatcher thread. It grows while
- * that delay is short and shrinks when it is long. A queue therefore forms only when the CPU is
- * saturated, not when requests wait for other nodes. Nichols and Jacobson, <em>Controlling Queue
- * Delay</em>, 2012, explain why delay is a better signal than length.
+ * that delay is short, up to a configured maximum, and shrinks when it is long. Below the maximum,
+ * a queue therefore forms only when the CPU is saturated, not when requests wait for other nodes.
+ * Nichols and Jacobson, <em>Controlling Queue Delay</em>, 2012, explain why delay is a better
+ * signal than length.
  *
  * <p>A queued request is refused when its maximum wait has passed. If the head of the queue is
  * already late, new requests are refused immediately, but only a few at a time. Otherwise clients
  * that retry without a pause would spend all CPU time on refusals.
  *
- * <p>In a long queue, every request would start with little of its timeout left and then fail. In
- * that case the newest request runs first: Maurer, <em>Fail at Scale</em>, 2015, "adaptive LIFO".
+ * <p>The oldest request runs first for as long as that serves everyone. In a long queue, however,
+ * every request would start shortly before its timeout and then fail, so the newest request runs
+ * first: Maurer, <em>Fail at Scale</em>, 2015, "adaptive LIFO". The newest request also runs first
+ * during a {@link RetryStorm}. The clients that cause the storm are then refused before they give
+ * up, because a refusal costs a fraction of the CPU time of a new connection.
  */
 public final class AdmissionQueue {
   /**
@@ -35,9 +38,13 @@ public final class AdmissionQueue {
    */
   public final class Permit extends CompletableFuture<Boolean> {
     private final long sinceNanos;
-    // This field and the next are guarded by the queue's monitor.
+    private volatile boolean isAbandoned;
+    // The following fields are guarded by the queue's monitor.
     private long maxWaitNanos = Long.MAX_VALUE;
-    private Counted counted = Counted.NOWHERE;
+    private boolean isImpatient;
+    private long admittedNanos;
+    private State state = State.OVER;
+    private int ownExtraSlots;
 
     private Permit(long sinceNanos) {
       this.sinceNanos = sinceNanos;
@@ -58,32 +65,125 @@ public final class AdmissionQueue {
       }
     }
 
+    /**
+     * Declares that the client probably takes part in retry storms. During a storm, the request is
+     * refused after half of the clients' estimated timeout.
+     */
+    public void markImpatient() {
+      synchronized (AdmissionQueue.this) {
+        isImpatient = true;
+      }
+    }
+
+    private boolean isOverdue(long now) {
+      long age = now - sinceNanos;
+      return age > maxWaitNanos
+          || isImpatient && storm.isActive(now) && age > storm.clientTimeoutNanos() / 2;
+    }
+
     /** Returns whether the request has used more than two thirds of its maximum wait. */
     private boolean hasLittleTime() {
       return ageNanos() > maxWaitNanos / 3 * 2;
     }
 
+    private void become(State next) {
+      count(state, -1);
+      state = next;
+      count(next, 1);
+    }
+
+    private void admit(long now) {
+      become(State.RUNNING);
+      admittedNanos = now;
+      storm.onAdmitted();
+    }
+
+    private boolean isQueued() {
+      return state == State.QUEUED;
+    }
+
+    /** Returns whether the request is neither queued nor running. */
+    public boolean isOver() {
+      synchronized (AdmissionQueue.this) {
+        return state != State.QUEUED && state != State.RUNNING;
+      }
+    }
+
     /**
-     * Releases the slot, because the request is complete, was abandoned, or no longer needs the
-     * CPU. Idempotent.
+     * Takes a slot without waiting, for a further concurrent operation of an admitted request, or
+     * to continue after {@link #leave}. The slot counts only towards the configured maximum, and
+     * the next call of {@link #leave} releases it.
+     *
+     * @return false if the node is at that maximum
+     */
+    public boolean tryAddSlot() {
+      synchronized (AdmissionQueue.this) {
+        if (freeSlots() == 0) {
+          return false;
+        }
+        ownExtraSlots++;
+        extraSlots++;
+        return true;
+      }
+    }
+
+    /** Returns the number of slots on this node that no request occupies. */
+    public int freeSlots() {
+      return maxSlots - usedSlots();
+    }
+
+    /**
+     * Reports that the client has stopped waiting for the response. A request that has not started
+     * is refused. This method runs no dependent stage on the calling thread.
+     *
+     * @return whether the request will never start because of this call
+     */
+    public boolean abandon() {
+      synchronized (AdmissionQueue.this) {
+        if (isOver() || isAbandoned) {
+          return false;
+        }
+        isAbandoned = true;
+        long now = nanos.getAsLong();
+        // A request that has mostly waited for other nodes says nothing about this queue.
+        if (isQueued() || admittedNanos - sinceNanos > now - admittedNanos) {
+          storm.onAbandoned(now - sinceNanos, now);
+        }
+        if (state == State.RUNNING) {
+          return !isDone();
+        }
+        become(State.OVER);
+      }
+      executor.execute(() -> complete(false));
+      return true;
+    }
+
+    /**
+     * Releases all slots of the request, because it is complete, was abandoned, or no longer needs
+     * the CPU. Idempotent.
      */
     public void leave() {
+      synchronized (AdmissionQueue.this) {
+        if (state == State.RUNNING && storm.hasBegun()) {
+          long now = nanos.getAsLong();
+          storm.onFinished(now - admittedNanos, running - 1, now);
+        }
+        extraSlots -= ownExtraSlots;
+        ownExtraSlots = 0;
+        become(State.OVER);
+      }
       if (!isDone()) {
         complete(false);
-      }
-      synchronized (AdmissionQueue.this) {
-        running -= counted == Counted.RUNNING ? 1 : 0;
-        refusing -= counted == Counted.REFUSING ? 1 : 0;
-        counted = Counted.NOWHERE;
       }
       admitQueued();
     }
   }
 
-  private enum Counted {
-    NOWHERE,
+  private enum State {
+    QUEUED,
     RUNNING,
-    REFUSING
+    REFUSING,
+    OVER
   }
 
   /**
@@ -105,6 +205,12 @@ public final class AdmissionQueue {
   static final int REFUSED = 16;
 
   /**
+   * During a retry storm, admissions follow a cycle of this length. Two turns are reserved for
+   * patient clients and one for the newest request, and the others prefer established connections.
+   */
+  static final int STORM_CYCLE = 8;
+
+  /**
    * The sampling interval for measuring the dispatcher delay: one in this many immediately admitted
    * requests triggers a measurement. Every queued or refused request triggers a measurement too.
    */
@@ -124,11 +230,19 @@ public final class AdmissionQueue {
   private final Executor later;
   private final LongSupplier nanos;
   private final long longestNanos;
+  private final int maxSlots;
+  // The queued requests in the order of their arrival, and those of them that need no setup.
+  // Requests that are no longer queued are removed from the ends, or by the next sweep.
   private final Deque<Permit> waiting = new ArrayDeque<>();
+  private final Deque<Permit> established = new ArrayDeque<>();
   private final AtomicBoolean isMeasuring = new AtomicBoolean();
+  private final RetryStorm storm = new RetryStorm();
   private int limit = LEAST;
+  private int queued;
   private int running;
+  private int extraSlots;
   private int refusing;
+  private int stormTurn;
   private int entered;
   private boolean isSweepDue;
 
@@ -139,13 +253,15 @@ public final class AdmissionQueue {
    * @param nanos a monotonic clock
    * @param longestNanos once the oldest queued request has waited this long, new requests may be
    *     refused immediately
+   * @param maxSlots the maximum number of requests in progress, at least 1
    */
-  public AdmissionQueue(Executor executor, LongSupplier nanos, long longestNanos) {
+  public AdmissionQueue(Executor executor, LongSupplier nanos, long longestNanos, int maxSlots) {
     this(
         executor,
         CompletableFuture.delayedExecutor(SWEEP_MILLIS, TimeUnit.MILLISECONDS, Runnable::run),
         nanos,
-        longestNanos);
+        longestNanos,
+        maxSlots);
   }
 
   /**
@@ -153,32 +269,47 @@ public final class AdmissionQueue {
    *
    * @param later runs a task after a short delay, even if the dispatcher is saturated
    */
-  AdmissionQueue(Executor executor, Executor later, LongSupplier nanos, long longestNanos) {
+  AdmissionQueue(
+      Executor executor, Executor later, LongSupplier nanos, long longestNanos, int maxSlots) {
     this.executor = executor;
     this.later = later;
     this.nanos = nanos;
     this.longestNanos = longestNanos;
+    this.maxSlots = maxSlots;
   }
 
   /** Enqueues a request. The permit is already complete unless the request has to wait. */
   public Permit enter() {
+    return enter(false);
+  }
+
+  /**
+   * Enqueues a request.
+   *
+   * @param needsSetup whether its connection must be set up first, which costs about as much CPU
+   *     time as the request itself
+   */
+  public Permit enter(boolean needsSetup) {
     long now = nanos.getAsLong();
     Permit permit = new Permit(now);
     synchronized (this) {
-      if (running < limit) {
-        permit.counted = Counted.RUNNING;
-        running++;
+      if (hasRoom()) {
+        permit.admit(now);
         entered++;
         permit.complete(true);
         if (running <= LEAST || entered % MEASURED != 0) {
           return permit;
         }
-      } else if (refusing < Math.min(REFUSED, limit / 4) && isLate(now)) {
-        permit.counted = Counted.REFUSING;
-        refusing++;
+      } else if (refusing < Math.min(REFUSED, limit / 4) && isLate(now) && !storm.isActive(now)) {
+        permit.become(State.REFUSING);
         permit.complete(false);
       } else {
+        permit.become(State.QUEUED);
+        storm.onQueued(now);
         waiting.add(permit);
+        if (!needsSetup) {
+          established.add(permit);
+        }
         if (!isSweepDue) {
           isSweepDue = true;
           later.execute(this::sweep);
@@ -198,11 +329,13 @@ public final class AdmissionQueue {
     long now = nanos.getAsLong();
     List<Permit> late;
     synchronized (this) {
-      Predicate<Permit> isLate = permit -> now - permit.sinceNanos > permit.maxWaitNanos;
-      late = waiting.stream().filter(isLate).toList();
-      waiting.removeIf(isLate.or(Permit::isDone));
+      late = waiting.stream().filter(permit -> permit.isQueued() && permit.isOverdue(now)).toList();
+      late.forEach(permit -> permit.become(State.OVER));
+      waiting.removeIf(permit -> !permit.isQueued());
+      established.removeIf(permit -> !permit.isQueued());
       isSweepDue = !waiting.isEmpty();
       if (isSweepDue) {
+        storm.onQueued(now);
         later.execute(this::sweep);
       }
     }
@@ -215,7 +348,32 @@ public final class AdmissionQueue {
    * waiting.
    */
   synchronized boolean hasLongBacklog() {
-    return waiting.size() > USUAL;
+    return queued > USUAL;
+  }
+
+  /** Returns whether clients are giving up on their queued requests. */
+  public synchronized boolean isRetryStorm() {
+    return storm.isActive(nanos.getAsLong());
+  }
+
+  /** Returns the number of requests that wait for admission. */
+  public synchronized int queued() {
+    return queued;
+  }
+
+  /** Returns the number of slots that requests in progress occupy. */
+  public synchronized int usedSlots() {
+    return running + extraSlots;
+  }
+
+  private void count(State state, int change) {
+    queued += state == State.QUEUED ? change : 0;
+    running += state == State.RUNNING ? change : 0;
+    refusing += state == State.REFUSING ? change : 0;
+  }
+
+  private boolean hasRoom() {
+    return running < Math.min(limit, storm.ceiling()) && running + extraSlots < maxSlots;
   }
 
   /**
@@ -252,7 +410,7 @@ public final class AdmissionQueue {
       limit = Math.max(LEAST, inUse - inUse / 4);
     } else if (delayNanos >= SHORT_NANOS && limit >= USUAL) {
       limit = Math.max(USUAL, inUse - inUse / MEASURED);
-    } else if (firstWaiting() != null) {
+    } else if (firstWaiting() != null && usedSlots() < maxSlots && running < storm.ceiling()) {
       limit = Math.max(limit, running + 1);
       return true;
     }
@@ -262,30 +420,46 @@ public final class AdmissionQueue {
   private void admitQueued() {
     for (Permit next = next(); next != null; next = next()) {
       Permit permit = next;
-      executor.execute(() -> permit.complete(true));
+      executor.execute(() -> permit.complete(!permit.isAbandoned));
     }
   }
 
   private synchronized Permit next() {
-    if (running >= limit || firstWaiting() == null) {
+    if (!hasRoom() || firstWaiting() == null) {
       return null;
     }
-    Permit next =
-        hasLongBacklog() && waiting.peek().hasLittleTime() ? takeNewest() : waiting.poll();
-    next.counted = Counted.RUNNING;
-    running++;
+    long now = nanos.getAsLong();
+    Permit next = chooseNext(now);
+    next.admit(now);
     return next;
   }
 
-  private Permit takeNewest() {
-    while (waiting.size() > 1 && waiting.peekLast().isDone()) {
-      waiting.pollLast();
+  private Permit chooseNext(long now) {
+    Permit oldest = waiting.getFirst();
+    if (!storm.isActive(now)) {
+      return hasLongBacklog() && oldest.hasLittleTime() ? newestOf(waiting) : oldest;
     }
-    return waiting.pollLast();
+    long timeout = storm.clientTimeoutNanos();
+    stormTurn = (stormTurn + 1) % STORM_CYCLE;
+    // A client is patient if it has waited clearly longer than the clients that leave.
+    boolean isPatient = now - oldest.sinceNanos > timeout + timeout / 4;
+    if (isPatient && stormTurn % (STORM_CYCLE / 2) == 0) {
+      return oldest;
+    }
+    Permit cheap = stormTurn == 1 ? null : newestOf(established);
+    return cheap != null && now - cheap.sinceNanos < timeout / 2 ? cheap : newestOf(waiting);
+  }
+
+  /** Returns the newest request that is still queued, or null if there is none. */
+  private static Permit newestOf(Deque<Permit> permits) {
+    while (!permits.isEmpty() && !permits.peekLast().isQueued()) {
+      permits.removeLast();
+    }
+    return permits.peekLast();
   }
 
   private Permit firstWaiting() {
-    while (!waiting.isEmpty() && waiting.peek().isDone()) {
+    while (!waiting.isEmpty() && !waiting.peek().isQueued()) {
       waiting.poll();
     }
     return waiting.peek();

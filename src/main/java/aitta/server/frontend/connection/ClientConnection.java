@@ -6,7 +6,9 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.IntConsumer;
 import org.apache.pekko.util.ByteString;
@@ -49,6 +51,8 @@ public final class ClientConnection {
   private IntConsumer watcher = NO_WATCHER;
   private final Set<Runnable> endings = new HashSet<>();
   private Runnable clientEnded = NOTHING;
+  // The permits of the requests that had to wait for admission and may still be in progress.
+  private final List<AdmissionQueue.Permit> delayed = new ArrayList<>();
   private boolean starved; // whether the protocol layer is waiting for bytes
   private boolean discards;
   private boolean ended;
@@ -61,6 +65,7 @@ public final class ClientConnection {
   // whether the request line and headers have begun to arrive but are incomplete
   private boolean awaitsHead;
   private long headNanos; // when the protocol layer received the first byte of the request
+  private volatile boolean isFromStorm;
   private volatile long usedNanos = System.nanoTime();
   private volatile long sentNanos = usedNanos; // when the socket last accepted output
 
@@ -135,14 +140,79 @@ public final class ClientConnection {
   public synchronized void queueIn(
       AdmissionQueue queue, Runnable layer, ConnectionAdmission.Heads heads) {
     admission.queueIn(queue, heads);
+    deferUntilInput(layer);
+  }
+
+  /**
+   * Materializes the protocol layer only when it has input to process, because a layer costs more
+   * CPU time than a request.
+   *
+   * @param layer materializes the protocol layer; must not block
+   */
+  public synchronized void deferUntilInput(Runnable layer) {
     starved = true;
     wake =
         () -> {
           wake = NOTHING;
-          if (channel.isOpen()) {
+          if (!channel.isOpen()) {
+            return;
+          }
+          if (isAtEnd()) {
+            close();
+          } else {
             layer.run();
           }
         };
+  }
+
+  /**
+   * Notes whether the connection was opened during a retry storm, in which case its client has
+   * probably just given up on another connection. Call this method before the first request.
+   */
+  public void noteRetryStorm(AdmissionQueue queue) {
+    isFromStorm = queue.isRetryStorm();
+  }
+
+  /**
+   * Enters a request of this client into the admission queue. If the client gives up before the
+   * request starts, the request is refused and the connection closes.
+   *
+   * @param isPatient whether the request keeps its full maximum wait during a retry storm
+   */
+  public AdmissionQueue.Permit enter(AdmissionQueue queue, boolean isPatient) {
+    AdmissionQueue.Permit permit = queue.enter();
+    if (!permit.isDone()) {
+      awaitAdmission(permit, isPatient);
+    }
+    return permit;
+  }
+
+  synchronized void awaitAdmission(AdmissionQueue.Permit permit, boolean isPatient) {
+    if (isFromStorm && !isPatient) {
+      permit.markImpatient();
+    }
+    delayed.removeIf(AdmissionQueue.Permit::isOver);
+    delayed.add(permit);
+    if (abandonIfClientGaveUp()) {
+      close();
+    }
+  }
+
+  /** Returns whether the client has given up on a request that had not started yet. */
+  private boolean abandonIfClientGaveUp() {
+    boolean wasQueued = false;
+    if (ended && !endedAtOnce) {
+      for (AdmissionQueue.Permit permit : delayed) {
+        wasQueued |= permit.abandon();
+      }
+      delayed.clear();
+    }
+    return wasQueued;
+  }
+
+  /** Returns whether the client has given up and the socket is closed, so no work remains. */
+  public synchronized boolean isAbandoned() {
+    return !channel.isOpen() && !endedAtOnce;
   }
 
   /**
@@ -244,21 +314,26 @@ public final class ClientConnection {
       endedAtOnce = ended && isAtOnce(usedNanos);
       heardNanos = count > closingBytes ? usedNanos : heardNanos;
     }
-    if (isLasting && unread.size() >= MAX_UNREAD && pauses.hasJustResumedFromLongPause()) {
-      // The commands of this long pipeline may have outlived their timeout, and they would run
-      // before a close that follows them could be read.
-      unread = ByteString.emptyByteString();
-      close();
+    discardIfOutdated();
+    if (abandonIfClientGaveUp()) {
+      close(); // The requests that follow an abandoned request must not run either.
     }
-    if (ended && !endedAtOnce && admission.isWaiting()) {
-      close(); // Otherwise the abandoned request would stay in the admission queue.
-    } else if (ended) {
+    if (ended) {
       clientEnded.run();
     }
     if (count != 0) {
       feed();
     }
     return count;
+  }
+
+  private void discardIfOutdated() {
+    if (isLasting && unread.size() >= MAX_UNREAD && pauses.hasJustResumedFromLongPause()) {
+      // The commands of this long pipeline may have outlived their timeout, and they would run
+      // before a close that follows them could be read.
+      unread = ByteString.emptyByteString();
+      close();
+    }
   }
 
   private void feed() {
@@ -275,6 +350,30 @@ public final class ClientConnection {
 
   synchronized void wake() {
     wake.run();
+  }
+
+  /** Returns the number of bytes that the protocol layer has not taken yet. */
+  synchronized int unreadBytes() {
+    return unread.size();
+  }
+
+  /**
+   * Responds to the buffered request, bypassing the HTTP layer, and waits for the next request. The
+   * layer must not have been materialized, and the buffer must hold exactly one request.
+   */
+  synchronized void answerAndContinue(ByteString answer) {
+    if (unread.size() >= MAX_UNREAD) {
+      await(SelectionKey.OP_READ);
+    }
+    unread = ByteString.emptyByteString();
+    starved = true;
+    try {
+      if (!send(answer).isEmpty() || ended) {
+        close(); // The client does not read its responses, or will send nothing more.
+      }
+    } catch (IOException clientIsGone) {
+      close();
+    }
   }
 
   /**
@@ -296,8 +395,25 @@ public final class ClientConnection {
 
   // Methods called by the selector threads
 
+  /**
+   * Reads the input of a connection that has waited in the operating system's accept queue, and
+   * returns whether the client has left meanwhile. Call this method before the protocol layer is
+   * attached.
+   *
+   * @param sinceNanos the earliest time at which the input may have arrived
+   */
+  synchronized boolean hasLeftWhileWaiting(long sinceNanos) {
+    boolean isWaiting = isWaiting();
+    heardNanos = sinceNanos;
+    return !isWaiting;
+  }
+
   /** Makes the selector report input. Call this method once the connection is set up. */
-  void startReading() {
+  synchronized void startReading() {
+    if (!unread.isEmpty()) {
+      discardIfOutdated();
+      feed();
+    }
     await(SelectionKey.OP_READ);
   }
 
@@ -436,6 +552,8 @@ public final class ClientConnection {
 
   /** Closes the socket, releases any admission permit, and runs the {@link #atEnd} actions. */
   synchronized void close() {
+    ended = true;
+    abandonIfClientGaveUp();
     admission.leave(); // The permit is still held if the input contained no valid request.
     endings.forEach(Runnable::run);
     endings.clear();
@@ -444,7 +562,6 @@ public final class ClientConnection {
     } catch (IOException e) {
       return; // The channel is closed even if close() fails.
     }
-    ended = true;
     feed();
     key.selector().wakeup(); // Java releases the socket only during the selector's next select().
   }

@@ -5,10 +5,10 @@ import java.time.Duration;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Queues the requests of one connection for admission before Pekko HTTP parses them, so that
- * refusing a request under overload costs almost no CPU time. A request waits here only if its path
- * is under /v1/ and its request line and headers arrived in one read. All methods must be called
- * with the connection's lock held.
+ * Queues the requests of one connection for admission before Pekko HTTP parses them, so that a
+ * request that is refused or abandoned costs almost no CPU time. A request waits here only if its
+ * path is under /v1/ and its request line and headers arrived in one read. All methods must be
+ * called with the connection's lock held.
  */
 public final class ConnectionAdmission {
   /** Inspects the head of a queued request: its request line and headers, in ISO 8859-1. */
@@ -16,11 +16,16 @@ public final class ConnectionAdmission {
     /** Returns how long the request may wait. */
     Duration maxWait(String head);
 
+    /** Returns whether the request keeps its full maximum wait during a retry storm. */
+    boolean isPatient(String head);
+
     /**
-     * Returns the error response for a connection's first request that has waited too long for
-     * admission. The request is never parsed, and the connection closes after the response.
+     * Returns the error response for a request that has waited too long for admission, on a
+     * connection without an HTTP layer. The request is never parsed.
+     *
+     * @param isLast whether the connection closes after the response
      */
-    ByteString refusal(String head, Duration waited);
+    ByteString refusal(String head, Duration waited, boolean isLast);
   }
 
   private final ClientConnection connection;
@@ -43,13 +48,13 @@ public final class ConnectionAdmission {
    * Passes the first bytes of a request to the HTTP layer, either immediately or once the request
    * is admitted.
    *
-   * @param isFirst whether this is the connection's first request, so that the HTTP layer has not
-   *     been materialized yet
+   * @param isFirst whether no request of the connection has been parsed, so that the HTTP layer has
+   *     not been materialized yet
    */
   void admit(ByteString bytes, boolean isFirst) {
     int length = queue == null ? 0 : FirstBytes.headLengthOfData(bytes);
     if (length > 0) {
-      permit = queue.enter();
+      permit = queue.enter(isFirst);
     }
     if (length == 0 || permit.isDone()) {
       connection.wake();
@@ -63,6 +68,8 @@ public final class ConnectionAdmission {
     Duration maxWait =
         isFirst && queue.hasLongBacklog() ? Duration.ofNanos(whole.toNanos() / 2) : whole;
     current.refuseAfter(maxWait);
+    // An early refusal through the HTTP layer would cost as much as the reconnect that it prevents.
+    connection.awaitAdmission(current, !isFirst || heads.isPatient(head));
     current.thenRun(() -> onCompleted(current, isFirst ? head : null, maxWait));
   }
 
@@ -74,12 +81,21 @@ public final class ConnectionAdmission {
       Duration waited = Duration.ofNanos(completed.ageNanos());
       if (!connection.hasNotGivenUp()) {
         connection.close();
-      } else if (firstHead != null && waited.compareTo(maxWait) > 0) {
+      } else if (firstHead != null && (!completed.join() || waited.compareTo(maxWait) > 0)) {
         leave();
-        connection.answerLast(heads.refusal(firstHead, waited));
+        refuse(firstHead, waited);
       } else {
         connection.wake();
       }
+    }
+  }
+
+  /** Keeps the connection open if the end of the request is certain, which saves a reconnect. */
+  private void refuse(String head, Duration waited) {
+    if (FirstBytes.isOneKeepAliveRequest(head, connection.unreadBytes())) {
+      connection.answerAndContinue(heads.refusal(head, waited, false));
+    } else {
+      connection.answerLast(heads.refusal(head, waited, true));
     }
   }
 
@@ -92,7 +108,7 @@ public final class ConnectionAdmission {
   }
 
   /** Returns whether a request is still queued for admission. */
-  boolean isWaiting() {
+  private boolean isWaiting() {
     return permit != null && !permit.isDone();
   }
 

@@ -68,6 +68,9 @@ public final class ConnectionServer {
   private boolean isFailing; // whether accept() has failed since the last timeout check
   private volatile boolean isAtLimit; // whether a new client is waiting for a connection slot
   private boolean isBusy; // whether a search since the last timeout check found no idle connection
+  private boolean hasBacklog; // whether connections may be waiting to be accepted
+  private long backlogNanos; // since when connections have been waiting, while hasBacklog is true
+  private boolean hasTriedToAccept; // whether the last select() reported a waiting connection
   private int nextSelector;
   private long sweptNanos = System.nanoTime();
 
@@ -123,6 +126,11 @@ public final class ConnectionServer {
     return (InetSocketAddress) listener.socket().getLocalSocketAddress();
   }
 
+  /** Returns whether a client is waiting because of the connection limit. */
+  boolean isAtLimit() {
+    return isAtLimit;
+  }
+
   /** Stops accepting connections. Open connections keep working. */
   public void unbind() throws IOException {
     listener.close();
@@ -138,7 +146,10 @@ public final class ConnectionServer {
   private void run() {
     while (!isClosing) {
       try {
+        boolean isListening = !isAtLimit && !isFailing;
+        hasTriedToAccept = false;
         selector.select(this::ready, PauseDetector.TICK.toMillis());
+        hasBacklog &= hasTriedToAccept || !isListening;
         pauses.tick();
         long now = System.nanoTime();
         if (now - sweptNanos >= TimeUnit.MILLISECONDS.toNanos(SWEEP_MILLIS)) {
@@ -236,10 +247,16 @@ public final class ConnectionServer {
   }
 
   private void accept() {
+    hasTriedToAccept = true;
+    if (!hasBacklog) {
+      hasBacklog = true;
+      backlogNanos = System.nanoTime();
+    }
     try {
       while (hasRoom()) {
         SocketChannel channel = listener.accept();
         if (channel == null) {
+          hasBacklog = false;
           return;
         }
         open(channel);
@@ -268,6 +285,12 @@ public final class ConnectionServer {
       nextSelector = (nextSelector + 1) % selectors.size();
       ClientConnection connection = new ClientConnection(channel, key, pauses);
       key.attach(connection);
+      // After a long wait, a request and a close are read together, however far apart they arrived.
+      if (System.nanoTime() - backlogNanos >= ClientConnection.AT_ONCE.toNanos()
+          && connection.hasLeftWhileWaiting(backlogNanos)) {
+        connection.close();
+        return;
+      }
       opened.accept(connection, Flow.fromGraph(new ConnectionStage(connection)));
       connection.startReading();
     } catch (IOException e) {

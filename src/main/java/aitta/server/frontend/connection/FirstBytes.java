@@ -1,6 +1,7 @@
 package aitta.server.frontend.connection;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import org.apache.pekko.util.ByteString;
 
 /** Cheap checks on the first bytes of an HTTP request, made without parsing it. */
@@ -26,6 +27,35 @@ final class FirstBytes {
       ends = one == '\n' ? ends + 1 : one == '\r' ? ends : 0;
     }
     return ends == 2 ? at : 0;
+  }
+
+  /**
+   * Returns whether the input is certain to be exactly one HTTP/1.1 request, after which the
+   * connection stays open. Anything unusual, such as a chunked body, yields false.
+   *
+   * @param head the request line and headers, including the empty line after them
+   * @param inputBytes the length of the input, which starts with {@code head}
+   */
+  static boolean isOneKeepAliveRequest(String head, int inputBytes) {
+    String[] lines = head.toLowerCase(Locale.ROOT).split("\n");
+    String bodyLength = null;
+    for (String line : lines) {
+      int colon = line.indexOf(':');
+      String name = line.substring(0, Math.max(0, colon)).strip();
+      String value = line.substring(colon + 1).strip();
+      if (line.startsWith(" ")
+          || line.startsWith("\t")
+          || name.equals("transfer-encoding")
+          || name.equals("expect")
+          || name.equals("connection") && !value.equals("keep-alive")
+          || name.equals("content-length") && bodyLength != null) {
+        return false;
+      }
+      bodyLength = name.equals("content-length") ? value : bodyLength;
+    }
+    return lines[0].endsWith(" http/1.1\r")
+        && Integer.toString(inputBytes - head.length())
+            .equals(bodyLength == null ? "0" : bodyLength);
   }
 
   /**

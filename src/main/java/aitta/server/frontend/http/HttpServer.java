@@ -90,18 +90,19 @@ public final class HttpServer {
    * Binds the port and starts serving. A node may bind before it is ready; it responds with 503
    * until then.
    *
+   * @param admission the queue that all client ports of the node share
    * @return the running server; the stage fails if the address cannot be bound
    */
   public static CompletionStage<HttpServer> bind(
       ClassicActorSystemProvider provider,
       HttpServerSettings settings,
       Store store,
+      AdmissionQueue admission,
       Telemetry telemetry,
       Protection protection) {
     ActorSystem system = provider.classicSystem();
     Materializer materializer = SystemMaterializer.get(system).materializer();
-    InFlightRequests inFlight =
-        new InFlightRequests(settings.maxRequests(), settings.maxBodyBytes());
+    InFlightRequests inFlight = new InFlightRequests(settings.maxBodyBytes());
     StoreCall storeCall = new StoreCall(inFlight, GRACE);
     BodyReader bodies = BodyReader.of(materializer, inFlight, settings);
     AccessGuard guard = new AccessGuard(protection, settings.names(), settings.allowedOrigins());
@@ -112,9 +113,6 @@ public final class HttpServer {
             TOKEN_CHECK_INTERVAL, TOKEN_CHECK_INTERVAL, feeds::abortRevoked, system.dispatcher());
     Route routes =
         new ApiRoutes(store, settings, guard, bodies, storeCall, feeds, telemetry).route();
-    AdmissionQueue admission =
-        new AdmissionQueue(
-            system.dispatcher(), System::nanoTime, settings.defaultTimeout().toNanos() / 2);
     RequestHandler handler =
         new RequestHandler(
             routes.handler(system),
@@ -142,6 +140,7 @@ public final class HttpServer {
               new ConnectionServer.Limits(
                   settings.maxConnections(), settings.headTimeout(), settings.idleTimeout()),
               (client, bytes) -> {
+                client.noteRetryStorm(admission);
                 Runnable layer =
                     () -> system.dispatcher().execute(() -> serve.accept(client, bytes));
                 if (protection.tls() == null) {
@@ -149,7 +148,8 @@ public final class HttpServer {
                 } else {
                   // With TLS, the request is still encrypted here, so admission control can
                   // inspect it only after the HTTP layer has been built.
-                  layer.run();
+                  client.expectTls();
+                  client.deferUntilInput(layer);
                 }
               });
       system.registerOnTermination(server::close);
@@ -199,11 +199,6 @@ public final class HttpServer {
    */
   public int open() {
     return handler.open();
-  }
-
-  /** Returns the number of store calls in flight. */
-  public int requests() {
-    return inFlight.requests();
   }
 
   /**

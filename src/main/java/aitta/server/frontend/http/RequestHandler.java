@@ -141,12 +141,16 @@ final class RequestHandler implements ConnectionAdmission.Heads {
 
   /** Passes the request through the admission queue and then routes it. */
   private CompletionStage<HttpResponse> admit(ApiCall call, AdmissionQueue.Permit held) {
-    AdmissionQueue.Permit permit = held == null ? admission.enter() : held;
-    if (permit.isDone()) {
-      return run(call, permit);
+    AdmissionQueue.Permit permit = held == null ? enter(call) : held;
+    return permit.isDone() ? run(call, permit) : permit.thenCompose(mayRun -> run(call, permit));
+  }
+
+  private AdmissionQueue.Permit enter(ApiCall call) {
+    AdmissionQueue.Permit permit = call.enter(admission);
+    if (!permit.isDone()) {
+      permit.refuseAfter(call.maxWait(defaultTimeout));
     }
-    permit.refuseAfter(call.maxWait(defaultTimeout));
-    return permit.thenCompose(mayRun -> run(call, permit));
+    return permit;
   }
 
   private CompletionStage<HttpResponse> run(ApiCall call, AdmissionQueue.Permit permit) {
@@ -156,7 +160,7 @@ final class RequestHandler implements ConnectionAdmission.Heads {
       permit.leave();
       return CompletableFuture.completedFuture(tooMany);
     }
-    call.admitted(waited, permit::leave);
+    call.admitted(waited, permit, () -> enter(call));
     return route(call);
   }
 
@@ -167,16 +171,21 @@ final class RequestHandler implements ConnectionAdmission.Heads {
   }
 
   @Override
-  public ByteString refusal(String head, Duration waited) {
+  public boolean isPatient(String head) {
+    return new UnparsedRequest(head).isPatient();
+  }
+
+  @Override
+  public ByteString refusal(String head, Duration waited, boolean isLast) {
     UnparsedRequest request = new UnparsedRequest(head);
     String origin = cors.isEnabled() ? request.origin() : null;
     if (cors.allows(origin) && request.isPreflight()) {
       telemetry.answered(RequestKind.OTHER, preflight.status(), waited.toNanos());
-      return request.answer(preflight, cors.headers(origin));
+      return request.answer(preflight, cors.headers(origin), isLast);
     }
     telemetry.answered(RequestKind.OTHER, overloadedResponse.status(), waited.toNanos());
     return request.answer(
-        request.isEventStream() ? retry : overloadedResponse, cors.headers(origin));
+        request.isEventStream() ? retry : overloadedResponse, cors.headers(origin), isLast);
   }
 
   private CompletionStage<HttpResponse> route(ApiCall call) {

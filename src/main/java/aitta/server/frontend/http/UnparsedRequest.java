@@ -44,6 +44,14 @@ record UnparsedRequest(String head) {
     return ApiCall.maxWait(query.lookingAt() ? query.group(1) : null, defaultTimeout);
   }
 
+  /** See {@link ApiCall#isPatient}. */
+  boolean isPatient() {
+    Matcher line = METHOD_AND_PATH.matcher(head);
+    Matcher query = QUERY.matcher(head);
+    return line.lookingAt()
+        && ApiCall.isPatient(line.group(2), query.lookingAt() ? query.group(1) : null);
+  }
+
   /** Returns whether the request asks for a change feed in the server-sent events format. */
   boolean isEventStream() {
     Matcher line = METHOD_AND_PATH.matcher(head);
@@ -80,17 +88,21 @@ record UnparsedRequest(String head) {
         append(head, "Content-Type", answer.entity().getContentType().toString());
         append(head, "Content-Length", Integer.toString(body.size()));
       }
-      append(head, "Connection", "close");
       return new Prepared(answer.status().intValue(), head.toString(), body);
     }
   }
 
   /**
-   * Renders the complete HTTP response to this request. The response has {@code Connection: close}.
+   * Renders the complete HTTP response to this request.
+   *
+   * @param isLast whether to add {@code Connection: close}
    */
-  ByteString answer(Prepared refusal, List<HttpHeader> corsHeaders) {
+  ByteString answer(Prepared refusal, List<HttpHeader> corsHeaders, boolean isLast) {
     RequestId id = RequestId.of(value(ID), value(TRACEPARENT));
     StringBuilder text = new StringBuilder(refusal.head());
+    if (isLast) {
+      append(text, "Connection", "close");
+    }
     corsHeaders.forEach(header -> append(text, header.name(), header.value()));
     append(text, "X-Request-Id", id.id());
     if (id.traceparent() != null) {

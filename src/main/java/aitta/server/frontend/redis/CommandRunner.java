@@ -49,6 +49,9 @@ record CommandRunner(
   private static final Logger LOG = LoggerFactory.getLogger(CommandRunner.class);
   private static final int MAX_ECHOED_BYTES = 128;
 
+  private static final RedisError OVERLOADED =
+      new RedisError("TRYAGAIN this node is overloaded, retry later; nothing was done");
+
   /** The backoff before the first retry. It doubles with each further retry. */
   private static final long INITIAL_BACKOFF_MILLIS = 25;
 
@@ -196,14 +199,15 @@ record CommandRunner(
   }
 
   /**
-   * Returns whether a failed command can be retried: the error is transient and the command has not
-   * written anything.
+   * Returns whether a failed command can be retried: the error is transient, the command has not
+   * written anything, and its client has not given up.
    */
   private static boolean isRetryable(Invocation call, Throwable cause) {
     return cause instanceof RedisError
         && (cause.getMessage().startsWith("TRYAGAIN ")
             || cause.getMessage().startsWith("CLUSTERDOWN "))
-        && !call.hasWritten();
+        && !call.hasWritten()
+        && call.session().caller().isWaiting().getAsBoolean();
   }
 
   private static Reply failed(Command command, Invocation call, Throwable cause) {
@@ -232,7 +236,7 @@ record CommandRunner(
    */
   <T> CompletionStage<T> admit(Invocation call, Supplier<CompletionStage<T>> work) {
     long untilNanos = System.nanoTime() + timeout.toNanos();
-    AdmissionQueue.Permit permit = admissionQueue.enter();
+    AdmissionQueue.Permit permit = call.session().enter(admissionQueue);
     long maxWaitNanos = timeout.toNanos() / 4 * 3;
     if (!permit.isDone()) {
       permit.refuseAfter(Duration.ofNanos(maxWaitNanos));
@@ -243,9 +247,7 @@ record CommandRunner(
           CompletionStage<T> result =
               mayRun && permit.ageNanos() < maxWaitNanos
                   ? attempt(call, work, untilNanos, INITIAL_BACKOFF_MILLIS)
-                  : CompletableFuture.failedStage(
-                      new RedisError(
-                          "TRYAGAIN this node is overloaded, retry later; nothing was done"));
+                  : CompletableFuture.failedStage(OVERLOADED);
           return result.whenComplete((done, failure) -> call.releasePermit());
         });
   }

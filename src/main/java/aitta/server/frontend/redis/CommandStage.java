@@ -194,6 +194,10 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     }
 
     private void onClientEnded() {
+      if (client.isAbandoned()) {
+        completeStage();
+        return;
+      }
       session.blockingState().clientEnded(!client.hasNotGivenUp());
       resume(); // Continue with the commands that arrived before the client closed.
     }

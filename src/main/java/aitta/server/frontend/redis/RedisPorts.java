@@ -4,6 +4,7 @@ import aitta.core.model.NodeId;
 import aitta.server.cluster.membership.directory.MemberRoles;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.Peer;
+import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.redis.channel.Channels;
 import aitta.server.frontend.redis.sentinel.Sentinel;
 import aitta.server.store.Store;
@@ -67,12 +68,14 @@ public final class RedisPorts {
   /**
    * Binds the Redis ports that the settings enable.
    *
+   * @param admission the queue that all client ports of the node share
    * @param leaders the node that is believed to lead each key range; empty until the ring exists
    */
   public static RedisPorts bind(
       ActorSystem<?> system,
       Settings settings,
       Store store,
+      AdmissionQueue admission,
       Supplier<Channels> channels,
       Protection protection,
       Supplier<ClusterView> view,
@@ -103,6 +106,7 @@ public final class RedisPorts {
                     address,
                     settings,
                     store,
+                    admission,
                     channels,
                     protection,
                     nodes,

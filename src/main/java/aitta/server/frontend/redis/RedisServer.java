@@ -64,6 +64,7 @@ public final class RedisServer {
    * Binds the port and starts serving. A node may bind before it is ready; until then, data
    * commands fail with {@code LOADING}.
    *
+   * @param admission the queue that all client ports of the node share
    * @param nodes the topology shown to Redis Cluster clients; null for the non-cluster port
    * @param traffic the connections and counters shared by all Redis ports of the node
    * @throws IOException if the address cannot be bound
@@ -73,6 +74,7 @@ public final class RedisServer {
       InetSocketAddress address,
       Settings settings,
       Store store,
+      AdmissionQueue admission,
       Supplier<Channels> channels,
       Protection protection,
       Supplier<ClusterNodes> nodes,
@@ -87,7 +89,7 @@ public final class RedisServer {
             CommandTable.all(),
             store,
             channels,
-            new AdmissionQueue(system.dispatcher(), System::nanoTime, timeout.toNanos() / 2),
+            admission,
             timeout,
             settings.limits().maxValueBytes(),
             nodes,
@@ -104,6 +106,7 @@ public final class RedisServer {
             (client, bytes) -> {
               // Redis connection pools expect idle connections to stay open.
               client.disableTimeouts();
+              client.noteRetryStorm(admission);
               if (protection.tls() != null) {
                 client.expectTls();
               }

@@ -3,6 +3,7 @@ package aitta.server.frontend.redis;
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.Caller.RequestTrace;
 import aitta.server.cluster.settings.BucketProperties;
+import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.connection.ClientConnection;
 import aitta.server.frontend.redis.channel.Topic.Kind;
 import aitta.server.frontend.redis.command.CommandRequest.Watched;
@@ -34,6 +35,7 @@ final class Session {
 
   private final long id = LAST_ID.incrementAndGet();
   private final long openedNanos = System.nanoTime();
+  private final ClientConnection client;
   private final InetSocketAddress address;
   private final InetSocketAddress localAddress;
   private final RedisTraffic traffic;
@@ -79,6 +81,7 @@ final class Session {
       RedisTraffic traffic,
       Supplier<HeldMemory.Loan> loans,
       Runnable wake) {
+    this.client = client;
     this.address = client.address();
     this.localAddress = client.localAddress();
     this.traffic = traffic;
@@ -112,6 +115,11 @@ final class Session {
 
   Caller caller() {
     return caller;
+  }
+
+  /** Enters a command into the admission queue, which it leaves if the client gives up. */
+  AdmissionQueue.Permit enter(AdmissionQueue queue) {
+    return client.enter(queue, false);
   }
 
   RedisTraffic traffic() {

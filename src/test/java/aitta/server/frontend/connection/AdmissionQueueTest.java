@@ -20,7 +20,7 @@ class AdmissionQueueTest {
   private final Queue<Runnable> sweeps = new ArrayDeque<>();
   private long now;
   private final AdmissionQueue queue =
-      new AdmissionQueue(tasks::add, sweeps::add, () -> now, LONGEST);
+      new AdmissionQueue(tasks::add, sweeps::add, () -> now, LONGEST, Integer.MAX_VALUE);
 
   private void work(long delayMillis) {
     now += TimeUnit.MILLISECONDS.toNanos(delayMillis);
@@ -231,5 +231,21 @@ class AdmissionQueueTest {
     assertThat(queue.enter().join()).isFalse();
     work(0);
     assertThat(runs(first)).isTrue();
+  }
+
+  @Test
+  void configuredMaximumCoversRequestsAndTheirExtraSlots() {
+    AdmissionQueue small = new AdmissionQueue(tasks::add, sweeps::add, () -> now, LONGEST, 3);
+    AdmissionQueue.Permit batch = small.enter();
+    assertThat(batch.tryAddSlot()).isTrue();
+    assertThat(runs(small.enter())).isTrue();
+    assertThat(batch.tryAddSlot()).isFalse();
+    List<AdmissionQueue.Permit> more = Stream.generate(small::enter).limit(3).toList();
+    work(0);
+    assertThat(more).noneMatch(AdmissionQueue.Permit::isDone);
+    batch.leave();
+    work(0);
+    assertThat(more).filteredOn(AdmissionQueueTest::runs).hasSize(2);
+    assertThat(small.usedSlots()).isEqualTo(3);
   }
 }

@@ -37,7 +37,12 @@ class ClientConnectionTest {
     }
 
     @Override
-    public ByteString refusal(String head, Duration waited) {
+    public boolean isPatient(String head) {
+      return false;
+    }
+
+    @Override
+    public ByteString refusal(String head, Duration waited, boolean isLast) {
       return ByteString.fromString(head);
     }
   }
@@ -167,7 +172,8 @@ class ClientConnectionTest {
   void metricsRequestsBypassTheAdmissionQueueThatDelaysApiRequests() throws IOException {
     List<Runnable> tasks = new ArrayList<>();
     AdmissionQueue queue =
-        new AdmissionQueue(tasks::add, sweeps::add, System::nanoTime, SECOND.toNanos());
+        new AdmissionQueue(
+            tasks::add, sweeps::add, System::nanoTime, SECOND.toNanos(), Integer.MAX_VALUE);
     List<AdmissionQueue.Permit> running =
         Stream.generate(queue::enter).limit(AdmissionQueue.LEAST).toList();
     AtomicInteger woken = new AtomicInteger();
@@ -196,7 +202,8 @@ class ClientConnectionTest {
   @Test
   void requestWithIncompleteHeadersDoesNotEnterTheAdmissionQueue() throws IOException {
     AdmissionQueue queue =
-        new AdmissionQueue(Runnable::run, sweeps::add, System::nanoTime, SECOND.toNanos());
+        new AdmissionQueue(
+            Runnable::run, sweeps::add, System::nanoTime, SECOND.toNanos(), Integer.MAX_VALUE);
     AtomicInteger woken = new AtomicInteger();
     connection.queueIn(queue, () -> {}, WAITS_AN_HOUR);
     connection.open(woken::incrementAndGet);
@@ -229,7 +236,8 @@ class ClientConnectionTest {
   void httpPipelineIsCreatedOnlyAfterTheFirstRequestPassesAdmissionControl() throws IOException {
     AtomicInteger made = new AtomicInteger();
     AdmissionQueue queue =
-        new AdmissionQueue(Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE);
+        new AdmissionQueue(
+            Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE, Integer.MAX_VALUE);
     List<AdmissionQueue.Permit> running =
         Stream.generate(queue::enter).limit(AdmissionQueue.LEAST).toList();
     connection.queueIn(queue, made::incrementAndGet, WAITS_AN_HOUR);
@@ -248,7 +256,8 @@ class ClientConnectionTest {
     AtomicInteger made = new AtomicInteger();
     AtomicInteger ended = new AtomicInteger();
     AdmissionQueue queue =
-        new AdmissionQueue(Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE);
+        new AdmissionQueue(
+            Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE, Integer.MAX_VALUE);
     List<AdmissionQueue.Permit> running =
         Stream.generate(queue::enter).limit(AdmissionQueue.LEAST).toList();
     connection.queueIn(queue, made::incrementAndGet, NEVER_WAITS);
@@ -273,11 +282,12 @@ class ClientConnectionTest {
   @Test
   void firstRequestOfAConnectionIsRejectedIfItTimesOutInTheAdmissionQueue() throws IOException {
     AdmissionQueue queue =
-        new AdmissionQueue(Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE);
+        new AdmissionQueue(
+            Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE, Integer.MAX_VALUE);
     List<AdmissionQueue.Permit> running =
         Stream.generate(queue::enter).limit(AdmissionQueue.LEAST).toList();
     connection.queueIn(queue, () -> {}, NEVER_WAITS);
-    send("GET /v1/buckets HTTP/1.1\r\n\r\n");
+    send("GET /v1/buckets HTTP/1.1\r\nConnection: close\r\n\r\n");
     connection.ready();
     sweeps.remove(0).run();
     client.socket().setSoTimeout(30_000);
@@ -292,10 +302,11 @@ class ClientConnectionTest {
   void requestOnANewConnectionIsRejectedAfterHalfItsQueueTimeoutIfTheBacklogIsLong()
       throws IOException {
     AdmissionQueue queue =
-        new AdmissionQueue(task -> {}, sweeps::add, () -> nowNanos, Long.MAX_VALUE);
+        new AdmissionQueue(
+            task -> {}, sweeps::add, () -> nowNanos, Long.MAX_VALUE, Integer.MAX_VALUE);
     Stream.generate(queue::enter).limit(AdmissionQueue.LEAST + AdmissionQueue.USUAL).toList();
     connection.queueIn(queue, () -> {}, WAITS_AN_HOUR);
-    send("GET /v1/buckets HTTP/1.1\r\n\r\n");
+    send("GET /v1/buckets HTTP/1.1\r\nConnection: close\r\n\r\n");
     connection.ready();
     nowNanos += Duration.ofMinutes(29).toNanos();
     sweeps.remove(0).run();
@@ -311,7 +322,8 @@ class ClientConnectionTest {
   @Test
   void httpHandlerIsNotifiedWhenAKeepAliveRequestTimesOutInTheAdmissionQueue() throws IOException {
     AdmissionQueue queue =
-        new AdmissionQueue(Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE);
+        new AdmissionQueue(
+            Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE, Integer.MAX_VALUE);
     Stream.generate(queue::enter).limit(AdmissionQueue.LEAST).toList();
     AtomicInteger woken = new AtomicInteger();
     connection.queueIn(queue, () -> {}, NEVER_WAITS);
@@ -331,8 +343,42 @@ class ClientConnectionTest {
   }
 
   @Test
+  void connectionThatIsRefusedWithoutParsingStaysOpenForItsNextRequest() throws IOException {
+    AdmissionQueue queue =
+        new AdmissionQueue(Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE, 1);
+    AdmissionQueue.Permit running = queue.enter();
+    AtomicInteger made = new AtomicInteger();
+    connection.queueIn(queue, made::incrementAndGet, NEVER_WAITS);
+    String head = "PUT /v1/a HTTP/1.1\r\nContent-Length: 4\r\n\r\n";
+    send(head + "body");
+    connection.ready();
+    sweeps.remove(0).run();
+    client.socket().setSoTimeout(30_000);
+    assertThat(client.socket().getInputStream().readNBytes(head.length()))
+        .asString()
+        .isEqualTo(head);
+    assertThat(made).hasValue(0);
+
+    running.leave();
+    send("GET /v1/b HTTP/1.1\r\n\r\n");
+    connection.ready();
+    assertThat(made).hasValue(1);
+    assertThat(connection.take().utf8String()).startsWith("GET /v1/b ");
+  }
+
+  @Test
+  void connectionThatClosesWithoutInputGetsNoProtocolLayer() throws IOException {
+    AtomicInteger made = new AtomicInteger();
+    connection.deferUntilInput(made::incrementAndGet);
+    client.close();
+    Awaitility.await().until(() -> !connection.isWaiting());
+    assertThat(made).hasValue(0);
+  }
+
+  @Test
   void disconnectedClientLeavesTheAdmissionQueue() throws IOException {
-    AdmissionQueue queue = new AdmissionQueue(task -> {}, sweeps::add, this::slowNanos, 0);
+    AdmissionQueue queue =
+        new AdmissionQueue(task -> {}, sweeps::add, this::slowNanos, 0, Integer.MAX_VALUE);
     Stream.generate(queue::enter).limit(AdmissionQueue.LEAST).toList();
     connection.queueIn(queue, () -> {}, WAITS_AN_HOUR);
     send("GET /v1/buckets HTTP/1.1\r\n\r\n");
@@ -348,7 +394,8 @@ class ClientConnectionTest {
   @Test
   void admissionPermitOfAnUnparsableRequestIsReleased() throws IOException {
     AdmissionQueue queue =
-        new AdmissionQueue(task -> {}, sweeps::add, this::slowNanos, Long.MAX_VALUE);
+        new AdmissionQueue(
+            task -> {}, sweeps::add, this::slowNanos, Long.MAX_VALUE, Integer.MAX_VALUE);
     Stream.generate(queue::enter).limit(AdmissionQueue.LEAST - 1).toList();
     connection.queueIn(queue, () -> {}, WAITS_AN_HOUR);
     send("GET /v1/x HTTP/9.9\r\n\r\n");

@@ -6,10 +6,12 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -65,6 +67,32 @@ class ConnectionServerTest {
           assertThat(next().address()).isEqualTo(another.getLocalSocketAddress());
           assertThat(newcomer.getInputStream().read()).isEqualTo(-1);
         }
+      }
+    }
+  }
+
+  @Test
+  void clientThatLeftWhileWaitingToBeAcceptedNeverReachesTheProtocol() throws Exception {
+    try (Socket first = connect();
+        Socket second = connect()) {
+      ClientConnection busy = next();
+      busy.begun();
+      next().begun();
+      assertThat(busy.address()).isEqualTo(first.getLocalSocketAddress());
+      try (Socket gone = connect();
+          Socket staying = connect()) {
+        gone.getOutputStream().write("SET a 1\r\n".getBytes(StandardCharsets.US_ASCII));
+        staying.getOutputStream().write("SET b 1\r\n".getBytes(StandardCharsets.US_ASCII));
+        Awaitility.await().until(server::isAtLimit);
+        Awaitility.await().pollDelay(ClientConnection.AT_ONCE).until(() -> true);
+        gone.shutdownOutput();
+        busy.close();
+
+        ClientConnection accepted = next();
+        assertThat(accepted.address()).isEqualTo(staying.getLocalSocketAddress());
+        assertThat(accepted.take().utf8String()).isEqualTo("SET b 1\r\n");
+        assertThat(gone.getInputStream().read()).isEqualTo(-1);
+        assertThat(second.getInputStream().available()).isZero();
       }
     }
   }

@@ -110,7 +110,7 @@ class ConnectionTest {
     CompletableFuture<Outcome> first = new CompletableFuture<>();
     small.backend.script = request -> first;
     try (RawConnection busy = small.connect().send(GET)) {
-      Awaitility.await().until(() -> small.server.requests() == 1);
+      Awaitility.await().until(() -> small.admission.usedSlots() == 1);
       try (RawConnection waiting = small.connect().send(LIVE)) {
         first.complete(new Outcome.Overloaded("busy"));
         assertThat(busy.read().text()).contains("busy");

@@ -188,6 +188,6 @@ class CorsTest {
             null,
             TestHttpServer.withAllowedOrigins(SHOP));
     String request = TestHttpServer.request(head, "", headers);
-    return handler.refusal(request, Duration.ZERO).utf8String().lines().toList();
+    return handler.refusal(request, Duration.ZERO, true).utf8String().lines().toList();
   }
 }

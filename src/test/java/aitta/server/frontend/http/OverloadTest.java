@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
+import aitta.server.frontend.connection.AdmissionQueue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -51,11 +55,11 @@ class OverloadTest {
       waiting.add(http.connect().send(GET));
     }
     Awaitility.await().until(() -> held.size() == REQUESTS);
-    isOverloaded(http.send("GET /v1/buckets/b/keys/k"));
-    isOverloaded(http.sendWithBody("PUT /v1/buckets/b/keys/k", "x"));
+    String shortWait = " /v1/buckets/b/keys/k?timeout=100ms";
+    isOverloaded(http.send("GET" + shortWait));
+    isOverloaded(http.sendWithBody("PUT" + shortWait, "x"));
     try (RawConnection connection = http.connect()) {
-      connection.send(
-          TestHttpServer.request("PUT /v1/buckets/b/keys/k", "", "Content-Length: 90000"));
+      connection.send(TestHttpServer.request("PUT" + shortWait, "", "Content-Length: 90000"));
       isOverloaded(connection.read()); // The 429 arrives although no body was sent.
     }
     assertThat(http.send("GET /health/live").status()).isEqualTo(200);
@@ -67,7 +71,70 @@ class OverloadTest {
     }
     http.backend.script = null;
     assertThat(http.send("GET /v1/buckets/b/keys/k").status()).isEqualTo(404);
-    assertThat(http.server.requests()).isZero();
+    assertThat(http.admission.usedSlots()).isZero();
+  }
+
+  @Test
+  void queuedRequestRunsOnlyIfItsClientIsStillWaiting() throws Exception {
+    List<AdmissionQueue.Permit> running =
+        Stream.generate(http.admission::enter).limit(REQUESTS).toList();
+    String patientGet = TestHttpServer.request("GET /v1/buckets/b/keys/k?timeout=60s", "");
+    try (RawConnection staying = http.connect().send(patientGet)) {
+      RawConnection leaving = http.connect().send(patientGet);
+      Awaitility.await().until(() -> http.admission.queued() == 2);
+      // An immediate close would not count as giving up.
+      Awaitility.await().pollDelay(Duration.ofMillis(100)).until(() -> true);
+      leaving.close();
+      Awaitility.await().until(() -> http.admission.queued() == 1);
+      running.forEach(AdmissionQueue.Permit::leave);
+      assertThat(staying.read().status()).isEqualTo(404);
+    }
+    assertThat(http.backend.requests).hasSize(1);
+  }
+
+  @Test
+  void uploadThatEndsWhileAllSlotsAreInUseWaitsForOne() throws Exception {
+    try (RawConnection upload = http.connect()) {
+      upload.send(
+          TestHttpServer.request("PUT /v1/buckets/b/keys/k?timeout=60s", "", "Content-Length: 2"));
+      upload.send("a");
+      Awaitility.await().until(() -> http.server.open() == 1 && http.admission.usedSlots() == 0);
+      List<AdmissionQueue.Permit> running =
+          Stream.generate(http.admission::enter).limit(REQUESTS).toList();
+      upload.send("b");
+      Awaitility.await().until(() -> http.admission.queued() == 1);
+      assertThat(http.backend.requests).isEmpty();
+      running.forEach(AdmissionQueue.Permit::leave);
+      assertThat(upload.read().status()).isEqualTo(204);
+    }
+    assertThat(http.admission.usedSlots()).isZero();
+  }
+
+  @Test
+  void batchRunsOnlyAsManyOperationsAtOnceAsThereAreSlots() throws Exception {
+    http.backend.script = this::hold;
+    String body =
+        IntStream.range(0, 3 * REQUESTS)
+            .mapToObj(key -> "{\"op\":\"get\",\"bucket\":\"b\",\"key\":\"" + key + "\"}")
+            .collect(Collectors.joining(",", "{\"operations\":[", "]}"));
+    try (RawConnection batch = http.connect()) {
+      batch.send(
+          TestHttpServer.request(
+                  "POST /v1/batch?timeout=60s",
+                  "",
+                  "Content-Type: application/json",
+                  "Content-Length: " + body.length())
+              + body);
+      Awaitility.await().until(() -> held.size() == REQUESTS);
+      assertThat(http.admission.usedSlots()).isEqualTo(REQUESTS);
+      http.backend.script = null;
+      release();
+      RawConnection.Response response = batch.read();
+      assertThat(response.status()).isEqualTo(200);
+      assertThat(response.text()).doesNotContain("overloaded");
+    }
+    assertThat(http.backend.requests).hasSize(3 * REQUESTS);
+    assertThat(http.admission.usedSlots()).isZero();
   }
 
   @Test
@@ -95,12 +162,13 @@ class OverloadTest {
 
   @Test
   void requestThatDeclaresAContentLengthButSendsNoBodyReservesNoMemory() throws Exception {
-    String path = "PUT /v1/buckets/b/keys/k";
+    String path = "PUT /v1/buckets/b/keys/k?timeout=60s";
     String head = TestHttpServer.request(path, "", "Content-Length: " + TestHttpServer.MAX_VALUE);
     List<RawConnection> announced = new ArrayList<>();
     for (int i = 0; i < 100; i++) { // more than the limit on concurrent requests
       announced.add(http.connect().send(head));
     }
+    Awaitility.await().until(() -> http.admission.queued() + http.admission.usedSlots() == 0);
     byte[] value = new byte[TestHttpServer.MAX_VALUE];
     try (RawConnection other = http.connect()) {
       assertThat(other.send(head).send(value).read().status()).isEqualTo(204);

@@ -25,7 +25,7 @@ class RequestHandlerTest {
   private static final Duration HOUR = Duration.ofHours(1);
 
   private static AdmissionQueue stalledQueue() {
-    return new AdmissionQueue(task -> {}, () -> 0, HOUR.toNanos());
+    return new AdmissionQueue(task -> {}, () -> 0, HOUR.toNanos(), Integer.MAX_VALUE);
   }
 
   private static long freePermits(AdmissionQueue queue) {
@@ -38,7 +38,7 @@ class RequestHandlerTest {
     BodyReader bodies =
         BodyReader.of(
             SystemMaterializer.get(TestHttpServer.SYSTEM).materializer(),
-            new InFlightRequests(9, 1000),
+            new InFlightRequests(1000),
             settings);
     AdmissionQueue queue = stalledQueue();
     RequestHandler handler =

@@ -1,6 +1,7 @@
 package aitta.server.frontend.http;
 
 import aitta.core.version.ContextTokens;
+import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.http.request.RequestKind;
 import aitta.server.frontend.http.request.Telemetry;
 import aitta.server.frontend.http.settings.HttpServerSettings;
@@ -67,12 +68,20 @@ public final class TestHttpServer
   /** The names of the {@link Store} methods that the server has called, in order. */
   final Queue<String> storeCalls = new ConcurrentLinkedQueue<>();
 
+  final AdmissionQueue admission;
   public final HttpServer server;
   private boolean forOneTest;
 
   private TestHttpServer(HttpServerSettings settings, Telemetry telemetry, Protection protection) {
+    admission =
+        new AdmissionQueue(
+            SYSTEM.dispatcher(),
+            System::nanoTime,
+            settings.defaultTimeout().toNanos() / 2,
+            settings.maxRequests());
     server =
-        HttpServer.bind(SYSTEM, settings, watched(backend, storeCalls), telemetry, protection)
+        HttpServer.bind(
+                SYSTEM, settings, watched(backend, storeCalls), admission, telemetry, protection)
             .toCompletableFuture()
             .join();
   }

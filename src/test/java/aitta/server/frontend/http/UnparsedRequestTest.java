@@ -24,7 +24,7 @@ class UnparsedRequestTest {
   void overloadRejectionIsACompleteHttp429ResponseWithHeadersAndBody() {
     String[] answer =
         new UnparsedRequest("PUT /v1/a HTTP/1.1\r\nx-request-id: mine\r\n\r\n")
-            .answer(OVERLOADED, List.of())
+            .answer(OVERLOADED, List.of(), true)
             .utf8String()
             .split("\r\n\r\n");
     assertThat(answer[0].lines())
@@ -52,8 +52,15 @@ class UnparsedRequestTest {
   void overloadResponseToAHeadRequestHasNoBody() {
     assertThat(
             new UnparsedRequest("HEAD /v1/a HTTP/1.1\r\n\r\n")
-                .answer(OVERLOADED, List.of())
+                .answer(OVERLOADED, List.of(), true)
                 .utf8String())
         .endsWith("\r\n\r\n");
+  }
+
+  @Test
+  void operatorsAndClientsThatStateATimeoutCountAsPatient() {
+    assertThat(new UnparsedRequest("GET /v1/cluster HTTP/1.1\r\n\r\n").isPatient()).isTrue();
+    assertThat(new UnparsedRequest("GET /v1/a?timeout=2s HTTP/1.1\r\n\r\n").isPatient()).isTrue();
+    assertThat(new UnparsedRequest("GET /v1/a?r=1 HTTP/1.1\r\n\r\n").isPatient()).isFalse();
   }
 }

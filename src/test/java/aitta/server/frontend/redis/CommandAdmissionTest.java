@@ -10,6 +10,7 @@ import aitta.server.support.security.Protection;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.pekko.stream.javadsl.Flow;
@@ -28,7 +29,7 @@ class CommandAdmissionTest {
 
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final AdmissionQueue queue =
-      new AdmissionQueue(tasks::add, System::nanoTime, HOUR.toNanos());
+      new AdmissionQueue(tasks::add, System::nanoTime, HOUR.toNanos(), Integer.MAX_VALUE);
   private final AdmissionQueue.Permit running = queue.enter();
   private ConnectionServer server;
 
@@ -94,5 +95,22 @@ class CommandAdmissionTest {
               return REDIS.traffic.sessions().isEmpty();
             });
     assertThat(REDIS.traffic.waiting()).isZero();
+  }
+
+  @Test
+  void queuedCommandsOfAClientThatGaveUpNeverReachTheStore() throws IOException {
+    try (RespClient client = connect(HOUR)) {
+      client.pipeline(List.of("GET a", "DBSIZE"));
+      await().until(() -> queue.queued() == 1);
+      // An immediate close would not count as giving up.
+      await().pollDelay(Duration.ofMillis(100)).until(() -> true);
+    }
+    await().until(() -> REDIS.traffic.sessions().isEmpty());
+    assertThat(queue.queued()).isZero();
+    running.leave();
+    for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+      task.run();
+    }
+    assertThat(REDIS.backend.requests).isEmpty();
   }
 }

@@ -2,6 +2,7 @@ package aitta.server.frontend.redis;
 
 import aitta.core.model.NodeId;
 import aitta.server.cluster.settings.RuntimeSetting;
+import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.http.FakeStore;
 import aitta.server.frontend.http.TestHttpServer;
 import aitta.server.frontend.redis.channel.ConnectedChannels;
@@ -60,6 +61,11 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
               new InetSocketAddress("127.0.0.1", 0),
               settings,
               backend,
+              new AdmissionQueue(
+                  TestHttpServer.SYSTEM.dispatcher(),
+                  System::nanoTime,
+                  settings.request().timeout().toNanos() / 2,
+                  settings.http().maxRequestsInFlight()),
               () -> channels.of(0),
               protection,
               nodes,

@@ -2,65 +2,25 @@ package aitta.server.frontend.http.limit;
 
 import aitta.api.ProblemType;
 import aitta.server.frontend.http.response.Refusal;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * Limits the number of concurrent store calls and the memory used by bodies, across all
- * connections. A request that exceeds a limit is refused immediately with 429. This class is
- * thread-safe.
+ * Limits the memory used by bodies, across all connections. A request that exceeds the limit is
+ * refused immediately with 429. This class is thread-safe.
  */
 public final class InFlightRequests {
   private static final RawHeader RETRY_AFTER = RawHeader.create("Retry-After", "1");
 
-  private final int maxRequests;
   private final long maxBodyBytes;
-  private final AtomicInteger requests = new AtomicInteger();
   private final AtomicLong bodyBytes = new AtomicLong();
 
-  public InFlightRequests(int maxRequests, long maxBodyBytes) {
-    this.maxRequests = maxRequests;
+  public InFlightRequests(long maxBodyBytes) {
     this.maxBodyBytes = maxBodyBytes;
-  }
-
-  public int requests() {
-    return requests.get();
-  }
-
-  /** Returns the number of free request slots. */
-  public int free() {
-    return Math.max(0, maxRequests - requests.get());
   }
 
   public long bodyBytes() {
     return bodyBytes.get();
-  }
-
-  /**
-   * Refuses a request early, before its body is read, if all request slots are in use. Does not
-   * take a slot.
-   */
-  public void checkCapacity() throws Refusal {
-    if (requests.get() >= maxRequests) {
-      throw tooManyRequests();
-    }
-  }
-
-  /** Takes a slot for a request; {@link #leave} frees it. */
-  void enter() throws Refusal {
-    if (requests.incrementAndGet() > maxRequests) {
-      requests.decrementAndGet();
-      throw tooManyRequests();
-    }
-  }
-
-  void leave() {
-    requests.decrementAndGet();
-  }
-
-  private Refusal tooManyRequests() {
-    return overloaded("this node is already processing " + maxRequests + " requests, its limit");
   }
 
   public static Refusal overloaded(String detail) {

@@ -12,7 +12,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Calls the store within the limit on concurrent requests, and enforces a deadline on each call.
+ * Calls the store and enforces a deadline on each call.
  *
  * @param grace how long after a request's own timeout the store's response is still awaited
  */
@@ -23,22 +23,14 @@ public record StoreCall(InFlightRequests inFlight, Duration grace) {
    * @param timeout the time within which the store is expected to respond
    * @param operation starts the call; may throw
    * @param toResponse translates the store's response
-   * @return the translated response. The stage fails with a {@link Refusal} if too many calls are
-   *     in flight or the call times out; any other exception indicates a bug
+   * @return the translated response. The stage fails with a {@link Refusal} if the call times out;
+   *     any other exception indicates a bug
    */
   public <T, A> CompletionStage<A> run(
       Duration timeout, Supplier<CompletionStage<T>> operation, Function<T, A> toResponse) {
-    try {
-      inFlight.enter();
-    } catch (Refusal noRoom) {
-      return CompletableFuture.failedStage(noRoom);
-    }
     CompletableFuture<T> outcome = new CompletableFuture<>();
     CompletionStage<A> answered =
-        outcome
-            .exceptionallyCompose(StoreCall::failed)
-            .thenApply(toResponse)
-            .whenComplete((response, failure) -> inFlight.leave());
+        outcome.exceptionallyCompose(StoreCall::failed).thenApply(toResponse);
     try {
       operation
           .get()

@@ -49,7 +49,6 @@ public record BatchHandlers(
               + " on each operation instead");
     }
     JsonBodies.checkType(call);
-    storeCall.inFlight().checkCapacity();
     return bodies.readThen(call, MAX_BYTES, body -> run(call, requests, timeout, isAtomic, body));
   }
 

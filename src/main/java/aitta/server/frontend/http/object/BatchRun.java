@@ -32,7 +32,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 
 /**
  * Runs a non-atomic batch. Operations run concurrently. They are started in the order of their keys
@@ -41,7 +40,7 @@ import java.util.stream.IntStream;
  * object run concurrently, unless the batch also has an operation on that whole object.
  */
 final class BatchRun {
-  /** The minimum number of operations that a batch runs concurrently, even on a busy node. */
+  /** A batch may run this many operations concurrently even if few slots are free. */
   private static final int MIN_CONCURRENCY = 32;
 
   /**
@@ -69,6 +68,7 @@ final class BatchRun {
   private final StoreCall storeCall;
   private final long deadlineNanos;
   private final long maxResponseBytes;
+  private final int maxSlots;
   private final BatchResponse.Result[] results;
   // Holds the memory for the results until the response has been built.
   private final InFlightRequests.MemoryReservation room;
@@ -79,6 +79,7 @@ final class BatchRun {
   private final CompletableFuture<BatchResponse> response = new CompletableFuture<>();
   private long responseBytes;
   private int left;
+  private int slots = 1; // the number of operations that may run concurrently
 
   BatchRun(
       ApiCall call,
@@ -92,6 +93,7 @@ final class BatchRun {
     this.storeCall = storeCall;
     this.deadlineNanos = deadlineNanos;
     this.maxResponseBytes = maxResponseBytes;
+    this.maxSlots = Math.max(MIN_CONCURRENCY, call.permit().freeSlots() / FREE_SLOTS_DIVISOR);
     this.room = storeCall.inFlight().newReservation();
     this.results = new BatchResponse.Result[operations.size()];
     this.left = operations.size();
@@ -130,10 +132,24 @@ final class BatchRun {
     if (results.length == 0) {
       response.complete(new BatchResponse(List.of()));
     }
-    int concurrency = Math.max(MIN_CONCURRENCY, storeCall.inFlight().free() / FREE_SLOTS_DIVISOR);
     ready.sort(Comparator.comparing(Step::token));
-    IntStream.range(0, concurrency).forEach(i -> runReady());
+    runReady();
+    widen();
     return response;
+  }
+
+  /** Runs more operations concurrently, as far as the node has slots for them. */
+  private void widen() {
+    while (tryAddSlot()) {
+      runReady();
+    }
+  }
+
+  private synchronized boolean tryAddSlot() {
+    // A ready operation implies that the response is pending, so the slot is released with it.
+    boolean isAdded = slots < maxSlots && !ready.isEmpty() && call.permit().tryAddSlot();
+    slots += isAdded ? 1 : 0;
+    return isAdded;
   }
 
   /**
@@ -150,6 +166,7 @@ final class BatchRun {
             (done, failure) -> {
               completed(submitted, done, failure);
               runReady();
+              widen();
             });
         return;
       }

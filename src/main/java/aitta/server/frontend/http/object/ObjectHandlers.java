@@ -187,7 +187,6 @@ public record ObjectHandlers(
     RequestOptions options = RequestOptions.of(query, settings.replicas());
     Duration timeout = query.timeout(settings.defaultTimeout());
     ObjectResponses responses = new ObjectResponses(key, bucket, store.tokens(), clock);
-    storeCall.inFlight().checkCapacity();
     return bodies.readThen(
         call,
         settings.maxValueBytes(),

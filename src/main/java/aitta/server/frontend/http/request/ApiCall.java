@@ -2,6 +2,7 @@ package aitta.server.frontend.http.request;
 
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.Caller.RequestTrace;
+import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.connection.ClientConnection;
 import aitta.server.frontend.http.limit.BodySink;
 import aitta.server.frontend.http.response.Problems;
@@ -18,8 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpProtocols;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -60,8 +63,8 @@ public final class ApiCall {
   private RequestId id;
   private RequestKind kind = RequestKind.OTHER;
   private RequestTrace trace = RequestTrace.NONE;
-  // Releases the admission permit. Null while the request holds no permit.
-  private final AtomicReference<Runnable> permitRelease = new AtomicReference<>();
+  private volatile AdmissionQueue.Permit permit; // null unless the request has been admitted
+  private Supplier<AdmissionQueue.Permit> reenter;
   private Duration waited = Duration.ZERO;
   private BodySink bodySink;
   private Principal principal;
@@ -243,25 +246,60 @@ public final class ApiCall {
     return waited.isZero() ? query : query.after(waited);
   }
 
+  /** Enters the request into the admission queue, which it leaves if its client gives up. */
+  public AdmissionQueue.Permit enter(AdmissionQueue queue) {
+    return client.enter(queue, isPatient(target.path(), target.query()));
+  }
+
+  /**
+   * Returns whether a request keeps its full maximum wait during a retry storm, because it states
+   * its timeout or comes from an operator.
+   *
+   * @param query the raw query, or null if there is none
+   */
+  public static boolean isPatient(String path, String query) {
+    return path.startsWith("/v1/cluster") || Query.timeoutIn(query, null) != null;
+  }
+
   /**
    * Records that the request has left the admission queue and may run.
    *
    * @param queueTime the time spent in the queue, which is deducted from the request's timeout
-   * @param release releases the admission permit once the request no longer needs the CPU
+   * @param again enters the request into the queue once more
    */
-  public void admitted(Duration queueTime, Runnable release) {
-    permitRelease.set(release);
+  public void admitted(
+      Duration queueTime, AdmissionQueue.Permit granted, Supplier<AdmissionQueue.Permit> again) {
+    permit = granted;
+    reenter = again;
     waited = queueTime;
   }
 
   /**
-   * Releases the admission permit, if the request holds one. Called when the response is ready or
-   * the request starts waiting for its body.
+   * Takes a slot again after {@link #releasePermit}. The request has already been admitted, so it
+   * waits only if the node is at its configured maximum.
+   *
+   * @return a stage that completes with false if the request must be refused
+   */
+  public CompletionStage<Boolean> regainPermit() {
+    if (permit.tryAddSlot()) {
+      return CompletableFuture.completedFuture(true);
+    }
+    permit = reenter.get();
+    return permit;
+  }
+
+  /** Returns the admission permit. Every request under /v1/ has one when it reaches its route. */
+  public AdmissionQueue.Permit permit() {
+    return permit;
+  }
+
+  /**
+   * Releases the slots that the request occupies, if any. Called when the response is ready or the
+   * request starts waiting for its body.
    */
   public void releasePermit() {
-    Runnable release = permitRelease.getAndSet(null);
-    if (release != null) {
-      release.run();
+    if (permit != null) {
+      permit.leave();
     }
   }
 

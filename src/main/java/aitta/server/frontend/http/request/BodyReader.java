@@ -78,7 +78,19 @@ public record BodyReader(
       return CompletableFuture.completedFuture(strict.getData().toArray());
     }
     call.releasePermit(); // A slow upload must not hold an admission permit.
-    return run(call, BodySink.gathering(announced(entity), limit, pace, room)).result();
+    return run(call, BodySink.gathering(announced(entity), limit, pace, room))
+        .result()
+        .thenCompose(body -> readmit(call, body));
+  }
+
+  private static CompletionStage<byte[]> readmit(ApiCall call, byte[] body) {
+    return call.regainPermit()
+        .thenCompose(
+            mayRun ->
+                mayRun
+                    ? CompletableFuture.completedStage(body)
+                    : CompletableFuture.failedStage(
+                        InFlightRequests.overloaded("this node is overloaded")));
   }
 
   private static long announced(RequestEntity entity) {

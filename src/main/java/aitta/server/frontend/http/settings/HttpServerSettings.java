@@ -12,9 +12,9 @@ import java.util.Set;
  *     that a client may request
  * @param maxValueBytes the maximum value size, 1 B to 16 MiB
  * @param defaultTimeout the timeout of a request that specifies none, 1 ms to 60 s
- * @param maxRequests the maximum number of concurrent store calls. If it is too low, clients get
- *     429 before the node is busy; if it is too high, an overloaded node responds late instead of
- *     refusing quickly.
+ * @param maxRequests the maximum number of requests in progress on all client ports. If it is too
+ *     low, requests wait before the node is busy; if it is too high, an overloaded node responds
+ *     late instead of refusing quickly.
  * @param maxBodyBytes the total memory for bodies, at least {@code maxValueBytes}
  * @param headTimeout the time allowed for receiving the request line and headers, from their first
  *     byte

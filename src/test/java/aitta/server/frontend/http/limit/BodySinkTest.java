@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BodySinkTest {
   private static final BodyPace.Limits PACE = new BodyPace.Limits(Duration.ofSeconds(30), 1);
   private static final ByteString FIVE = ByteString.fromString("hello");
-  private final InFlightRequests inFlight = new InFlightRequests(1, 100);
+  private final InFlightRequests inFlight = new InFlightRequests(100);
 
   private BodySink run(long announced, int limit, Source<ByteString, ?> body) {
     BodySink sink = BodySink.gathering(announced, limit, PACE, inFlight.newReservation());

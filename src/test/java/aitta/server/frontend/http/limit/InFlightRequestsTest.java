@@ -7,19 +7,7 @@ import aitta.server.frontend.http.response.Refusal;
 import org.junit.jupiter.api.Test;
 
 class InFlightRequestsTest {
-  private final InFlightRequests inFlight = new InFlightRequests(2, 100);
-
-  @Test
-  void requestSlotsAreLimitedAndReusableAfterRelease() throws Exception {
-    inFlight.enter();
-    inFlight.checkCapacity();
-    inFlight.enter();
-    assertThatThrownBy(inFlight::checkCapacity).isInstanceOf(Refusal.class);
-    assertThatThrownBy(inFlight::enter).hasMessageContaining("nothing was done");
-    assertThat(inFlight.requests()).isEqualTo(2);
-    inFlight.leave();
-    inFlight.enter();
-  }
+  private final InFlightRequests inFlight = new InFlightRequests(100);
 
   @Test
   void rejectedMemoryReservationLeavesTheReservedTotalUnchanged() throws Exception {

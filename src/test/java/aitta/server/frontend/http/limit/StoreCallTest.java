@@ -13,7 +13,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.junit.jupiter.api.Test;
 
 class StoreCallTest {
-  private final InFlightRequests inFlight = new InFlightRequests(1, 1);
+  private final InFlightRequests inFlight = new InFlightRequests(1);
   private final StoreCall backendCall = new StoreCall(inFlight, Duration.ofMillis(1));
 
   private CompletableFuture<HttpResponse> run(Supplier<CompletionStage<Integer>> operation) {
@@ -28,18 +28,16 @@ class StoreCallTest {
   }
 
   @Test
-  void callCountsTowardsTheConcurrencyLimitUntilItsResponseIsBuilt() {
+  void responseIsBuiltWhenTheStoreResponds() {
     CompletableFuture<Integer> operation = new CompletableFuture<>();
     CompletableFuture<HttpResponse> response = run(() -> operation);
-    assertThat(inFlight.requests()).isEqualTo(1);
-    assertThat(run(() -> operation)).isCompletedExceptionally();
+    assertThat(response).isNotDone();
     operation.complete(200);
     assertThat(response.join().status().intValue()).isEqualTo(200);
-    assertThat(inFlight.requests()).isZero();
   }
 
   @Test
-  void callReleasesItsConcurrencySlotAfterEveryKindOfFailure() {
+  void everyKindOfFailureFailsTheStage() {
     assertThat(run(() -> CompletableFuture.failedFuture(new RuntimeException())))
         .isCompletedExceptionally();
     assertThat(
@@ -50,7 +48,6 @@ class StoreCallTest {
         .isCompletedExceptionally();
     assertThat(run(() -> null)).isCompletedExceptionally();
     assertThat(run(() -> CompletableFuture.completedFuture(-1))).isCompletedExceptionally();
-    assertThat(inFlight.requests()).isZero();
   }
 
   @Test
@@ -64,6 +61,5 @@ class StoreCallTest {
             Refusal.class,
             refusal ->
                 assertThat(refusal.problem().type()).isEqualTo(ProblemType.QUORUM_NOT_MET.uri()));
-    assertThat(inFlight.requests()).isZero();
   }
 }

@@ -1,0 +1,102 @@
+package aitta.server.frontend.connection;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Detects a retry storm: an overload in which clients give up on queued requests and reconnect.
+ * Such clients rarely send their timeout, so this class estimates it from how long they waited. All
+ * times are nanoseconds of one monotonic clock. This class is not thread-safe.
+ */
+final class RetryStorm {
+  /** A storm requires more than one abandoned request per this many admitted ones. */
+  static final int ADMITTED_PER_ABANDONED = 16;
+
+  /** A storm begins when this many requests beyond that ratio have been abandoned. */
+  static final int EVIDENCE = 16;
+
+  /**
+   * How long a storm lasts without new evidence. Early refusals keep clients from leaving, so only
+   * the end of a storm shows whether they would still leave.
+   */
+  static final long HOLD_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  /** A storm is forgotten once no request has been queued for this long. */
+  static final long CALM_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private static final int MAX_PRESSURE = EVIDENCE * ADMITTED_PER_ABANDONED;
+
+  /** A new observation changes the estimated timeout by one part in this many. */
+  private static final int SMOOTHING = 8;
+
+  /** The ceiling falls by one per slow request, so it settles where a fifth of them are slow. */
+  private static final double CEILING_GROWTH = 0.25;
+
+  private int pressure;
+  private boolean hasBegun;
+  private long evidenceNanos;
+  private long queuedNanos;
+  private long clientTimeoutNanos;
+  private double ceiling = Integer.MAX_VALUE;
+
+  /** Returns whether there has been a storm since the queue was last calm. */
+  boolean hasBegun() {
+    return hasBegun;
+  }
+
+  boolean isActive(long nowNanos) {
+    return hasBegun && nowNanos - evidenceNanos < HOLD_NANOS && nowNanos - queuedNanos < CALM_NANOS;
+  }
+
+  /** Returns how long the clients that give up wait. It is valid only during a storm. */
+  long clientTimeoutNanos() {
+    return clientTimeoutNanos;
+  }
+
+  /**
+   * Returns how many requests may run at once so that they finish before their clients give up. The
+   * dispatcher delay does not show this if the bottleneck is another node, such as a Raft leader.
+   */
+  int ceiling() {
+    return (int) ceiling;
+  }
+
+  /** Records that the queue is not empty. */
+  void onQueued(long nowNanos) {
+    if (nowNanos - queuedNanos >= CALM_NANOS) {
+      pressure = 0;
+      hasBegun = false;
+      ceiling = Integer.MAX_VALUE;
+    }
+    queuedNanos = nowNanos;
+  }
+
+  void onAdmitted() {
+    pressure = Math.max(0, pressure - 1);
+  }
+
+  /** Records that a client has given up after {@code ageNanos}, mostly spent in the queue. */
+  void onAbandoned(long ageNanos, long nowNanos) {
+    long observed = Math.max(ageNanos, ClientConnection.AT_ONCE.toNanos());
+    boolean isFirst = pressure == 0 && !hasBegun;
+    clientTimeoutNanos += (observed - clientTimeoutNanos) / (isFirst ? 1 : SMOOTHING);
+    pressure = Math.min(MAX_PRESSURE, pressure + ADMITTED_PER_ABANDONED);
+    if (pressure == MAX_PRESSURE) {
+      hasBegun = true;
+      evidenceNanos = nowNanos;
+    }
+  }
+
+  /**
+   * Records that a request has finished.
+   *
+   * @param runNanos the time since its admission
+   * @param running the number of requests that are still running
+   */
+  void onFinished(long runNanos, int running, long nowNanos) {
+    if (isActive(nowNanos) && runNanos > clientTimeoutNanos / 3) {
+      ceiling = Math.max(AdmissionQueue.USUAL, Math.min(ceiling - 1, running));
+    } else {
+      ceiling += CEILING_GROWTH;
+    }
+  }
+}
