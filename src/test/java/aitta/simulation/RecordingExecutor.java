@@ -39,10 +39,9 @@ final class RecordingExecutor implements RequestExecutor {
     this.commands =
         new RedisCommandExecutor(
             new SplittableRandom(seed),
-            (text, keys, arguments, host, check) -> {
+            (text, keys, arguments, host, meter) -> {
               throw new IllegalStateException("no client has a script");
-            },
-            MAX_RUN_TIME);
+            });
   }
 
   /**

@@ -1,7 +1,10 @@
 package aitta.simulation;
 
+import aitta.core.strong.row.Meter;
 import aitta.server.node.Instrumentation;
+import aitta.server.strong.execution.ExecutionResources;
 import aitta.server.support.concurrent.Spawner;
+import aitta.server.support.memory.Account;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -22,6 +25,27 @@ class Unsupervised implements Instrumentation {
   @Override
   public <T> Behavior<T> supervised(Behavior<T> behavior, UnaryOperator<Behavior<T>> supervision) {
     return behavior;
+  }
+
+  /**
+   * Real allocation and real time would make a run depend on the JVM, so the gauge stands still.
+   */
+  @Override
+  public ExecutionResources execution(ExecutionResources usual) {
+    Meter.Gauge gauge =
+        new Meter.Gauge() {
+          @Override
+          public long allocatedBytes() {
+            return 0;
+          }
+
+          @Override
+          public long nanos() {
+            return 0;
+          }
+        };
+    return new ExecutionResources(
+        usual.memory(), new Account("workers", 1), Runnable::run, gauge, usual.timeLimit());
   }
 
   @Override

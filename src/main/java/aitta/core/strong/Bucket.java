@@ -71,7 +71,7 @@ public final class Bucket {
   public boolean delete(byte[] prefix, int max) {
     int left = max;
     byte[] from = Layout.joined(Layout.objects(name), prefix);
-    for (Rows.Row row : Scan.of(store.rows(), from)) {
+    for (Rows.Row row : store.meter().discardingEach(Scan.of(store.rows(), from))) {
       if (left-- == 0 || max < Integer.MAX_VALUE && store.rows().isHalfFull()) {
         return true;
       }

@@ -65,9 +65,11 @@ public final class ConsumerGroup {
    * id.
    */
   public void advanceTo(StreamId id) {
+    long mark = store.meter().mark();
     long read = state().entriesRead();
     boolean isExact = read != Group.UNKNOWN && !mayHaveGapsFrom(id);
     moveTo(id, isExact ? read + 1 : entriesUpTo(id));
+    store.meter().discardSince(mark);
   }
 
   /**
@@ -145,7 +147,8 @@ public final class ConsumerGroup {
 
   /** Deletes a consumer. Its pending entries are dropped as if they were acknowledged. */
   public void delete(Consumer consumer) {
-    for (Pending entry : pendingOf(consumer, StreamId.ZERO, StreamId.MAX)) {
+    for (Pending entry :
+        store.meter().discardingEach(pendingOf(consumer, StreamId.ZERO, StreamId.MAX))) {
       acknowledge(entry.id());
     }
     rows.delete(consumer);
@@ -154,11 +157,11 @@ public final class ConsumerGroup {
 
   /** Deletes the group with all its rows, and wakes the clients that are blocked on it. */
   public void destroy() {
-    for (Pending entry : pending(StreamId.ZERO, StreamId.MAX)) {
+    for (Pending entry : store.meter().discardingEach(pending(StreamId.ZERO, StreamId.MAX))) {
       unindex(entry);
       rows.delete(entry);
     }
-    consumers().forEach(rows::delete);
+    store.meter().discardingEach(consumers()).forEach(rows::delete);
     rows.delete(state());
     store.wake(stream.object().key());
   }
@@ -198,8 +201,15 @@ public final class ConsumerGroup {
    * @param deliveredMillis the delivery time in epoch milliseconds
    */
   public void assign(StreamId id, byte[] consumer, long deliveredMillis, long deliveries) {
+    long mark = store.meter().mark();
+    assign(new Pending(name, id, consumer, deliveredMillis, deliveries));
+    store.meter().discardSince(mark);
+  }
+
+  private void assign(Pending after) {
+    StreamId id = after.id();
+    byte[] consumer = after.consumer();
     Pending before = pending(id);
-    Pending after = new Pending(name, id, consumer, deliveredMillis, deliveries);
     rows.put(after);
     if (before == null) {
       Group group = state();
@@ -216,6 +226,10 @@ public final class ConsumerGroup {
 
   /** Removes an entry from the pending list. Returns false if the entry was not pending. */
   public boolean acknowledge(StreamId id) {
+    return store.meter().discarding(() -> removePending(id));
+  }
+
+  private boolean removePending(StreamId id) {
     Pending entry = pending(id);
     if (entry == null) {
       return false;

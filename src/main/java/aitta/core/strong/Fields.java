@@ -92,7 +92,7 @@ public class Fields {
   }
 
   public boolean has(byte[] name) {
-    return find(name) != null;
+    return store.meter().discarding(() -> find(name) != null);
   }
 
   /** Adds a member without a value, unless it already exists. Returns whether the member is new. */
@@ -107,22 +107,26 @@ public class Fields {
 
   /** Sets a field with its media type and encoding, both as in {@link StoredValue}. */
   public boolean put(byte[] name, byte[] bytes, String contentType, String contentEncoding) {
+    long mark = store.meter().mark();
     StoredValue after = store.changed(bytes, contentType, contentEncoding);
     StoredObject object = object();
     StoredObject owner =
         object != null ? object : new StoredObject(key, kind, after, 0, after.change(), 0, 0);
     StoredValue before = object == null ? null : find(object, name);
     change(object, owner, name, before, after);
+    store.meter().discardSince(mark);
     return before == null;
   }
 
   /** Removes a field. Returns false if the field did not exist. */
   public boolean remove(byte[] name) {
+    long mark = store.meter().mark();
     StoredObject object = object();
     StoredValue before = object == null ? null : find(object, name);
     if (before != null) {
       change(object, object, name, before, null);
     }
+    store.meter().discardSince(mark);
     return before != null;
   }
 
@@ -180,14 +184,12 @@ public class Fields {
   /** Returns a field chosen approximately uniformly at random, or null if there are no fields. */
   public Field randomField(RandomGenerator random) {
     StoredObject object = object();
-    return object == null
-        ? null
-        : Field.of(
-            RandomRow.from(
-                store.rows(),
-                Layout.numbered(Layout.FIELDS, object.generation()),
-                object.count(),
-                random));
+    if (object == null) {
+      return null;
+    }
+    byte[] all = Layout.numbered(Layout.FIELDS, object.generation());
+    return Field.of(
+        store.meter().discarding(() -> RandomRow.from(store.rows(), all, object.count(), random)));
   }
 
   /**

@@ -4,6 +4,7 @@ import aitta.core.model.Key;
 import aitta.core.strong.row.EntryFullException;
 import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.LogTime;
+import aitta.core.strong.row.Meter;
 import aitta.core.strong.row.Notice;
 import aitta.core.strong.row.Rows;
 import aitta.core.strong.row.Scan;
@@ -35,6 +36,9 @@ public final class ObjectStore {
   private static final byte[] NOTHING = new byte[0];
   private static final List<byte[]> NO_ROWS = List.of();
 
+  /** The memory of a key or a notification beyond its names and its message, in bytes. */
+  private static final int OVERHEAD_BYTES = 96;
+
   private final Transaction rows;
   private final List<Key> ended = new ArrayList<>();
   private List<Notice> notices = new ArrayList<>();
@@ -50,6 +54,10 @@ public final class ObjectStore {
 
   public Transaction rows() {
     return rows;
+  }
+
+  public Meter meter() {
+    return rows.meter();
   }
 
   /**
@@ -99,8 +107,11 @@ public final class ObjectStore {
     if (!key.isStorable()) {
       return 0;
     }
+    long mark = meter().mark();
     StoredObject found = find(key);
-    return found == null ? ChangeIndex.deletion(rows, key) : found.change();
+    long change = found == null ? ChangeIndex.deletion(rows, key) : found.change();
+    meter().discardSince(mark);
+    return change;
   }
 
   /** Returns the stored replies to blocking commands. */
@@ -154,12 +165,17 @@ public final class ObjectStore {
    * call is rolled back.
    */
   public void addNotice(Notice notice) {
-    notices.add(notice);
+    addNotice(notices.size(), notice);
   }
 
   /** Inserts a notification at a queue index that {@link #noticeCount} returned earlier. */
   public void addNotice(int position, Notice notice) {
     notices.add(position, notice);
+    meter()
+        .store(
+            notice instanceof Notice.Published published
+                ? (long) OVERHEAD_BYTES + published.channel().length + published.message().length
+                : (long) OVERHEAD_BYTES + ((Notice.Changed) notice).key().name().length);
   }
 
   /** Returns the queue index that the next notification will have. */
@@ -189,6 +205,11 @@ public final class ObjectStore {
     return row == null ? null : live(key, row);
   }
 
+  /** Returns whether there is an object with this key. */
+  public boolean has(Key key) {
+    return meter().discarding(() -> find(key) != null);
+  }
+
   /** Decodes an object's row. If the object has expired, deletes it and returns null. */
   public StoredObject live(Key key, byte[] row) {
     StoredObject found = row == lastRow ? last : StoredObject.decode(key, row);
@@ -196,7 +217,7 @@ public final class ObjectStore {
       return found;
     }
     ended.add(key);
-    notices.add(Notice.Changed.expired(key));
+    addNotice(Notice.Changed.expired(key));
     replace(found, null);
     return null;
   }
@@ -236,10 +257,12 @@ public final class ObjectStore {
 
   /** Sets a value with its media type and encoding, both as in {@link StoredValue}. */
   public void setValue(Key key, byte[] bytes, String type, String encoding, long expiresAtMillis) {
+    long mark = meter().mark();
     StoredValue value = changed(bytes, type, encoding);
     replace(
         find(key),
         new StoredObject(key, ObjectType.VALUE, value, expiresAtMillis, 0, 0, bytes.length));
+    meter().discardSince(mark);
   }
 
   /**
@@ -260,10 +283,12 @@ public final class ObjectStore {
 
   /** Deletes an object of any type. Only a few rows change, however large the object is. */
   public boolean delete(Key key) {
+    long mark = meter().mark();
     StoredObject found = find(key);
     if (found != null) {
       replace(found, null);
     }
+    meter().discardSince(mark);
     return found != null;
   }
 
@@ -310,7 +335,8 @@ public final class ObjectStore {
     }
     long generation = found.kind() == ObjectType.VALUE ? 0 : rows.nextChange();
     for (byte[] prefix : generation == 0 ? NO_ROWS : Layout.OF_GENERATIONS) {
-      for (Rows.Row row : Scan.of(rows, Layout.numbered(prefix, found.generation()))) {
+      for (Rows.Row row :
+          meter().discardingEach(Scan.of(rows, Layout.numbered(prefix, found.generation())))) {
         rows.put(Layout.numbered(prefix, generation, Layout.restOf(row.name())), row.value());
       }
     }
@@ -324,7 +350,7 @@ public final class ObjectStore {
    * @throws WrongTypeException if the object is not of the given type
    */
   public Fields fields(Key key, ObjectType kind) {
-    find(key, kind);
+    requireType(key, kind);
     return kind == ObjectType.SORTED_SET
         ? new StoredSortedSet(this, key)
         : new Fields(this, key, kind);
@@ -345,7 +371,7 @@ public final class ObjectStore {
    * @throws WrongTypeException if the key holds another type
    */
   public StoredList list(Key key) {
-    find(key, ObjectType.LIST);
+    requireType(key, ObjectType.LIST);
     return new StoredList(this, key);
   }
 
@@ -355,8 +381,14 @@ public final class ObjectStore {
    * @throws WrongTypeException if the key holds another type
    */
   public StreamEntries stream(Key key) {
-    find(key, ObjectType.STREAM);
+    requireType(key, ObjectType.STREAM);
     return new StreamEntries(this, key);
+  }
+
+  private void requireType(Key key, ObjectType kind) {
+    long mark = meter().mark();
+    find(key, kind);
+    meter().discardSince(mark);
   }
 
   public Bucket bucket(String name) {
@@ -473,7 +505,9 @@ public final class ObjectStore {
       rows.put(name, next.keys() == 0 ? null : next.encode());
     }
     if (after != null) {
-      changed.add(after.key());
+      if (changed.add(after.key())) {
+        meter().store(OVERHEAD_BYTES); // Its name is no longer than those of its rows.
+      }
     } else if (before.kind() == ObjectType.STREAM) {
       changed.add(key);
       deletedStreams.add(key);

@@ -64,15 +64,19 @@ public final class StoredList {
   }
 
   public void addFirst(byte[] element) {
+    long mark = store.meter().mark();
     StoredObject object = object();
     long first = object == null ? START : first(object) - 1;
     add(object, first, first, element);
+    store.meter().discardSince(mark);
   }
 
   public void addLast(byte[] element) {
+    long mark = store.meter().mark();
     StoredObject object = object();
     long first = object == null ? START : first(object);
     add(object, first, first + count(), element);
+    store.meter().discardSince(mark);
   }
 
   private void add(StoredObject object, long first, long position, byte[] element) {
@@ -175,8 +179,10 @@ public final class StoredList {
   }
 
   private void move(long from, long to) {
+    long mark = store.meter().mark();
     StoredObject object = object();
     store.rows().put(row(object, to), store.rows().get(row(object, from)));
+    store.meter().discardSince(mark);
   }
 
   /** Removes and returns the first element, or returns null if the list is empty. */
@@ -209,7 +215,7 @@ public final class StoredList {
     StoredObject object = object();
     long bytes = 0;
     for (long index : indexes) {
-      bytes += get(index).length;
+      bytes += store.meter().discarding(() -> get(index).length);
     }
     long count = object.count();
     // Fewer elements move if the tail is shifted.
@@ -241,18 +247,22 @@ public final class StoredList {
       store.delete(key);
       return;
     }
+    long mark = store.meter().mark();
     if (to - from >= object.count() / 2) {
       for (long left = object.count() - to; left > 0; left--) {
         removeLast();
+        store.meter().discardSince(mark);
       }
       for (long left = from; left > 0; left--) {
         removeFirst();
+        store.meter().discardSince(mark);
       }
       return;
     }
     store.delete(key); // A later log entry cleans up the old rows.
     for (long index = from; index < to; index++) {
       addLast(get(object, index));
+      store.meter().discardSince(mark);
     }
     store.expireAt(key, object.expiresAtMillis());
   }

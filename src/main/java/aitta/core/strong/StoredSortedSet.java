@@ -25,8 +25,11 @@ public final class StoredSortedSet extends Fields {
 
   /** Returns the score of a member, or null if the member does not exist. */
   public Double score(byte[] name) {
+    long mark = store.meter().mark();
     StoredValue member = find(name);
-    return member == null ? null : scoreOf(member);
+    Double score = member == null ? null : scoreOf(member);
+    store.meter().discardSince(mark);
+    return score;
   }
 
   /**
@@ -34,7 +37,7 @@ public final class StoredSortedSet extends Fields {
    * but not NaN.
    */
   public boolean put(byte[] name, double score) {
-    return put(name, text(score), DecimalText.TYPE, "");
+    return store.meter().discarding(() -> put(name, text(score), DecimalText.TYPE, ""));
   }
 
   @Override

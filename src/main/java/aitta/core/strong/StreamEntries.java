@@ -201,6 +201,10 @@ public final class StreamEntries {
 
   /** Deletes an entry. Returns false if no entry has this id. */
   public boolean remove(StreamId id) {
+    return store.meter().discarding(() -> removeEntry(id));
+  }
+
+  private boolean removeEntry(StreamId id) {
     StoredObject object = object();
     byte[] row = object == null ? null : store.rows().get(row(object, id));
     if (row == null) {
@@ -243,7 +247,8 @@ public final class StreamEntries {
     long removed = 0;
     long bytes = 0;
     StreamId first = StreamId.ZERO; // The id of the first entry that is kept.
-    for (Entry entry : scan(object, head.first(), StreamId.MAX, false)) {
+    for (Entry entry :
+        store.meter().discardingEach(scan(object, head.first(), StreamId.MAX, false))) {
       if (removed == left || before != null && entry.id().compareTo(before) >= 0) {
         first = entry.id();
         break;

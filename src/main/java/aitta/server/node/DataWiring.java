@@ -8,7 +8,6 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.ring.Owners;
 import aitta.core.ring.Ring;
-import aitta.core.strong.request.RequestExecutor;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.control.ControlPlane;
 import aitta.server.cluster.handoff.StrongHandoff;
@@ -356,9 +355,7 @@ final class DataWiring {
       ActorContext<?> guardian, NodeContext node, NodeStorage storage) {
     RedisCommandExecutor commands =
         new RedisCommandExecutor(
-            shared.random(),
-            new LuaScripts(settings.memory().scriptBytes()),
-            RequestExecutor.MAX_RUN_TIME);
+            shared.random(), new LuaScripts(settings.memory().scriptCacheBytes()));
     return new EngineWiring(
         new EngineSetup(
             guardian,

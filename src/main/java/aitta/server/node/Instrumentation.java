@@ -8,6 +8,7 @@ import aitta.server.eventual.ReplicaRouter;
 import aitta.server.eventual.antientropy.LocalReplicas;
 import aitta.server.eventual.coordinator.VersionAssigner;
 import aitta.server.eventual.hint.RingTargets;
+import aitta.server.strong.execution.ExecutionResources;
 import aitta.server.support.concurrent.Spawner;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
@@ -56,6 +57,11 @@ public interface Instrumentation {
 
   /** Returns the spawner for the actors that run clients' requests. */
   default Spawner requestActors(Spawner usual) {
+    return usual;
+  }
+
+  /** Returns the threads and the gauge with which leaders execute requests. */
+  default ExecutionResources execution(ExecutionResources usual) {
     return usual;
   }
 

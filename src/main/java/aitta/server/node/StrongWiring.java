@@ -9,6 +9,7 @@ import aitta.server.cluster.changes.LogStarts;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.node.Instrumentation.RandomUse;
+import aitta.server.strong.execution.ExecutionResources;
 import aitta.server.strong.replica.RaftRouter;
 import aitta.server.strong.replica.RaftSetup;
 import aitta.server.strong.replica.RaftStates;
@@ -36,6 +37,8 @@ final class StrongWiring {
                 setup.random(RandomUse.RAFT),
                 range -> instrumentation.voters(RaftSetup.membersOf(shared.owners(), range)),
                 setup.executor(),
+                instrumentation.execution(
+                    ExecutionResources.of(setup.limits().accounts().execution())),
                 lost,
                 new RaftStates(),
                 setup.limits().raft(),

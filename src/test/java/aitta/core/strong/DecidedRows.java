@@ -3,6 +3,7 @@ package aitta.core.strong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.strong.row.EntryEffects;
+import aitta.core.strong.row.Meter;
 import aitta.core.strong.row.Rows;
 import aitta.core.strong.row.Transaction;
 import aitta.core.version.Dot;
@@ -43,7 +44,11 @@ public final class DecidedRows implements Rows {
 
   /** Runs {@code work} in a new log entry and applies the entry. */
   public <T> T decide(Function<ObjectStore, T> work) {
-    Transaction transaction = new Transaction(this, ++entry, millis, writer);
+    return decide(Meter.unlimited(), work);
+  }
+
+  public <T> T decide(Meter meter, Function<ObjectStore, T> work) {
+    Transaction transaction = new Transaction(this, ++entry, millis, writer, meter);
     T result = work.apply(new ObjectStore(transaction));
     apply(transaction.effects());
     return result;

@@ -3,16 +3,17 @@ package aitta.core.strong.request;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.strong.ObjectStore;
+import aitta.core.strong.row.Meter;
 import aitta.core.strong.row.Notice;
+import aitta.core.strong.row.RefusedError;
+import aitta.core.strong.row.RerunError;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes requests on strong buckets, at the leader of their range. The changes of several
- * requests are committed together as one Raft log entry.
+ * requests are committed together as one Raft log entry. Implementations must be thread-safe.
  */
 @FunctionalInterface
 public interface RequestExecutor {
@@ -25,14 +26,16 @@ public interface RequestExecutor {
    *
    * @param n the number of owners of the range
    * @return the response, which is sent once all changes that it depends on are committed
-   * @throws SlowRequestException if the request must be run with {@link #runOnWorker} instead
+   * @throws RerunError if the transaction's meter has stopped the request, which may run again
+   * @throws RefusedError if the meter has stopped the request for good, unless the executor has a
+   *     response for that case
    */
   Outcome run(Request request, ObjectStore objects, int n);
 
   /**
    * Splits a pipeline of Redis commands into one request per command. The leader runs as many of
    * them as fit into one Raft log entry, in order, and responds with their concatenated replies.
-   * {@link #run} and {@link #runOnWorker} run only the first command of a pipeline.
+   * {@link #run} runs only the first command of a pipeline.
    *
    * @return at least one request; just {@code request} if it is not a pipeline
    */
@@ -41,35 +44,13 @@ public interface RequestExecutor {
   }
 
   /**
-   * Executes a long-running request on a worker thread, as soon as one is free.
+   * Responds to a request that concerns a long-running request and must not wait for it, such as
+   * {@code SCRIPT KILL}. Returns null for any other request.
    *
-   * @param objects used exclusively by the worker thread until the request finishes
-   * @param around wraps the execution on the worker thread. It may roll the request back and return
-   *     another outcome
-   * @param done always called exactly once on the worker thread. The outcome is null after {@link
-   *     WorkerExecution#stop}
+   * @param meter the meter of {@code running}, which another thread is executing
    */
-  default WorkerExecution runOnWorker(
-      Request request,
-      ObjectStore objects,
-      Function<Supplier<Outcome>, Outcome> around,
-      Consumer<Outcome> done) {
-    throw new UnsupportedOperationException("this executor does not support long-running requests");
-  }
-
-  /** A handle to a request that runs on a worker thread. Implementations are thread-safe. */
-  interface WorkerExecution {
-    /** Returns whether a worker thread has started to execute the request. */
-    boolean hasBegun();
-
-    /** Aborts the request. None of its changes will be committed. */
-    void stop();
-
-    /**
-     * Responds to a request that concerns the running request and need not wait for it, such as
-     * {@code SCRIPT KILL}. Returns null for any other request.
-     */
-    Outcome respondTo(Request other);
+  default @Nullable Outcome respondDuring(Request running, Meter meter, Request other) {
+    return null;
   }
 
   /**

@@ -21,7 +21,11 @@ public final class Transaction implements Rows {
   // identity.
   private static final byte[] UNCHANGED = new byte[0];
 
+  /** The memory of a changed row beyond its name and value: array headers and map entries. */
+  private static final int ROW_OVERHEAD_BYTES = 112;
+
   private final Overlay rows;
+  private final Meter meter;
   private final long millis;
   private final long writer;
   // One map per open savepoint, innermost first. Each map holds the values to restore on rollback.
@@ -45,6 +49,11 @@ public final class Transaction implements Rows {
     this(committed, entry, millis, Dot.DECIDED);
   }
 
+  /** Creates a transaction without limits on memory and time, for work that bounds itself. */
+  public Transaction(Rows committed, long entry, long millis, long writer) {
+    this(committed, entry, millis, writer, Meter.unlimited());
+  }
+
   /**
    * Starts the transaction for one Raft log entry.
    *
@@ -55,14 +64,20 @@ public final class Transaction implements Rows {
    *     earlier entry
    * @param writer the writer id for new versions, unique to this range and leader term. It keeps
    *     dots unique when entry numbers are reused, as in a restored cluster
+   * @param meter polled at every row access
    */
-  public Transaction(Rows committed, long entry, long millis, long writer) {
+  public Transaction(Rows committed, long entry, long millis, long writer, Meter meter) {
+    this.meter = meter;
     this.rows = new Overlay(committed);
     this.writer = writer;
     this.millis = millis;
     this.beforeFirst = entry << CHANGES_BITS;
     this.lastChange = beforeFirst;
     this.maxChange = lastChange + (1 << CHANGES_BITS) - 1;
+  }
+
+  public Meter meter() {
+    return meter;
   }
 
   /** Returns the log entry's timestamp in log time. Requests must not use any other clock. */
@@ -111,9 +126,14 @@ public final class Transaction implements Rows {
     return new Dot(writer, lastChange);
   }
 
+  // The meter forgives what a read allocates, because callers decode the row into a copy.
   @Override
   public byte[] get(byte[] row) {
-    return rows.get(row);
+    long mark = meter.mark();
+    byte[] value = rows.get(row);
+    meter.discardSince(mark);
+    meter.poll(row.length + (value == null ? 0L : value.length));
+    return value;
   }
 
   /**
@@ -125,13 +145,16 @@ public final class Transaction implements Rows {
   public void put(byte[] row, byte[] value) {
     byte[] after = value == null ? Overlay.DELETED : value;
     byte[] before = rows.put(row, after);
-    bytes += after.length - (before == null ? -row.length : before.length);
+    long more = after.length - (before == null ? -row.length : before.length);
+    bytes += more;
+    meter.store(before == null ? more + ROW_OVERHEAD_BYTES : more);
     if (!savepoints.isEmpty()) {
       savepoints.peek().putIfAbsent(row, before == null ? UNCHANGED : before);
     }
     if (bytes > MAX_BYTES && isLimited) {
       throw new EntryFullException();
     }
+    meter.poll((long) row.length + after.length);
   }
 
   /**
@@ -162,12 +185,20 @@ public final class Transaction implements Rows {
 
   @Override
   public Row first(byte[] from, byte[] to) {
-    return rows.first(from, to);
+    long mark = meter.mark();
+    return metered(mark, rows.first(from, to));
   }
 
   @Override
   public Row last(byte[] from, byte[] to) {
-    return rows.last(from, to);
+    long mark = meter.mark();
+    return metered(mark, rows.last(from, to));
+  }
+
+  private Row metered(long mark, Row row) {
+    meter.discardSince(mark);
+    meter.poll(row == null ? 0 : (long) row.name().length + row.value().length);
+    return row;
   }
 
   /**
@@ -191,6 +222,7 @@ public final class Transaction implements Rows {
 
   /** Rolls back to the innermost savepoint and releases it. */
   public void undo() {
+    long bytesBefore = bytes;
     savepoints
         .pop()
         .forEach(
@@ -199,11 +231,13 @@ public final class Transaction implements Rows {
               if (before == UNCHANGED) {
                 rows.restore(row, null);
                 bytes -= row.length;
+                meter.store(-ROW_OVERHEAD_BYTES);
               } else {
                 rows.restore(row, before);
                 bytes += before.length;
               }
             });
+    meter.store(bytes - bytesBefore);
   }
 
   /** Returns whether no row has changed, in which case the responses need no log entry. */

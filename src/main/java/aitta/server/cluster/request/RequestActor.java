@@ -81,9 +81,9 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
 
   /**
    * The time beyond a request's timeout after which its sender assumes that the actor has failed
-   * and lost the request. It is long because a leader extends the deadline of a slow script.
+   * and lost the request. It is long because a Redis command waits while its leader makes progress.
    */
-  public static final Duration LOST_AFTER = Duration.ofMinutes(1);
+  public static final Duration LOST_AFTER = Duration.ofMinutes(3);
 
   private static final Outcome BUCKET_IS_MOVING =
       new Outcome.NotReady("the bucket's consistency is being changed; nothing was done");

@@ -5,8 +5,10 @@ import aitta.core.quorum.Request;
 import aitta.core.strong.Bucket;
 import aitta.core.strong.BucketSize;
 import aitta.core.strong.ObjectStore;
-import aitta.core.strong.request.SlowRequestException;
 import aitta.core.strong.row.EntryFullException;
+import aitta.core.strong.row.Meter;
+import aitta.core.strong.row.RefusedError;
+import aitta.core.strong.row.RerunError;
 import aitta.core.strong.row.Transaction;
 import aitta.server.persistence.RequestGuard;
 import aitta.server.persistence.state.table.CorruptionException;
@@ -17,9 +19,9 @@ import java.util.function.Supplier;
 
 /**
  * Executes a request atomically on the leader. The request is rolled back and refused if its
- * changes do not fit into one Raft entry, if it adds data while the disk is full, if it encounters
- * corrupt rows, or if it throws. All requests pass through this class, including blocking and
- * long-running ones. This class is thread-safe.
+ * changes do not fit into one Raft entry, if it exceeds the limits of its {@link Meter}, if it adds
+ * data while the disk is full, if it encounters corrupt rows, or if it throws. All requests pass
+ * through this class, including blocking and long-running ones. This class is thread-safe.
  *
  * @param n returns the current number of owners of the range
  * @param damage notified of corrupt rows
@@ -37,9 +39,12 @@ record AllOrNothing(
    *
    * @throws EntryFullException if the changes do not fit into the current entry but may fit into an
    *     empty one
+   * @throws RerunError if the request needs another attempt with more time or memory
    */
   Outcome run(Request request, ObjectStore objects, Supplier<Outcome> work) {
     boolean isAlone = objects.isUnchanged();
+    Meter meter = objects.meter();
+    meter.begin(request.timeout());
     try {
       return objects.atomically(
           isDiskFull.getAsBoolean() ? () -> unlessItGrows(request, objects, work) : work);
@@ -53,10 +58,18 @@ record AllOrNothing(
     } catch (CorruptionException e) {
       damage.accept(e);
       return refusal("the data on the leader of this key's range is damaged");
-    } catch (SlowRequestException | AtMostOnce.DoesNotFitException e) {
+    } catch (RefusedError e) {
+      return new Outcome.Overloaded(e.getMessage() + "; split it into smaller requests");
+    } catch (RerunError | AtMostOnce.DoesNotFitException e) {
       throw e;
     } catch (RuntimeException | Error e) {
+      if (meter.isCancelled()) {
+        throw new RerunError(
+            0); // This is no bug, because the rows may have changed during the run.
+      }
       return new Outcome.Failed(RequestGuard.report(e));
+    } finally {
+      meter.end();
     }
   }
 

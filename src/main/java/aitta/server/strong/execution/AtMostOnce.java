@@ -5,8 +5,8 @@ import aitta.core.quorum.Request;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.RetryReplies;
 import aitta.core.strong.request.RequestExecutor;
-import aitta.core.strong.request.SlowRequestException;
 import aitta.core.strong.row.EntryFullException;
+import aitta.core.strong.row.RerunError;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,7 +76,7 @@ record AtMostOnce(RequestExecutor executor, IntSupplier n, AllOrNothing allOrNot
       for (int i = 1; i < commands.size() && betweenCommands.getAsBoolean(); i++) {
         replies.writeBytes(runNext(commands.get(i), objects, maxBytes - replies.size()));
       }
-    } catch (EntryFullException | SlowRequestException | DoesNotFitException e) {
+    } catch (EntryFullException | RerunError | DoesNotFitException e) {
       // The command that threw was rolled back. The sender sees that its reply is missing, and
       // resubmits it as the first command of a new request.
     }
@@ -153,7 +153,7 @@ record AtMostOnce(RequestExecutor executor, IntSupplier n, AllOrNothing allOrNot
   /**
    * Stores the reply to a request that has a deduplication id, so that a retry gets the same reply.
    */
-  static void keep(Request request, Outcome outcome, ObjectStore objects) {
+  private static void keep(Request request, Outcome outcome, ObjectStore objects) {
     Request.DedupId dedupId = dedupIdOf(request);
     if (dedupId != null && outcome instanceof Outcome.CommandsDone done) {
       objects.retryReplies().keep(dedupId, done.reply());

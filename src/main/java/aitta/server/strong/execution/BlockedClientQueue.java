@@ -6,6 +6,7 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.row.EntryFullException;
+import aitta.core.strong.row.RerunError;
 import aitta.server.support.clock.NodeClock;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -206,20 +207,35 @@ final class BlockedClientQueue {
    *     request
    */
   Outcome run(LeaderRequest request, Request.RunCommands run, ObjectStore objects) {
-    Request.Waiter client = run.waiter();
-    BlockedClient before = byClient.get(client.id());
-    if (before != null && before.run().waiter().number() > client.number()
-        || objects.blockingReplies().lastOf(client.id()) > client.number()) {
+    if (isSuperseded(run, objects)) {
       return new Outcome.Blocked(List.of(), run.commands());
     }
+    // An empty command cancels the wait of a client that has disconnected.
+    if (run.commands().length == 0) {
+      BlockedClient before = byClient.get(run.waiter().id());
+      if (before != null) {
+        remove(before);
+      }
+      return new Outcome.Blocked(List.of(), run.commands());
+    }
+    return executed(request, run, once(run, objects));
+  }
+
+  /** Returns whether the command's client has since sent a newer command. */
+  boolean isSuperseded(Request.RunCommands run, ObjectStore objects) {
+    Request.Waiter client = run.waiter();
+    BlockedClient before = byClient.get(client.id());
+    return before != null && before.run().waiter().number() > client.number()
+        || objects.blockingReplies().lastOf(client.id()) > client.number();
+  }
+
+  /** Queues the client if the result of {@link #once} says so, and returns the response. */
+  Outcome executed(LeaderRequest request, Request.RunCommands run, Outcome outcome) {
+    Request.Waiter client = run.waiter();
+    BlockedClient before = byClient.get(client.id());
     if (before != null) {
       remove(before);
     }
-    if (run.commands().length == 0) {
-      // An empty command cancels the wait of a client that has disconnected.
-      return new Outcome.Blocked(List.of(), run.commands());
-    }
-    Outcome outcome = once(run, objects);
     if (!(outcome instanceof Outcome.Blocked blockedOutcome)) {
       return outcome;
     }
@@ -246,7 +262,8 @@ final class BlockedClientQueue {
     return new Outcome.Blocked(List.of(), blockedOutcome.commands());
   }
 
-  private Outcome once(Request.RunCommands run, ObjectStore objects) {
+  /** Executes a command unless its reply is stored. Any thread may call this method. */
+  Outcome once(Request.RunCommands run, ObjectStore objects) {
     Request.Waiter client = run.waiter();
     byte[] known = objects.blockingReplies().find(client.id(), client.number());
     if (known != null) {
@@ -345,7 +362,14 @@ final class BlockedClientQueue {
         return false;
       }
       note(objects);
-      Outcome outcome = once(blocked.run(), objects);
+      Outcome outcome;
+      try {
+        outcome = once(blocked.run(), objects);
+      } catch (RerunError e) {
+        giveUp(blocked); // Its node resends the command, which then becomes a long-running request.
+        blocked = queue.higher(blocked);
+        continue;
+      }
       if (outcome instanceof Outcome.Blocked) {
         objects.takeChanged(); // discard the changes that were rolled back
       } else {

@@ -7,23 +7,27 @@ import aitta.core.raft.Position;
 import aitta.core.strong.ChangeIndex;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.request.RequestExecutor;
-import aitta.core.strong.request.SlowRequestException;
 import aitta.core.strong.row.EntryEffects;
 import aitta.core.strong.row.EntryFullException;
 import aitta.core.strong.row.LogTime;
+import aitta.core.strong.row.RerunError;
 import aitta.core.strong.row.Transaction;
 import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.strong.execution.PendingResponses.PendingResponse;
 import aitta.server.strong.table.CommittedRows;
 import aitta.server.support.clock.NodeClock;
+import aitta.server.support.memory.Permit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,18 +36,28 @@ import org.jspecify.annotations.Nullable;
  * its changes is committed or, if nothing changed, after a majority has confirmed the leadership. A
  * forwarded read may bring that confirmation with it.
  *
- * <p>A long-running request moves to its own thread. Later requests wait for it until their
- * deadlines.
+ * <p>A request that needs too much time or memory is rolled back and becomes a {@link
+ * LongRunningRequest}. Such requests take turns with the other requests of the range. While the
+ * range makes progress, the senders of delayed requests get {@link ProgressReports}.
  */
 public final class LeaderExecution {
   /** Maximum number of requests in one batch. */
   private static final int MAX_BATCH_REQUESTS = 4_096;
 
   /**
-   * Time after which a batch admits no further requests. It bounds the latency when requests run
-   * scripts.
+   * Time after which a batch admits no further requests. The replica then handles its other
+   * messages.
    */
-  private static final long MAX_BATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long MAX_BATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  /** Interval at which {@link #review} must be called while {@link #needsReview} holds. */
+  public static final long REVIEW_MILLIS = 50;
+
+  /** The slowest replication of a large entry that still counts as progress. */
+  private static final long SLOWEST_NANOS_PER_BYTE = 4_000;
+
+  /** The size in bytes from which a message takes the channel for large messages. */
+  private static final int BULK_BYTES = 128 << 10;
 
   /**
    * A queued request is refused this long before its deadline, so that the refusal reaches the
@@ -56,7 +70,8 @@ public final class LeaderExecution {
 
   private static final Outcome BUSY =
       new Outcome.Busy(
-          "a script is running on the leader of this key's range; other commands on that range wait until it finishes");
+          "the leader of this key's range was busy with long-running or large requests until the"
+              + " timeout");
 
   /** The Raft operation that must succeed before the responses of a batch can be sent. */
   public sealed interface Step {}
@@ -98,11 +113,13 @@ public final class LeaderExecution {
     /** Reports rows that cannot be read. May be called on any thread. */
     void damageFound(CorruptionException cause);
 
-    /**
-     * Schedules a call of {@link LeaderExecution#onLongRunningFinished} on the replica's thread.
-     * Called on the thread of the long-running request.
-     */
-    void longRunFinished(long run, @Nullable Outcome outcome);
+    /** Makes the replica look for work. May be called on any thread. */
+    void wake();
+
+    /** Allocates a request id whose response leads to {@link LeaderExecution#onStillWaiting}. */
+    long openConfirmation();
+
+    void closeConfirmation(long id);
   }
 
   private final NodeId self;
@@ -112,15 +129,22 @@ public final class LeaderExecution {
   private final AtMostOnce once;
   private final CleanupScheduler cleaning;
   private final BlockedClientQueue blockedClients;
+  private final ExecutionResources resources;
+  private final ProgressReports reports;
   private final NodeClock clock;
   private final Host host;
   private final Deque<LeaderRequest> waiting = new ArrayDeque<>();
   // Blocking requests that wait while the leader checks whether a blocked client's node is alive.
   // They must not overtake that client.
   private final Deque<LeaderRequest> held = new ArrayDeque<>();
-  private LeaderRequest slow; // the next request to move to its own thread, or null
+  // The requests that wait to run on a worker thread. Only the first one queues for resources.
+  private final Deque<LongRunningRequest> slow = new ArrayDeque<>();
   private LongRunningRequest longRunning; // the request running on its own thread, or null
-  private long longRuns; // counts long-running requests and identifies the current one
+  private int turns; // the queued requests that go before the next long-running one
+  private boolean isBatchCut; // whether the last batch ended because its time was up
+  private long reviewedAtNanos;
+  private long reviewedBatches; // the completed batches at the last review
+  private long replicatingUntilNanos; // until when the proposed entry counts as progress
   private long termOfChanges; // the last term in which this node proposed a change
   private long sweptAtNanos; // when late requests were last removed
   private long termOfWriter = -1;
@@ -136,6 +160,7 @@ public final class LeaderExecution {
       NodeId self,
       IntSupplier n,
       RequestExecutor executor,
+      ExecutionResources resources,
       NodeClock clock,
       PendingResponses pending,
       CleanupScheduler cleaning,
@@ -146,7 +171,11 @@ public final class LeaderExecution {
     this.pending = pending;
     this.cleaning = cleaning;
     this.host = host;
+    this.resources = resources;
+    this.reports = new ProgressReports(clock, host);
     this.sweptAtNanos = clock.nanos();
+    this.reviewedAtNanos = sweptAtNanos;
+    this.replicatingUntilNanos = sweptAtNanos;
     this.allOrNothing = new AllOrNothing(n, host::isDiskFull, host::damageFound);
     this.once = new AtMostOnce(executor, n, allOrNothing);
     this.blockedClients =
@@ -166,13 +195,36 @@ public final class LeaderExecution {
     if (nowNanos - sweptAtNanos >= SWEEP_INTERVAL_NANOS) {
       redirectExpired(nowNanos);
     }
-    if (longRunning == null || !longRunning.handleControlRequest(request)) {
+    if (request.request() instanceof Request.RunCommands run
+        && run.commands().length >= BULK_BYTES
+        && request.isLate(nowNanos + ProgressReports.INTERVAL_NANOS)) {
+      reports.suspend(request);
+    } else if (longRunning == null || !respondDuringLongRun(request)) {
       waiting.add(request);
     }
     if (request.from() != null) {
       blockedClients.heard(request);
     }
     resumeHeld();
+  }
+
+  /** Responds at once to a request such as {@code SCRIPT KILL}, and returns whether it was one. */
+  private boolean respondDuringLongRun(LeaderRequest request) {
+    Outcome outcome =
+        executor.respondDuring(
+            longRunning.request().request(), longRunning.meter(), request.request());
+    if (outcome != null) {
+      request.respond(outcome);
+    }
+    return outcome != null;
+  }
+
+  /** Handles the confirmation of a progress report: the request's client is still waiting. */
+  public void onStillWaiting(long confirmationId) {
+    LeaderRequest resumed = reports.confirmed(confirmationId);
+    if (resumed != null) {
+      waiting.add(resumed);
+    }
   }
 
   /** Handles a change in the set of reachable nodes. */
@@ -213,59 +265,110 @@ public final class LeaderExecution {
 
   /** Returns whether {@link #run} has work to do. */
   public boolean hasWork() {
-    boolean isFree =
-        longRunning == null && (!waiting.isEmpty() || cleaning.isDue() || blockedClients.isReady());
-    return isFree || longRunning != null && longRunning.hasEnded();
+    return longRunning != null
+        ? longRunning.hasEnded()
+        : !waiting.isEmpty() || cleaning.isDue() || blockedClients.isReady() || maySlowBegin();
+  }
+
+  private boolean maySlowBegin() {
+    return !slow.isEmpty() && (turns == 0 || waiting.isEmpty()) && slow.peek().acquire();
+  }
+
+  /** Returns whether the last batch took so long that the replica should handle its messages. */
+  public boolean isBatchCut() {
+    return isBatchCut;
   }
 
   /**
-   * Returns whether a long-running request is blocking the queue, so that queued requests may time
-   * out.
+   * Returns whether requests may be delayed while nothing wakes the replica. Otherwise no timer is
+   * needed for {@link #review}.
    */
-  public boolean isHeldUp() {
-    return longRunning != null && !longRunning.hasEnded();
+  public boolean needsReview() {
+    return longRunning != null
+        || !slow.isEmpty()
+        || !reports.isEmpty()
+        || isReplicatingLargeEntry();
+  }
+
+  private boolean isReplicatingLargeEntry() {
+    return pending.hasProposal() && clock.nanos() - replicatingUntilNanos < 0;
   }
 
   /**
-   * Refuses the queued requests that are about to time out while a long-running request executes.
+   * Looks after delayed requests if the range is making progress: reports that progress, and
+   * refuses the queued requests that are about to time out. A leader that is stuck stays silent, so
+   * that the senders suspect it. This method does nothing if it was called very recently.
    *
-   * <p>A retried request may already have been executed. If an earlier leader executed it, the
-   * stored reply is returned. A newer leader might have executed it too, so the responses are sent
-   * only after a majority has confirmed that this node still leads.
-   *
-   * @return the leadership confirmation to perform, or null if no request is about to time out
+   * @return the leadership confirmation to perform, or null if no request was refused
    */
-  public Step refuseLate(CommittedRows rows) {
-    if (!isHeldUp()) {
+  public Step review(CommittedRows rows) {
+    long nowNanos = clock.nanos();
+    if (nowNanos - reviewedAtNanos < TimeUnit.MILLISECONDS.toNanos(REVIEW_MILLIS) / 2) {
       return null;
     }
-    long soonNanos = clock.nanos() + RESPONSE_MARGIN_NANOS;
-    List<LeaderRequest> late = new ArrayList<>();
-    waiting.removeIf(request -> request.isLate(soonNanos) && late.add(request));
-    if (longRunning.hasBegun()) {
-      longRunning.announce();
-    } else if (longRunning.request().isLate(soonNanos)) {
-      late.add(longRunning.request());
-      longRunning.stop();
-      longRunning = null;
+    boolean isBlocked = longRunning != null || isReplicatingLargeEntry();
+    boolean isProgressing =
+        isBlocked
+            || pending.completed() != reviewedBatches
+            || !slow.isEmpty() && pending.count() == 0;
+    reviewedAtNanos = nowNanos;
+    reviewedBatches = pending.completed();
+    reports.expire(nowNanos);
+    if (!isProgressing) {
+      redirectSlowIf(request -> request.isLate(nowNanos), null);
+      return null;
     }
-    // used only to look up stored replies
+    long soonNanos = nowNanos + RESPONSE_MARGIN_NANOS;
+    List<LeaderRequest> late = new ArrayList<>();
+    waiting.removeIf(
+        request ->
+            request.isLate(soonNanos)
+                && (isBlocked || request.waitedNanos(nowNanos) >= RESPONSE_MARGIN_NANOS)
+                && late.add(request));
+    late.addAll(removeSlowIf(request -> request.isLate(soonNanos)));
+
+    Consumer<LeaderRequest> report = request -> reports.reportIfDue(request, nowNanos);
+    waiting.forEach(report);
+    slow.forEach(one -> report.accept(one.request()));
+    pending.forEach(report);
+    if (longRunning != null) {
+      report.accept(longRunning.request());
+    }
+    return late.isEmpty() ? null : refuse(late, rows);
+  }
+
+  /**
+   * Refuses requests that have not been executed here. A retried request may have been executed by
+   * an earlier leader, and then gets the stored reply. A newer leader might have executed it too,
+   * so the responses are sent only after a majority has confirmed that this node still leads.
+   */
+  private Step refuse(List<LeaderRequest> late, CommittedRows rows) {
     ObjectStore objects = new ObjectStore(new Transaction(rows, 0, 0));
     List<PendingResponse> answers = new ArrayList<>();
     for (LeaderRequest request : late) {
       Outcome known = once.known(request.request(), objects);
       answers.add(answer(request, known == null ? BUSY : known, objects));
     }
-    return answers.isEmpty() ? null : new ConfirmLeadership(pending.holdUntilConfirmed(answers));
+    return new ConfirmLeadership(
+        pending.holdUntilConfirmed(answers, resources.memory().newPermit()));
   }
 
-  /**
-   * Records the outcome of a long-running request, unless that request has been cancelled
-   * meanwhile.
-   */
-  public void onLongRunningFinished(long run, @Nullable Outcome outcome) {
-    if (longRunning != null && run == longRuns) {
-      longRunning.ended(outcome);
+  private List<LeaderRequest> removeSlowIf(Predicate<LeaderRequest> condition) {
+    List<LeaderRequest> removed = new ArrayList<>();
+    for (Iterator<LongRunningRequest> all = slow.iterator(); all.hasNext(); ) {
+      LongRunningRequest one = all.next();
+      if (condition.test(one.request())) {
+        all.remove();
+        one.stop();
+        removed.add(one.request());
+      }
+    }
+    return removed;
+  }
+
+  private void redirectSlowIf(Predicate<LeaderRequest> condition, @Nullable NodeId leader) {
+    if (!slow.isEmpty()) {
+      removeSlowIf(condition).forEach(request -> request.redirect(leader));
     }
   }
 
@@ -279,9 +382,7 @@ public final class LeaderExecution {
    */
   public void cancelIfPositionLost(boolean leads, Position position) {
     if (!leads) {
-      // Forget that the next request is slow, so that it passes the duplicate check again. Another
-      // leader may execute the request before this node leads again.
-      slow = null;
+      redirectSlowIf(request -> true, null);
     }
     if (longRunning != null
         && (!leads || position != null && !position.equals(longRunning.position()))) {
@@ -293,7 +394,7 @@ public final class LeaderExecution {
 
   /** Returns the number of requests that have not received a response yet. */
   public int open() {
-    int open = waiting.size() + held.size() + pending.count();
+    int open = waiting.size() + held.size() + slow.size() + pending.count();
     return longRunning == null ? open : open + 1;
   }
 
@@ -304,6 +405,7 @@ public final class LeaderExecution {
    */
   public void redirectExpired(long nowNanos) {
     sweptAtNanos = nowNanos;
+    redirectSlowIf(request -> request.isLate(nowNanos), null);
     for (Deque<LeaderRequest> requests : List.of(waiting, held)) {
       requests.removeIf(
           request -> {
@@ -335,39 +437,80 @@ public final class LeaderExecution {
       termOfWriter = position.term();
       writer = host.nextWriterId();
     }
-    if (longRunning == null && slow != null && slow == waiting.peek()) {
-      long run = ++longRuns;
-      longRunning =
-          LongRunningRequest.begin(
-              waiting.remove(),
-              position,
-              rows.copy(),
-              now.millis(),
-              writer,
-              executor,
-              allOrNothing,
-              outcome -> host.longRunFinished(run, outcome));
-      slow = null;
-      waiting.removeIf(longRunning::handleControlRequest);
+    isBatchCut = false;
+    if (longRunning != null) {
+      return longRunning.hasEnded() ? endLongRun(position) : null;
     }
-    if (longRunning == null) {
-      Transaction entry = new Transaction(rows, position.index(), now.millis(), writer);
-      entry.setOffset(now.offsetMillis());
-      ObjectStore objects = new ObjectStore(entry);
-      return end(position, entry, objects, runWaiting(objects));
-    }
-    if (!longRunning.hasEnded()) {
+    if (maySlowBegin()) {
+      beginLongRun(position, rows, now);
       return null;
     }
-    LongRunningRequest ended = longRunning;
-    longRunning = null;
-    List<PendingResponse> answers = new ArrayList<>();
-    answers.add(answer(ended.request(), ended.outcome(), ended.objects()));
-    // Serve blocked clients only in the next entry. This entry's timestamp dates from the start of
-    // the long-running request, so a lock acquired in this entry would expire too early.
-    blockedClients.note(ended.objects());
+    Permit memory = resources.memory().newPermit();
     try {
-      return end(position, ended.entry(), ended.objects(), answers);
+      Transaction entry =
+          new Transaction(
+              rows, position.index(), now.millis(), writer, resources.briefMeter(memory));
+      entry.setOffset(now.offsetMillis());
+      ObjectStore objects = new ObjectStore(entry);
+      return end(position, objects, runWaiting(objects), memory);
+    } catch (RuntimeException e) {
+      memory.release();
+      throw e;
+    }
+  }
+
+  private void beginLongRun(Position position, CommittedRows rows, LogTime now) {
+    Request request = slow.peek().request().request();
+    Request.RunCommands blocking = asBlocking(request);
+    if (blocking != null
+        && blockedClients.isSuperseded(blocking, new ObjectStore(new Transaction(rows, 0, 0)))) {
+      LongRunningRequest outdated = slow.remove();
+      outdated.stop();
+      waiting.add(outdated.request()); // It is now answered without being executed.
+      return;
+    }
+    longRunning = slow.remove();
+    longRunning.begin(
+        position,
+        rows.copy(),
+        now.millis(),
+        writer,
+        objects ->
+            blocking == null
+                ? once.run(request, objects, () -> false)
+                : blockedClients.once(blocking, objects));
+    waiting.removeIf(this::respondDuringLongRun);
+  }
+
+  private static Request.@Nullable RunCommands asBlocking(Request request) {
+    return request instanceof Request.RunCommands run && run.waiter() != null ? run : null;
+  }
+
+  private Step endLongRun(Position position) {
+    LongRunningRequest ended = longRunning;
+    LeaderRequest request = ended.request();
+    longRunning = null;
+    turns = waiting.size();
+    if (ended.rerun() != null) {
+      ended.stop();
+      slow.addFirst(new LongRunningRequest(request, ended.rerun(), resources, host::wake));
+      return null;
+    }
+    try {
+      Request.RunCommands blocking = asBlocking(request.request());
+      Outcome outcome =
+          blocking == null
+              ? ended.outcome()
+              : blockedClients.executed(request, blocking, ended.outcome());
+      List<PendingResponse> answers = List.of(answer(request, outcome, ended.objects()));
+      // Serve blocked clients only in the next entry. This entry's timestamp dates from the start
+      // of
+      // the long-running request, so a lock acquired in this entry would expire too early.
+      blockedClients.note(ended.objects());
+      return end(position, ended.objects(), answers, ended.memory());
+    } catch (RuntimeException e) {
+      ended.stop();
+      throw e;
     } finally {
       ended.releaseScan();
     }
@@ -385,16 +528,20 @@ public final class LeaderExecution {
   }
 
   private Step end(
-      Position position, Transaction entry, ObjectStore objects, List<PendingResponse> answers) {
+      Position position, ObjectStore objects, List<PendingResponse> answers, Permit memory) {
+    Transaction entry = objects.rows();
+    memory.shrinkTo(Math.max(0, objects.meter().results()));
     host.executed(answers.size());
     if (cleaning.isDue() && (answers.isEmpty() || !entry.isEmpty())) {
       cleaning.run(objects);
     }
     if (entry.isEmpty()) {
       List<PendingResponse> unconfirmed = pending.sendIf(host::isConfirmed, answers);
-      return unconfirmed.isEmpty()
-          ? null
-          : new ConfirmLeadership(pending.holdUntilConfirmed(unconfirmed));
+      if (unconfirmed.isEmpty()) {
+        memory.release();
+        return null;
+      }
+      return new ConfirmLeadership(pending.holdUntilConfirmed(unconfirmed, memory));
     }
     if (position.term() != termOfChanges) {
       termOfChanges = position.term();
@@ -402,7 +549,13 @@ public final class LeaderExecution {
     }
     ChangeIndex.end(entry);
     entry.confirmOffset();
-    pending.holdUntilCommitted(position, answers, objects.takeNotices());
+    pending.holdUntilCommitted(position, answers, objects.takeNotices(), memory);
+    long allowedNanos = entry.bytes() < BULK_BYTES ? 0 : entry.bytes() * SLOWEST_NANOS_PER_BYTE;
+    replicatingUntilNanos = clock.nanos() + allowedNanos;
+    if (entry.bytes() >= LeaderRequest.LARGE_BYTES) {
+      // Storing the entry may keep this actor from reporting.
+      answers.forEach(answer -> answer.request().announceTransfer());
+    }
     return new ProposeEntry(position, entry.effects());
   }
 
@@ -421,33 +574,40 @@ public final class LeaderExecution {
           blockedClients.serve(
               objects,
               (served, outcome) -> answers.add(new PendingResponse(served, outcome, List.of())));
-          return clock.nanos() - begunNanos <= MAX_BATCH_NANOS;
+          return hasRoom(objects, begunNanos);
         };
-    while (!waiting.isEmpty()
-        && answers.size() < MAX_BATCH_REQUESTS
-        && waiting.peek() != slow
-        && clock.nanos() - begunNanos <= MAX_BATCH_NANOS) {
+    while (!waiting.isEmpty() && answers.size() < MAX_BATCH_REQUESTS) {
       LeaderRequest request = waiting.peek();
-      boolean mayWait =
-          request.request() instanceof Request.RunCommands run && run.waiter() != null;
-      if (mayWait && blockedClients.isHeld()) {
-        hold(waiting.remove());
+      Request.RunCommands blocking = asBlocking(request.request());
+      if (blocking != null && blockedClients.isHeld()) {
+        hold(takeTurn());
         continue;
       }
-      Outcome outcome;
       try {
-        outcome =
-            mayWait
-                ? blockedClients.run(request, (Request.RunCommands) request.request(), objects)
+        Outcome outcome =
+            blocking != null
+                ? blockedClients.run(request, blocking, objects)
                 : once.run(request.request(), objects, betweenCommands);
-      } catch (SlowRequestException e) {
-        slow = request; // it moves to its own thread after the current batch
+        answers.add(answer(takeTurn(), outcome, objects));
+      } catch (RerunError e) {
+        slow.add(new LongRunningRequest(takeTurn(), e, resources, host::wake));
+      }
+      serve(objects, answers);
+      if (!hasRoom(objects, begunNanos) || maySlowBegin()) {
         return;
       }
-      answers.add(answer(request, outcome, objects));
-      waiting.remove();
-      serve(objects, answers);
     }
+  }
+
+  private LeaderRequest takeTurn() {
+    turns = Math.max(0, turns - 1);
+    return waiting.remove();
+  }
+
+  /** Returns whether the batch has time and memory for another request. */
+  private boolean hasRoom(ObjectStore objects, long begunNanos) {
+    isBatchCut = clock.nanos() - begunNanos > MAX_BATCH_NANOS;
+    return !isBatchCut && objects.meter().coverResults();
   }
 
   private void serve(ObjectStore objects, List<PendingResponse> answers) {
@@ -473,6 +633,7 @@ public final class LeaderExecution {
   public void fail() {
     cancelIfPositionLost(false, null);
     redirectAll(null);
+    reports.clear();
   }
 
   /**

@@ -4,7 +4,6 @@ import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.raft.Confirmation;
-import aitta.core.strong.request.RequestExecutor;
 import aitta.core.version.ClientContext;
 import aitta.server.cluster.peer.message.PeerMessage;
 import java.util.List;
@@ -12,21 +11,46 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request that only the leader of its range may execute.
- *
- * @param id correlates the response; {@code replyTo} is shared by many requests
- * @param from the requesting node; null for the replica's own reads
- * @param confirmation given by the requesting node after the read began; null for a write, or if
- *     that node does not follow the leader
- * @param deadlineNanos on this node's monotonic clock; the sender does not wait beyond it
+ * A request that only the leader of its range may execute. Its deadline can be renewed, so only the
+ * replica's actor may use it once it has arrived there.
  */
-public record LeaderRequest(
-    long id,
-    NodeId from,
-    Request request,
-    @Nullable Confirmation confirmation,
-    long deadlineNanos,
-    ActorRef<PeerMessage.PeerResponse> replyTo) {
+public final class LeaderRequest {
+  /** The size in bytes from which a reply or a Raft entry may take long to transfer. */
+  static final int LARGE_BYTES = 1 << 20;
+
+  private final long id;
+  private final NodeId from;
+  private final Request request;
+  private final @Nullable Confirmation confirmation;
+  private final ActorRef<PeerMessage.PeerResponse> replyTo;
+  private long deadlineNanos;
+  private long reportedAtNanos; // before the first report, when the sender began to wait
+
+  /**
+   * Creates a request.
+   *
+   * @param id correlates the response; {@code replyTo} is shared by many requests
+   * @param from the requesting node; null for the replica's own reads
+   * @param confirmation given by the requesting node after the read began; null for a write, or if
+   *     that node does not follow the leader
+   * @param deadlineNanos on this node's monotonic clock; the request must not begin after it
+   */
+  public LeaderRequest(
+      long id,
+      NodeId from,
+      Request request,
+      @Nullable Confirmation confirmation,
+      long deadlineNanos,
+      ActorRef<PeerMessage.PeerResponse> replyTo) {
+    this.id = id;
+    this.from = from;
+    this.request = request;
+    this.confirmation = confirmation;
+    this.deadlineNanos = deadlineNanos;
+    this.replyTo = replyTo;
+    this.reportedAtNanos = deadlineNanos - request.timeout().toNanos();
+  }
+
   /** Creates a request without a confirmation. */
   public LeaderRequest(
       long id,
@@ -37,8 +61,44 @@ public record LeaderRequest(
     this(id, from, request, null, deadlineNanos, replyTo);
   }
 
+  public long id() {
+    return id;
+  }
+
+  public NodeId from() {
+    return from;
+  }
+
+  public Request request() {
+    return request;
+  }
+
+  public @Nullable Confirmation confirmation() {
+    return confirmation;
+  }
+
+  public ActorRef<PeerMessage.PeerResponse> replyTo() {
+    return replyTo;
+  }
+
   public boolean isLate(long nowNanos) {
     return nowNanos - deadlineNanos >= 0;
+  }
+
+  /** Moves the deadline to one timeout after a time at which the client was still waiting. */
+  void renew(long waitingAtNanos) {
+    long renewed = waitingAtNanos + request.timeout().toNanos();
+    deadlineNanos = renewed - deadlineNanos > 0 ? renewed : deadlineNanos;
+  }
+
+  /** Returns the time since the sender began to wait, or since the deadline was renewed. */
+  long waitedNanos(long nowNanos) {
+    return nowNanos - deadlineNanos + request.timeout().toNanos();
+  }
+
+  /** Returns for how long the sender has heard nothing about this request. */
+  long silentNanos(long nowNanos) {
+    return nowNanos - reportedAtNanos;
   }
 
   /** Returns a copy with a different correlation id, for a response that is sent later. */
@@ -48,6 +108,9 @@ public record LeaderRequest(
 
   /** Sends the outcome. A failure is sent as a refusal, which nodes of every release can decode. */
   public void respond(Outcome outcome) {
+    if (outcome instanceof Outcome.CommandsDone done && done.reply().length >= LARGE_BYTES) {
+      announceTransfer();
+    }
     replyTo.tell(
         outcome instanceof Outcome.Failed failed
             ? new PeerMessage.Refused(id, PeerMessage.Reason.INTERNAL_ERROR, failed.detail())
@@ -55,11 +118,23 @@ public record LeaderRequest(
   }
 
   /**
-   * Notifies the sender that the request is long-running and may take up to {@link
-   * RequestExecutor#MAX_RUN_TIME} from now.
+   * Notifies the sender that the leader is making progress.
+   *
+   * @param confirmationId the id to which the sender confirms that its client still waits, or 0
    */
-  public void announce() {
-    replyTo.tell(new PeerMessage.InProgress(id, 0, ClientContext.NOTHING));
+  void reportProgress(long confirmationId, long nowNanos) {
+    reportedAtNanos = nowNanos;
+    replyTo.tell(new PeerMessage.InProgress(id, confirmationId, ClientContext.NOTHING));
+  }
+
+  /**
+   * Notifies the sender that the request has been executed, and that a large transfer may delay the
+   * response without any further report.
+   */
+  void announceTransfer() {
+    if (from != null) {
+      replyTo.tell(new PeerMessage.InProgress(id, 0, ClientContext.NOTHING));
+    }
   }
 
   /**

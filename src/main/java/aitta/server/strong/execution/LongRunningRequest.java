@@ -3,73 +3,113 @@ package aitta.server.strong.execution;
 import aitta.core.quorum.Outcome;
 import aitta.core.raft.Position;
 import aitta.core.strong.ObjectStore;
-import aitta.core.strong.request.RequestExecutor;
+import aitta.core.strong.row.Meter;
+import aitta.core.strong.row.RerunError;
 import aitta.core.strong.row.Transaction;
 import aitta.server.strong.table.CommittedRows;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
+import aitta.server.support.memory.Permit;
+import java.util.function.Function;
 
 /**
- * A request, such as a slow script, that runs on its own thread and collects its changes for its
- * own Raft entry. Other requests on the range wait for it, but the Raft protocol keeps running.
- * Confined to the replica's actor.
+ * One attempt at a request that needs too much time or memory for the replica's own thread. The
+ * request first waits for a worker thread and for memory, while its range serves other requests. It
+ * then runs on that thread and collects its changes for its own Raft entry. The range's other
+ * requests wait during the run, but the Raft protocol does not. Confined to the replica's actor.
  */
 final class LongRunningRequest {
-  private final LeaderRequest request;
-  private final Position position;
-  private final CommittedRows rows;
-  private final Transaction entry;
-  private final ObjectStore objects;
-  private RequestExecutor.WorkerExecution worker;
-  private boolean isAnnounced;
-  private Outcome outcome; // null until the request has finished
+  /**
+   * After a shortage, a request waits for this multiple of what it has needed so far. It therefore
+   * reaches the largest claim within a few attempts, of which all but the last are short.
+   */
+  private static final int GROWTH = 8;
 
-  private LongRunningRequest(
-      LeaderRequest request, Position entryPosition, CommittedRows rows, long millis, long writer) {
+  private static final Outcome ABORTED =
+      new Outcome.Failed("the leader could not execute the request, and nothing was done");
+
+  private final LeaderRequest request;
+  private final ExecutionResources resources;
+  private final Runnable wake;
+  private final long claim;
+  private final Permit worker;
+  private final Permit memory;
+  private final Meter meter;
+  private boolean hasAskedForWorker;
+  private boolean hasAskedForMemory;
+
+  // These fields are null until the request begins.
+  private Position position;
+  private CommittedRows rows;
+  private ObjectStore objects;
+
+  // The worker thread writes these fields before it sets hasEnded.
+  private Outcome outcome = ABORTED;
+  private RerunError rerun;
+  private volatile boolean hasEnded;
+
+  /**
+   * Creates an attempt that holds nothing yet.
+   *
+   * @param cause what stopped the previous attempt
+   * @param wake called on any thread when the request has been granted something or has ended
+   */
+  LongRunningRequest(
+      LeaderRequest request, RerunError cause, ExecutionResources resources, Runnable wake) {
     this.request = request;
-    this.position = entryPosition;
-    this.rows = rows;
-    this.entry = new Transaction(rows, entryPosition.index(), millis, writer);
-    this.objects = new ObjectStore(entry);
+    this.resources = resources;
+    this.wake = wake;
+    this.claim = Math.min(resources.maxBytes(), GROWTH * cause.neededBytes());
+    this.worker = resources.workers().newPermit();
+    this.memory = resources.memory().newPermit();
+    this.meter = resources.longMeter(memory);
+  }
+
+  /** Queues for a thread and then for memory, and returns whether the request has both. */
+  boolean acquire() {
+    if (!hasAskedForWorker) {
+      hasAskedForWorker = true;
+      worker.acquireOrWait(1, wake);
+    }
+    if (worker.bytes() == 0) {
+      return false;
+    }
+    if (!hasAskedForMemory && claim > 0) {
+      hasAskedForMemory = true;
+      memory.acquireOrWait(claim, wake);
+    }
+    return memory.bytes() >= claim;
   }
 
   /**
-   * Starts a request on its own thread.
+   * Starts the request on a worker thread.
    *
-   * @param rows a view that only this request uses
-   * @param finished called on the request's thread with the outcome, or with null if the request
-   *     was cancelled
+   * @param view a view of the rows that only this request uses
    */
-  static LongRunningRequest begin(
-      LeaderRequest request,
+  void begin(
       Position entryPosition,
-      CommittedRows rows,
+      CommittedRows view,
       long millis,
       long writer,
-      RequestExecutor executor,
-      AllOrNothing allOrNothing,
-      Consumer<Outcome> finished) {
-    LongRunningRequest run = new LongRunningRequest(request, entryPosition, rows, millis, writer);
-    run.worker =
-        executor.runOnWorker(
-            request.request(),
-            run.objects,
-            work -> allOrNothing.run(request.request(), run.objects, () -> run.keepingAnswer(work)),
-            outcome -> {
-              rows.releaseScan();
-              finished.accept(outcome);
-            });
-    return run;
+      Function<ObjectStore, Outcome> work) {
+    position = entryPosition;
+    rows = view;
+    objects = new ObjectStore(new Transaction(view, entryPosition.index(), millis, writer, meter));
+    resources.threads().execute(() -> run(work));
   }
 
-  /**
-   * Runs the request and stores its reply for retries, so that the entry contains both the changes
-   * and the reply, or neither.
-   */
-  private Outcome keepingAnswer(Supplier<Outcome> work) {
-    Outcome done = work.get();
-    AtMostOnce.keep(request.request(), done, objects);
-    return done;
+  private void run(Function<ObjectStore, Outcome> work) {
+    try {
+      outcome = work.apply(objects);
+    } catch (RerunError e) {
+      rerun = e;
+    } finally {
+      rows.releaseScan();
+      worker.release();
+      hasEnded = true;
+      if (meter.isCancelled()) {
+        memory.release();
+      }
+      wake.run();
+    }
   }
 
   LeaderRequest request() {
@@ -80,58 +120,37 @@ final class LongRunningRequest {
     return position;
   }
 
-  Transaction entry() {
-    return entry;
-  }
-
   ObjectStore objects() {
     return objects;
+  }
+
+  Meter meter() {
+    return meter;
+  }
+
+  Permit memory() {
+    return memory;
+  }
+
+  boolean hasEnded() {
+    return hasEnded;
+  }
+
+  /** Returns why the request has ended without an outcome, or null if it has an outcome. */
+  RerunError rerun() {
+    return rerun;
   }
 
   Outcome outcome() {
     return outcome;
   }
 
-  void ended(Outcome with) {
-    outcome = with;
-  }
-
-  boolean hasEnded() {
-    return outcome != null;
-  }
-
-  /**
-   * Responds immediately if {@code other} is a command that controls the running request, such as
-   * {@code SCRIPT KILL}. Returns false for any other request.
-   */
-  boolean handleControlRequest(LeaderRequest other) {
-    Outcome answer = worker.respondTo(other.request());
-    if (answer != null) {
-      other.respond(answer);
-    }
-    return answer != null;
-  }
-
-  /** Returns whether a thread has started to run the request. */
-  boolean hasBegun() {
-    return worker.hasBegun();
-  }
-
-  /**
-   * Notifies the sender, at most once, that the response may take longer than the usual timeout.
-   */
-  void announce() {
-    if (!isAnnounced) {
-      isAnnounced = true;
-      request.announce();
-    }
-  }
-
-  /** Cancels the request and discards its changes. */
+  /** Discards the attempt. If it is running, its thread frees the resources at the next check. */
   void stop() {
-    worker.stop();
-    if (hasEnded()) {
-      releaseScan();
+    meter.cancel();
+    if (position == null || hasEnded) {
+      worker.release();
+      memory.release();
     }
   }
 

@@ -5,12 +5,16 @@ import aitta.core.quorum.Outcome;
 import aitta.core.raft.Position;
 import aitta.core.strong.request.RequestExecutor;
 import aitta.core.strong.row.Notice;
+import aitta.server.support.memory.Permit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds a leader's responses until they are safe to send: until their entry is committed or, for
@@ -29,8 +33,9 @@ public final class PendingResponses {
    * The responses to read-only requests that wait for one leadership confirmation.
    *
    * @param read the sequence number of that confirmation
+   * @param memory covers the responses
    */
-  private record Reading(long read, List<PendingResponse> answers) {}
+  private record Reading(long read, List<PendingResponse> answers, Permit memory) {}
 
   private final RequestExecutor executor;
   private final IntSupplier n;
@@ -38,7 +43,9 @@ public final class PendingResponses {
   private Position proposedAt; // position of the proposed entry, or null
   private List<PendingResponse> decided = List.of(); // responses to send when that entry commits
   private List<Notice> ended = List.of(); // notifications for objects that expire in that entry
+  private @Nullable Permit proposedMemory; // covers that entry and its responses
   private long lastRead;
+  private long completed;
 
   /**
    * Creates an empty set of responses.
@@ -48,6 +55,20 @@ public final class PendingResponses {
   public PendingResponses(RequestExecutor executor, IntSupplier n) {
     this.executor = executor;
     this.n = n;
+  }
+
+  /** Returns the number of batches whose responses have been sent. */
+  long completed() {
+    return completed;
+  }
+
+  boolean hasProposal() {
+    return proposedAt != null;
+  }
+
+  void forEach(Consumer<LeaderRequest> action) {
+    decided.forEach(answer -> action.accept(answer.request()));
+    reading.forEach(one -> one.answers().forEach(answer -> action.accept(answer.request())));
   }
 
   int count() {
@@ -62,8 +83,8 @@ public final class PendingResponses {
    * Holds the responses of requests that changed nothing, until a majority has confirmed the
    * leadership. Returns the sequence number under which the caller must request that confirmation.
    */
-  long holdUntilConfirmed(List<PendingResponse> answers) {
-    reading.add(new Reading(++lastRead, answers));
+  long holdUntilConfirmed(List<PendingResponse> answers, Permit memory) {
+    reading.add(new Reading(++lastRead, answers, memory));
     return lastRead;
   }
 
@@ -78,6 +99,7 @@ public final class PendingResponses {
         others.add(answer);
       }
     }
+    completed += others.size() < answers.size() ? 1 : 0;
     return others;
   }
 
@@ -86,8 +108,10 @@ public final class PendingResponses {
    *
    * @param notices notifications for the objects that expire in that entry
    */
-  void holdUntilCommitted(Position at, List<PendingResponse> answers, List<Notice> notices) {
+  void holdUntilCommitted(
+      Position at, List<PendingResponse> answers, List<Notice> notices, Permit memory) {
     proposedAt = at;
+    proposedMemory = memory;
     decided = answers;
     ended = notices;
   }
@@ -98,8 +122,15 @@ public final class PendingResponses {
       proposedAt = null;
       decided.forEach(this::send);
       executor.publish(ended, () -> {});
-      decided = List.of();
+      completed++;
+      forgetProposal();
     }
+  }
+
+  private void forgetProposal() {
+    decided = List.of();
+    ended = List.of();
+    Objects.requireNonNull(proposedMemory).release();
   }
 
   /**
@@ -108,7 +139,10 @@ public final class PendingResponses {
    */
   public void confirmed(long read) {
     while (!reading.isEmpty() && reading.peek().read() <= read) {
-      reading.remove().answers().forEach(this::send);
+      Reading one = reading.remove();
+      one.answers().forEach(this::send);
+      one.memory().release();
+      completed++;
     }
   }
 
@@ -122,7 +156,9 @@ public final class PendingResponses {
    */
   public void unconfirmed(long read, NodeId leader) {
     while (!reading.isEmpty() && reading.peek().read() <= read) {
-      reading.remove().answers().forEach(answer -> answer.request().redirect(leader));
+      Reading one = reading.remove();
+      one.answers().forEach(answer -> answer.request().redirect(leader));
+      one.memory().release();
     }
   }
 
@@ -141,7 +177,7 @@ public final class PendingResponses {
           answer.request().redirect(leader);
         }
       }
-      decided = List.of();
+      forgetProposal();
     }
   }
 

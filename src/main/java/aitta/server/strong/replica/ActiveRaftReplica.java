@@ -38,13 +38,13 @@ import aitta.server.strong.replica.RaftReplica.Execute;
 import aitta.server.strong.replica.RaftReplica.FetchChanges;
 import aitta.server.strong.replica.RaftReplica.FetchSnapshotChunk;
 import aitta.server.strong.replica.RaftReplica.LeaderSuspected;
-import aitta.server.strong.replica.RaftReplica.LongRunFinished;
 import aitta.server.strong.replica.RaftReplica.NotLeader;
 import aitta.server.strong.replica.RaftReplica.OwnersChanged;
 import aitta.server.strong.replica.RaftReplica.RaftMessage;
 import aitta.server.strong.replica.RaftReplica.ReachabilityChanged;
 import aitta.server.strong.replica.RaftReplica.SnapshotChunkReceived;
 import aitta.server.strong.replica.RaftReplica.State;
+import aitta.server.strong.replica.RaftReplica.StillWaiting;
 import aitta.server.strong.replica.RaftReplica.Timeout;
 import aitta.server.strong.replica.RaftReplica.TransferLeadership;
 import aitta.server.strong.table.Change;
@@ -84,12 +84,6 @@ final class ActiveRaftReplica {
 
   /** How long an unfinished snapshot stays open for a follower that has stopped fetching it. */
   private static final long SNAPSHOT_IDLE_MILLIS = 30_000;
-
-  /**
-   * Interval at which requests that are queued behind a long-running script are checked for their
-   * deadlines.
-   */
-  private static final long LONG_RUN_CHECK_MILLIS = 50;
 
   private static final long HAND_OVER_MILLIS = 2_000;
 
@@ -185,6 +179,7 @@ final class ActiveRaftReplica {
             setup.self(),
             () -> owners,
             setup.executor(),
+            setup.execution(),
             setup.clock(),
             pending,
             cleaning,
@@ -248,8 +243,8 @@ final class ActiveRaftReplica {
       events.applyCommitted();
     } else if (command instanceof SnapshotChunkReceived received) {
       snapshotReceiver.take(received.response());
-    } else if (command instanceof LongRunFinished finished) {
-      execution.onLongRunningFinished(finished.run(), finished.outcome());
+    } else if (command instanceof StillWaiting waiting) {
+      execution.onStillWaiting(waiting.confirmationId());
     } else {
       throw new IllegalArgumentException("an active replica does not handle " + command);
     }
@@ -265,7 +260,7 @@ final class ActiveRaftReplica {
       case SNAPSHOT_CHUNK -> snapshotReceiver.retry();
       case SNAPSHOT_IDLE -> snapshotSender.close();
       case CLEANUP -> execution.clean();
-      case LONG_RUN -> submit(execution.refuseLate(committed));
+      case RESUME_EXECUTION -> {} // Every command is followed by a call of advance.
       case LIVENESS_CHECK -> execution.onLivenessTimeout();
       default -> throw new IllegalArgumentException("an active replica has no timer " + timeout);
     }
@@ -468,7 +463,12 @@ final class ActiveRaftReplica {
         submit(execution.run(nextPosition.get(), committed, clock.now(voters, committed)));
       }
       nextPosition = raft.nextProposalPosition();
+      if (execution.isBatchCut()) {
+        self.tell(Timeout.RESUME_EXECUTION);
+        break;
+      }
     }
+    submit(execution.review(committed));
     NodeId leader = raft.leader().orElse(null);
     if (!Objects.equals(leader, lastLeader)) {
       LOG.debug("range {} is led by {}", range, leader);
@@ -477,8 +477,8 @@ final class ActiveRaftReplica {
     if (leader != null && !leader.equals(setup.self()) && !leader.equals(suspected)) {
       execution.redirectAll(leader); // without a usable leader, the requests stay queued
     }
-    if (execution.isHeldUp() && !timers.isTimerActive(Timeout.LONG_RUN)) {
-      startTimer(Timeout.LONG_RUN, LONG_RUN_CHECK_MILLIS);
+    if (execution.needsReview() && !timers.isTimerActive(Timeout.RESUME_EXECUTION)) {
+      startTimer(Timeout.RESUME_EXECUTION, LeaderExecution.REVIEW_MILLIS);
     }
     EventBatch batch = nextBatch();
     serveSnapshots();
@@ -650,8 +650,18 @@ final class ActiveRaftReplica {
     }
 
     @Override
-    public void longRunFinished(long run, @Nullable Outcome outcome) {
-      self.tell(new LongRunFinished(run, outcome));
+    public void wake() {
+      self.tell(Timeout.RESUME_EXECUTION);
+    }
+
+    @Override
+    public long openConfirmation() {
+      return setup.peers().open(self, (from, reply) -> new StillWaiting(reply.id()));
+    }
+
+    @Override
+    public void closeConfirmation(long id) {
+      setup.peers().close(id);
     }
   }
 }

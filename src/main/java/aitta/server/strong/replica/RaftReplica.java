@@ -4,7 +4,6 @@ import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
 import aitta.core.model.NodeId;
-import aitta.core.quorum.Outcome;
 import aitta.core.raft.Entry;
 import aitta.core.raft.HardState;
 import aitta.core.raft.Members;
@@ -129,11 +128,8 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   /** The leader's response to this replica's request for a snapshot chunk. */
   record SnapshotChunkReceived(PeerMessage.PeerResponse response) implements Command {}
 
-  /**
-   * A long-running script has finished on its own thread. The outcome is null if the script was
-   * cancelled.
-   */
-  record LongRunFinished(long run, @Nullable Outcome outcome) implements Command {}
+  /** The sender of a request has confirmed a progress report, so its client is still waiting. */
+  record StillWaiting(long confirmationId) implements Command {}
 
   /** A request has encountered corrupt rows in storage. */
   record DamageFound(CorruptionException cause) implements Command {}
@@ -150,7 +146,7 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
     SNAPSHOT_CHUNK,
     SNAPSHOT_IDLE,
     CLEANUP,
-    LONG_RUN,
+    RESUME_EXECUTION,
     LIVENESS_CHECK,
     RETRY_ACTIVATION,
     RETRY_TABLE_WRITE

@@ -9,6 +9,7 @@ import aitta.server.cluster.changes.ChangeSignals;
 import aitta.server.cluster.changes.LogStarts;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.persistence.state.table.RowStore;
+import aitta.server.strong.execution.ExecutionResources;
 import aitta.server.strong.table.LostRaftLogs;
 import aitta.server.support.clock.NodeClock;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import java.util.random.RandomGenerator;
  *
  * @param members returns the voters of a range in the newest epoch that this node knows
  * @param executor runs requests on the ranges that this node leads
+ * @param execution the memory, threads and time for those requests
  * @param lost the ranges whose Raft logs may have lost votes or entries
  * @param states where each replica publishes its status
  * @param capacity the memory budget for Raft entries, and whether the disk is full
@@ -38,6 +40,7 @@ public record RaftSetup(
     RandomGenerator random,
     IntFunction<Members> members,
     RequestExecutor executor,
+    ExecutionResources execution,
     LostRaftLogs lost,
     RaftStates states,
     RaftCapacity capacity,

@@ -351,7 +351,7 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
    */
   private Behavior<Command> onReplied(Replied message) {
     BlockedCommand blocked = find(message.client(), message.reply().id());
-    if (blocked == null) {
+    if (blocked == null || message.reply() instanceof PeerMessage.InProgress) {
       return this;
     }
     Outcome outcome = LeaderCoordinator.outcomeOf(message.reply());

@@ -5,7 +5,6 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.raft.Confirmation;
 import aitta.core.ring.Route;
-import aitta.core.strong.request.RequestExecutor;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.Caller.RequestTrace;
 import aitta.server.cluster.request.Coordinator;
@@ -28,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  * a response is lost, the write may have been committed, and a retry would execute it twice. Reads
  * can always be retried. So can Redis commands, because leaders deduplicate them by their {@link
  * Request.DedupId}.
+ *
+ * <p>A Redis client cannot choose a timeout. While the leader reports progress and the client is
+ * still connected, each report therefore restarts the timeout of a Redis command, here and at the
+ * leader. Other requests keep the deadline that their client has chosen.
  */
 final class LeaderCoordinator implements Coordinator {
   /**
@@ -53,6 +56,21 @@ final class LeaderCoordinator implements Coordinator {
   /** Interval between checks of whether the leader is still reachable. */
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
 
+  /** How long a Redis command may be queued at a leader that is making progress. */
+  private static final Duration MAX_QUEUED = Duration.ofSeconds(60);
+
+  /**
+   * The wait for a Redis reply after the leader has announced a large transfer. A leader of release
+   * 1.0.0 announces a slow script in the same way.
+   */
+  private static final Duration MAX_TRANSFER = Duration.ofSeconds(30);
+
+  /** The slowest transfer of a large Redis command that is waited for. */
+  private static final long SLOWEST_NANOS_PER_BYTE = 2_000;
+
+  /** The size in bytes from which a Redis command gets additional time for its transfer. */
+  private static final int LARGE_BYTES = 128 << 10;
+
   private final RoutingContext shared;
   private final Request request;
   // Whether the request is a Redis write. Such a write may be committed even if the leader responds
@@ -66,7 +84,8 @@ final class LeaderCoordinator implements Coordinator {
   // The correlation id. Each attempt gets a new id, so that a duplicated refusal is not attributed
   // to a later attempt.
   private long id;
-  private long deadlineNanos;
+  private long deadlineNanos; // when to give up
+  private long lastAttemptNanos; // the deadline for a leader to begin the request
   private boolean isRepeated; // whether the request was resent after an attempt without a response
   private boolean isClosed;
 
@@ -79,6 +98,7 @@ final class LeaderCoordinator implements Coordinator {
             ? ((Request.RunCommands) request).at(shared.leaders().acquireDedupId())
             : request;
     this.deadlineNanos = running.deadlineNanos();
+    this.lastAttemptNanos = deadlineNanos;
     this.trace = running.caller().trace();
     this.running = running;
     ask(null);
@@ -101,11 +121,13 @@ final class LeaderCoordinator implements Coordinator {
             ? known != null && route.isOwner(known) && route.reachable().contains(known)
             : route.reachable().contains(leader) || mayAskAnother();
     NodeId asked = isUsableLeader ? known : search.next(route, shared.health()::isSilent);
-    // The longer wait for a long-running script does not allow a later attempt at a write.
-    long lastAttemptNanos = request.isRead() ? deadlineNanos : running.deadlineNanos();
+    // The longer wait for a transfer does not allow a later attempt at a write.
+    if (request.isRead() && phase instanceof Asking last && last.hasReported) {
+      lastAttemptNanos =
+          earlier(deadlineNanos, shared.clock().nanos() + request.timeout().toNanos());
+    }
     boolean isLate = shared.clock().nanos() - lastAttemptNanos >= 0;
     if (asked == null || isLate || isAbandoned()) {
-      deadlineNanos = lastAttemptNanos;
       pause(route);
       return;
     }
@@ -128,7 +150,17 @@ final class LeaderCoordinator implements Coordinator {
       running.sendUntil(asked, message, lastAttemptNanos);
     }
     phase = new Asking(route, asked);
+    deadlineNanos = lastAttemptNanos + transferNanos(asked);
     wakeAfter(CHECK_INTERVAL.toNanos());
+  }
+
+  /** Returns the additional time for sending a large Redis command to another node. */
+  private long transferNanos(NodeId to) {
+    return request instanceof Request.RunCommands run
+            && run.commands().length >= LARGE_BYTES
+            && !to.equals(shared.peers().self())
+        ? Math.min(MAX_TRANSFER.toNanos(), run.commands().length * SLOWEST_NANOS_PER_BYTE)
+        : 0;
   }
 
   /**
@@ -140,8 +172,17 @@ final class LeaderCoordinator implements Coordinator {
   }
 
   private void pause(Route route) {
+    deadlineNanos = lastAttemptNanos;
     phase = new Pausing(route);
     wakeAfter(search.pauseNanos(shared.clock().nanos()));
+  }
+
+  private static long later(long oneNanos, long otherNanos) {
+    return oneNanos - otherNanos > 0 ? oneNanos : otherNanos;
+  }
+
+  private static long earlier(long oneNanos, long otherNanos) {
+    return oneNanos - otherNanos < 0 ? oneNanos : otherNanos;
   }
 
   private Request.DedupId dedupId() {
@@ -174,8 +215,10 @@ final class LeaderCoordinator implements Coordinator {
     if (outcome != null) {
       shared.leaders().learn(phase.route.range(), from);
       end(isRepeated && isChange ? unlessRefused(outcome) : outcome);
-    } else if (reply instanceof PeerMessage.InProgress) {
-      extendDeadline();
+    } else if (reply instanceof PeerMessage.InProgress report) {
+      if (phase instanceof Asking asking) {
+        asking.progressed(report);
+      }
     } else {
       running.close(id); // ignore any later response to the refused attempt
 
@@ -210,15 +253,6 @@ final class LeaderCoordinator implements Coordinator {
     return notMet("refused a retry of the request after the first attempt got no response", true);
   }
 
-  /** Extends the deadline after the leader has reported that the request is long-running. */
-  private void extendDeadline() {
-    deadlineNanos =
-        shared.clock().nanos() + RequestExecutor.MAX_RUN_TIME.plus(request.timeout()).toNanos();
-    if (phase instanceof Asking asking) {
-      asking.suspectAtNanos = deadlineNanos;
-    }
-  }
-
   @Override
   public Coordinator onWake() {
     long now = shared.clock().nanos();
@@ -245,6 +279,9 @@ final class LeaderCoordinator implements Coordinator {
     private final boolean wasReachable; // this node's view when the request was sent
     private final long busyUntilNanos;
     private long suspectAtNanos;
+    private long patientUntilNanos; // until when a transfer explains the silence
+    private long workingUntilNanos; // until when the last progress report is recent
+    private boolean hasReported;
 
     Asking(Route route, NodeId asked) {
       super(route);
@@ -253,7 +290,37 @@ final class LeaderCoordinator implements Coordinator {
       long now = shared.clock().nanos();
       this.suspectAtNanos =
           now + (wasReachable ? SUSPECT_AFTER : SUSPECT_UNREACHABLE_AFTER).toNanos();
-      this.busyUntilNanos = now + Math.min(SUSPECT_BUSY_AFTER.toNanos(), (deadlineNanos - now) / 2);
+      this.busyUntilNanos =
+          now + Math.min(SUSPECT_BUSY_AFTER.toNanos(), (lastAttemptNanos - now) / 2);
+      this.patientUntilNanos = now + transferNanos(asked);
+      this.workingUntilNanos = now;
+    }
+
+    /**
+     * Handles a progress report or, if it needs no confirmation, the announcement of a transfer.
+     */
+    void progressed(PeerMessage.InProgress report) {
+      long now = shared.clock().nanos();
+      boolean isRedis = request instanceof Request.RunCommands;
+      boolean isTransfer = isRedis && report.proceedId() == 0;
+      hasReported = true;
+      suspectAtNanos = now + (isTransfer ? SUSPECT_BUSY_AFTER : SUSPECT_AFTER).toNanos();
+      workingUntilNanos = now + 2 * SUSPECT_AFTER.toNanos();
+      long queuedNanos = now - running.deadlineNanos();
+      if (!isRedis
+          || !running.isWanted()
+          || queuedNanos > MAX_QUEUED.plus(MAX_TRANSFER).toNanos()) {
+        return;
+      }
+      long renewedNanos = now + request.timeout().toNanos();
+      if (isTransfer) {
+        patientUntilNanos = now + MAX_TRANSFER.toNanos();
+        deadlineNanos = later(deadlineNanos, patientUntilNanos);
+      } else if (queuedNanos <= MAX_QUEUED.toNanos()) {
+        lastAttemptNanos = later(lastAttemptNanos, renewedNanos);
+        shared.peers().tell(asked, new PeerMessage.Proceed(report.proceedId()));
+      }
+      deadlineNanos = later(deadlineNanos, renewedNanos);
     }
 
     void refused(PeerMessage.PeerResponse reply) {
@@ -288,10 +355,13 @@ final class LeaderCoordinator implements Coordinator {
         reportSuspect();
         suspectAtNanos = now + SUSPECT_AFTER.toNanos();
       }
-      boolean isLost = isSilent && (!wasReachable || !isRepeated && !hasDedupId);
+      boolean isPatient = now - patientUntilNanos < 0;
+      boolean isLost = isSilent && (!wasReachable || !isRepeated && !hasDedupId && !isPatient);
       if ((isGone || isLost) && mayAskAnother() && !isLate) {
         isRepeated = true;
         ask(null);
+      } else if (isLate && !isGone && now - workingUntilNanos < 0) {
+        end(stillWorking());
       } else if (isGone || isLate) {
         end(
             notMet(
@@ -300,6 +370,19 @@ final class LeaderCoordinator implements Coordinator {
       } else {
         wakeAfter(CHECK_INTERVAL.toNanos());
       }
+    }
+
+    private Outcome stillWorking() {
+      String why =
+          "the leader "
+              + asked
+              + " of range "
+              + route.range()
+              + " was still working on this request or on earlier large ones at the timeout";
+      return request.isRead()
+          ? new Outcome.Busy(why)
+          : new Outcome.QuorumNotMet(
+              route.owners().size() / 2 + 1, 0, why + "; it may have been done");
     }
 
     private boolean isBusy(long now) {

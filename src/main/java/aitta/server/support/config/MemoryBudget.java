@@ -48,9 +48,6 @@ public record MemoryBudget(
   /** The size of the largest request body, which must fit even on a small heap. */
   private static final long LARGEST_BODY = 16 * MIB;
 
-  /** The most that a Lua script may allocate, however large the heap is. */
-  public static final long LARGEST_SCRIPT = 64 * MIB;
-
   /** A heap up to this size gets the lowest limits for siblings and feeds. */
   private static final long SMALL_HEAP = 192 * MIB;
 
@@ -196,9 +193,9 @@ public record MemoryBudget(
     return resources.heapBytes() / 16;
   }
 
-  /** Returns how much one Lua script may allocate. Several scripts can run concurrently. */
-  public long scriptBytes() {
-    return within(spareHeap(resources) / 4, 16 * MIB, LARGEST_SCRIPT);
+  /** Returns the limit for the cache of compiled Lua scripts. */
+  public long scriptCacheBytes() {
+    return within(spareHeap(resources) / 8, 8 * MIB, 32 * MIB);
   }
 
   /** Describes the budget in one line, for the log. */

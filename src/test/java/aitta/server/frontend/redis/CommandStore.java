@@ -13,6 +13,7 @@ import aitta.core.strong.row.RangePages;
 import aitta.server.frontend.redis.command.CommandRequest;
 import aitta.server.frontend.redis.execution.RedisCommandExecutor;
 import aitta.server.frontend.redis.script.LuaScripts;
+import aitta.server.strong.execution.Meters;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,8 +40,7 @@ public final class CommandStore {
 
   private static final LuaScripts SCRIPTS = new LuaScripts();
 
-  private final RedisCommandExecutor executor =
-      new RedisCommandExecutor(new Random(7), SCRIPTS, LONGEST);
+  private final RedisCommandExecutor executor = new RedisCommandExecutor(new Random(7), SCRIPTS);
   private final Map<Integer, DecidedRows> ranges = new HashMap<>();
   private final List<PendingRequest> waiting = new ArrayList<>();
 
@@ -117,7 +117,7 @@ public final class CommandStore {
    * empty.
    */
   synchronized Outcome doneByAnother(Request request) {
-    return done(request, new RedisCommandExecutor(new Random(8), SCRIPTS, LONGEST));
+    return done(request, new RedisCommandExecutor(new Random(8), SCRIPTS));
   }
 
   <T> T decide(Function<ObjectStore, T> work) {
@@ -135,7 +135,9 @@ public final class CommandStore {
     List<Notice> notices = new ArrayList<>();
     T result =
         rows.decide(
+            Meters.running(64 << 20, LONGEST),
             objects -> {
+              objects.meter().begin(Duration.ofMinutes(1));
               T done = work.apply(objects);
               notices.addAll(objects.takeNotices());
               return done;

@@ -10,6 +10,7 @@ import aitta.fuzz.FuzzTest;
 import aitta.server.frontend.redis.command.CommandRequest;
 import aitta.server.frontend.redis.execution.RedisCommandExecutor;
 import aitta.server.frontend.redis.script.LuaScripts;
+import aitta.server.strong.execution.Meters;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -20,8 +21,7 @@ public final class FuzzedDatabase {
   private static final LuaScripts SCRIPTS = new LuaScripts();
 
   private final DecidedRows rows = new DecidedRows();
-  private final RedisCommandExecutor executor =
-      new RedisCommandExecutor(new Random(7), SCRIPTS, Duration.ofMillis(100));
+  private final RedisCommandExecutor executor = new RedisCommandExecutor(new Random(7), SCRIPTS);
 
   /** Runs a data command, and returns the reply in RESP, with one character per byte. */
   public String run(String... words) {
@@ -34,7 +34,13 @@ public final class FuzzedDatabase {
             .encode();
     Request.RunCommands request =
         new Request.RunCommands(Key.of("redis-0", "any"), commands, false, Duration.ofSeconds(1));
-    Outcome outcome = rows.decide(objects -> executor.run(request, objects));
+    Outcome outcome =
+        rows.decide(
+            Meters.running(128 << 20, Duration.ofMillis(100)),
+            objects -> {
+              objects.meter().begin(Duration.ofSeconds(10));
+              return executor.run(request, objects);
+            });
     return FuzzTest.text(((Outcome.CommandsDone) outcome).reply());
   }
 

@@ -10,7 +10,8 @@ import aitta.core.strong.DecidedRows;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.RetryReplies;
 import aitta.core.strong.request.RequestExecutor;
-import aitta.core.strong.request.SlowRequestException;
+import aitta.core.strong.row.Meter;
+import aitta.core.strong.row.RerunError;
 import aitta.core.strong.row.Transaction;
 import aitta.server.frontend.redis.command.CommandRequest;
 import aitta.server.frontend.redis.execution.RedisCommandExecutor;
@@ -54,13 +55,12 @@ class AtMostOnceTest {
   }
 
   private Outcome run(Request request) {
-    RedisCommandExecutor commands =
-        new RedisCommandExecutor(new Random(1), new LuaScripts(), RequestExecutor.MAX_RUN_TIME);
+    RedisCommandExecutor commands = new RedisCommandExecutor(new Random(1), new LuaScripts());
     RequestExecutor executor =
         new RequestExecutor() {
           @Override
           public Outcome run(Request one, ObjectStore objects, int n) {
-            return commands.runBriefly((Request.RunCommands) one, objects);
+            return commands.run((Request.RunCommands) one, objects);
           }
 
           @Override
@@ -70,7 +70,25 @@ class AtMostOnceTest {
         };
     AllOrNothing whole = new AllOrNothing(() -> 1, isDiskFull::get, damage -> {});
     AtMostOnce leader = new AtMostOnce(executor, () -> 1, whole);
-    return rows.decide(objects -> leader.run(request, objects, hasTime));
+    // Each reading of the clock takes a microsecond, so only a long script exceeds the time limit.
+    Meter.Gauge gauge =
+        new Meter.Gauge() {
+          private long nanos;
+
+          @Override
+          public long allocatedBytes() {
+            return 0;
+          }
+
+          @Override
+          public long nanos() {
+            nanos += 1_000;
+            return nanos;
+          }
+        };
+    Meter.Limits brief = new Meter.Limits(Long.MAX_VALUE, Duration.ofMillis(1), true);
+    return rows.decide(
+        new Meter(gauge, brief, bytes -> true), objects -> leader.run(request, objects, hasTime));
   }
 
   private String replies(Request request) {
@@ -177,7 +195,7 @@ class AtMostOnceTest {
   void slowScriptMovesToItsOwnThreadOnlyIfItIsFirstInThePipeline() {
     String script = "EVAL redis.call('INCR','a')while(true)do\tend 0";
     assertThat(replies("INCR a", script, "INCR a")).isEqualTo(":1");
-    assertThatThrownBy(() -> replies(script, "INCR a")).isInstanceOf(SlowRequestException.class);
+    assertThatThrownBy(() -> replies(script, "INCR a")).isInstanceOf(RerunError.class);
     assertThat(replies("GET a")).isEqualTo("$1 1");
   }
 }

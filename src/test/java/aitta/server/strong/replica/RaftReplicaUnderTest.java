@@ -11,6 +11,7 @@ import aitta.core.raft.Members;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.request.ObjectRequestExecutor;
 import aitta.core.strong.request.RequestExecutor;
+import aitta.core.strong.row.Meter;
 import aitta.core.version.Dot;
 import aitta.server.cluster.changes.ChangeSignals;
 import aitta.server.cluster.changes.LogStarts;
@@ -23,10 +24,13 @@ import aitta.server.frontend.redis.script.LuaScripts;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
+import aitta.server.strong.execution.ExecutionResources;
 import aitta.server.strong.execution.LeaderRequest;
 import aitta.server.strong.table.LostRaftLogs;
 import aitta.server.strong.table.SnapshotChunk;
 import aitta.server.support.clock.NodeClock;
+import aitta.server.support.concurrent.Daemons;
+import aitta.server.support.memory.Account;
 import aitta.testing.DirectRef;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -41,9 +45,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -69,7 +70,9 @@ public final class RaftReplicaUnderTest {
 
   private final NodeClock clock;
   private final RedisCommandExecutor commands =
-      new RedisCommandExecutor(new Random(1), new LuaScripts(), Duration.ofSeconds(3));
+      new RedisCommandExecutor(new Random(1), new LuaScripts());
+  public final Account memory = new Account("execution", 32 << 20);
+  public final Account workers = new Account("workers", 2);
   final RaftRouter router;
 
   /** The supervisor. Stopping it stops the replica. */
@@ -79,7 +82,7 @@ public final class RaftReplicaUnderTest {
     @Override
     public Outcome run(Request request, ObjectStore objects, int n) {
       return request instanceof Request.RunCommands run
-          ? commands.runBriefly(run, objects)
+          ? commands.run(run, objects)
           : new ObjectRequestExecutor(objects, n).run(request);
     }
 
@@ -89,12 +92,8 @@ public final class RaftReplicaUnderTest {
     }
 
     @Override
-    public WorkerExecution runOnWorker(
-        Request request,
-        ObjectStore objects,
-        Function<Supplier<Outcome>, Outcome> around,
-        Consumer<Outcome> done) {
-      return commands.runAside((Request.RunCommands) request, objects, around, done);
+    public Outcome respondDuring(Request running, Meter meter, Request other) {
+      return RedisCommandExecutor.respondDuring(running, meter, other);
     }
   }
 
@@ -174,6 +173,12 @@ public final class RaftReplicaUnderTest {
             new Random(1),
             range -> members,
             new TestExecutor(commands),
+            new ExecutionResources(
+                memory,
+                workers,
+                task -> Daemons.named("execution").newThread(task).start(),
+                ExecutionResources.JVM,
+                Duration.ofSeconds(3)),
             lost,
             states,
             room,

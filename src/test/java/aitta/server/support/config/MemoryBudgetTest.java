@@ -47,9 +47,9 @@ class MemoryBudgetTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"64, 16", "174, 16", "352, 56", "4096, 64"})
-  void scriptsMayAllocateLessOnASmallHeap(long heap, long script) throws IOException {
-    assertThat(budget(65536, heap, "").scriptBytes() / MIB).isEqualTo(script);
+  @CsvSource({"64, 8", "174, 8", "352, 28", "4096, 32"})
+  void fewerScriptsAreCachedOnASmallHeap(long heap, long cache) throws IOException {
+    assertThat(budget(65536, heap, "").scriptCacheBytes() / MIB).isEqualTo(cache);
   }
 
   @ParameterizedTest

@@ -260,7 +260,8 @@ public sealed interface PeerMessage {
    * for a request. The final response is {@link Forwarded}.
    *
    * @param proceedId the id to which the requester must send {@link Proceed} before the write is
-   *     executed; 0 if no confirmation is needed
+   *     executed; 0 if no confirmation is needed. A leader asks for it to renew the deadline of a
+   *     Redis command
    * @param made the version that the write will store, if it has been created already
    */
   record InProgress(long id, long proceedId, ClientContext made) implements PeerResponse {}
@@ -269,7 +270,8 @@ public sealed interface PeerMessage {
    * Tells an owner to execute a forwarded write. The forwarding node confirms with this message
    * that the client is still waiting and that the write has not been sent to another owner. The
    * owner asks for the confirmation with {@link InProgress}, after determining which versions the
-   * write replaces.
+   * write replaces. A leader asks in the same way whether the client of a delayed Redis command
+   * still waits.
    */
   record Proceed(long id) implements PeerResponse {}
 

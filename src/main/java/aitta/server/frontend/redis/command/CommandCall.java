@@ -8,8 +8,10 @@ import aitta.core.strong.ObjectType;
 import aitta.core.strong.StoredList;
 import aitta.core.strong.StoredObject;
 import aitta.core.strong.StoredSortedSet;
+import aitta.core.strong.StoredValue;
 import aitta.core.strong.StreamEntries;
 import aitta.core.strong.row.LogTime;
+import aitta.core.strong.row.Meter;
 import aitta.core.strong.row.Notice;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
@@ -17,26 +19,29 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
+import java.util.AbstractList;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
  * One execution of a data command on the leader of its key range. This class gives the command its
  * arguments and access to the stored objects.
  *
- * <p>The data that the command reads counts against a memory limit, because that data is likely to
- * end up in the reply. Not thread-safe.
+ * <p>A command needs no code to limit its memory or time, because the {@link Meter} is polled at
+ * every access to an argument or a row. Not thread-safe.
  */
 public final class CommandCall extends Arguments {
   public static final byte[] EMPTY = {};
 
-  /** The estimated memory overhead per reply element, in bytes. */
-  private static final int ELEMENT_OVERHEAD_BYTES = 64;
-
-  /** The maximum reply size. A reply is sent between nodes as a single message. */
-  private static final long MAX_REPLY_BYTES = 64L << 20;
+  /** The memory of a decoded {@link Field} beyond its arrays, in bytes. */
+  private static final int FIELD_BYTES = 104;
 
   private static final int DIGITS = 38;
   private static final int DECIMALS = 17; // the precision of Redis's INCRBYFLOAT
@@ -52,10 +57,8 @@ public final class CommandCall extends Arguments {
   private final ObjectStore objects;
   private final RandomGenerator random;
   private final ScanCursors cursors;
-  private final RunningScripts scripts;
+  private final ScriptRunner scripts;
   private final boolean hasWaited;
-  private long replyBytes;
-  private int scanned;
 
   /**
    * Creates the execution context of one command.
@@ -69,7 +72,7 @@ public final class CommandCall extends Arguments {
       ObjectStore objects,
       RandomGenerator random,
       ScanCursors cursors,
-      RunningScripts scripts,
+      ScriptRunner scripts,
       boolean hasWaited) {
     super(arguments);
     this.request = request;
@@ -90,12 +93,38 @@ public final class CommandCall extends Arguments {
         other, request.asTransaction(List.of()), bucket, objects, random, cursors, scripts, false);
   }
 
-  public RunningScripts scripts() {
+  public ScriptRunner scripts() {
     return scripts;
   }
 
   public ObjectStore objects() {
     return objects;
+  }
+
+  public Meter meter() {
+    return objects.meter();
+  }
+
+  @Override
+  public byte[] bytes(int at) {
+    byte[] argument = super.bytes(at);
+    meter().poll(argument.length);
+    return argument;
+  }
+
+  @Override
+  public List<byte[]> from(int at) {
+    return new AbstractList<>() {
+      @Override
+      public byte[] get(int index) {
+        return bytes(at + Objects.checkIndex(index, size()));
+      }
+
+      @Override
+      public int size() {
+        return CommandCall.this.size() - at;
+      }
+    };
   }
 
   public String bucket() {
@@ -168,46 +197,6 @@ public final class CommandCall extends Arguments {
     return objects.time();
   }
 
-  /**
-   * Charges one element of the given size to the reply's memory budget.
-   *
-   * @throws RedisError if the budget is exceeded
-   */
-  public void chargeReply(long bytes) {
-    replyBytes += bytes + ELEMENT_OVERHEAD_BYTES;
-    checkReply(replyBytes);
-  }
-
-  /**
-   * Throws a {@link RedisError} if a reply of this size exceeds the request's memory budget or the
-   * maximum reply size.
-   */
-  public void checkReply(long bytes) {
-    if (bytes > request.maxBytes()) {
-      throw RedisError.noMemory(request.maxBytes());
-    }
-    if (bytes > MAX_REPLY_BYTES) {
-      throw new RedisError(
-          "ERR a reply may have up to "
-              + (MAX_REPLY_BYTES >> 20)
-              + " MiB; request fewer elements at a time");
-    }
-  }
-
-  /**
-   * Counts one scanned key or member, and fails the command once the count exceeds {@link
-   * #MAX_ELEMENTS}. The limit exists because all other commands on the key range wait while this
-   * command runs.
-   */
-  public void countScanned() {
-    if (++scanned > MAX_ELEMENTS) {
-      throw new RedisError(
-          "ERR a command may examine at most "
-              + MAX_ELEMENTS
-              + " keys or members; use SCAN, HSCAN, SSCAN or ZSCAN to iterate over more");
-    }
-  }
-
   /** Returns the key of a single-key command, which is argument 1. */
   public Key key() {
     return key(1);
@@ -222,6 +211,7 @@ public final class CommandCall extends Arguments {
    * treat the key as missing and writes fail.
    */
   public Key key(byte[] name) {
+    meter().poll(name.length);
     return Key.ofAnyLength(bucket, name);
   }
 
@@ -244,14 +234,9 @@ public final class CommandCall extends Arguments {
     return arguments().subList(at + 1, at + 1 + (int) count).stream().map(this::key).toList();
   }
 
-  /**
-   * Returns the string stored under the key, or null if the key does not exist. Its size is charged
-   * to the reply's memory budget.
-   */
+  /** Returns the string stored under the key, or null if the key does not exist. */
   public byte[] value(Key key) {
-    byte[] value = objects.value(key);
-    chargeReply(value == null ? 0 : value.length);
-    return value;
+    return objects.value(key);
   }
 
   /**
@@ -269,7 +254,7 @@ public final class CommandCall extends Arguments {
 
   /** Updates a string and keeps its TTL and other metadata. A new key gets the default TTL. */
   public void change(Key key, byte[] value) {
-    if (objects.find(key) == null) {
+    if (!objects.has(key)) {
       set(key, value);
     } else {
       objects.changeValue(key, checked(value));
@@ -362,33 +347,54 @@ public final class CommandCall extends Arguments {
     };
   }
 
-  /** Reads all the fields into a list and charges them to the reply's memory budget. */
+  /** Reads all the fields into a list. */
   public List<Field> read(Iterable<Field> fields) {
     return read(fields, Long.MAX_VALUE);
   }
 
-  /** Reads only the field names and charges them to the reply's memory budget. */
-  public List<byte[]> names(Iterable<Field> fields) {
-    List<byte[]> names = new ArrayList<>();
-    for (Field field : fields) {
-      chargeReply(field.name().length);
-      names.add(field.name());
-    }
-    return names;
-  }
-
+  /** Reads at most that many fields into a list. */
   public List<Field> read(Iterable<Field> fields, long most) {
     List<Field> read = new ArrayList<>();
-    if (most > 0) {
-      for (Field field : fields) {
-        chargeReply(field.name().length + field.value().bytes().length);
-        read.add(field);
-        if (read.size() == most) {
-          break;
-        }
-      }
+    for (Iterator<Field> all = meter().discardingEach(fields).iterator();
+        read.size() < most && all.hasNext(); ) {
+      Field field = all.next();
+      StoredValue value = field.value();
+      meter().keep(field.name());
+      meter().keep(value.bytes());
+      meter()
+          .keep(
+              (long) FIELD_BYTES + value.contentType().length() + value.contentEncoding().length());
+      read.add(field);
     }
     return read;
+  }
+
+  /** Returns an order that polls the meter, so that a long sort can be stopped. */
+  public <T> Comparator<T> polling(Comparator<T> order) {
+    return (one, other) -> {
+      meter().poll(0);
+      return order.compare(one, other);
+    };
+  }
+
+  /** Reads only the field names. */
+  public List<byte[]> names(Iterable<Field> fields) {
+    return collect(fields, (field, add) -> add.accept(field.name()));
+  }
+
+  /**
+   * Collects arrays from many items. Only the arrays count against the meter, so {@code extract}
+   * must keep nothing else.
+   *
+   * @param extract passes any number of arrays for an item to its second argument
+   */
+  public <T> List<byte[]> collect(Iterable<T> items, BiConsumer<T, Consumer<byte[]>> extract) {
+    List<byte[]> arrays = new ArrayList<>();
+    Consumer<byte[]> add = array -> arrays.add(meter().keep(array));
+    for (T item : meter().discardingEach(items)) {
+      extract.accept(item, add);
+    }
+    return arrays;
   }
 
   /**

@@ -1,5 +1,6 @@
 package aitta.server.frontend.redis.command;
 
+import aitta.core.strong.row.Meter;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.List;
 
@@ -18,10 +19,10 @@ public interface ScriptRunner {
   /**
    * Runs a script. If the script itself raises an error, its earlier writes are kept, as in Redis.
    *
-   * @param check called frequently; an exception that it throws aborts the script and propagates to
-   *     the caller, which rolls back the writes
-   * @throws aitta.server.frontend.redis.protocol.RedisError if the script exceeds its memory or
-   *     stack limit
+   * @param meter bounds the script's time and memory; its errors propagate to the caller, which
+   *     rolls back the writes
+   * @throws aitta.server.frontend.redis.protocol.RedisError if the script overflows the stack in a
+   *     command
    */
-  Reply run(byte[] text, List<byte[]> keys, List<byte[]> arguments, Host host, Runnable check);
+  Reply run(byte[] text, List<byte[]> keys, List<byte[]> arguments, Host host, Meter meter);
 }

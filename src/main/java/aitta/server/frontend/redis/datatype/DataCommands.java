@@ -2,11 +2,11 @@ package aitta.server.frontend.redis.datatype;
 
 import aitta.core.strong.UnstorableKeyException;
 import aitta.core.strong.WrongTypeException;
+import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandFamily;
 import aitta.server.frontend.redis.command.DataCommand;
 import aitta.server.frontend.redis.command.DataCommandTable;
-import aitta.server.frontend.redis.command.RunningScripts;
 import aitta.server.frontend.redis.command.WouldBlockException;
 import aitta.server.frontend.redis.datatype.stream.GroupCommands;
 import aitta.server.frontend.redis.datatype.stream.PendingCommands;
@@ -16,6 +16,7 @@ import aitta.server.frontend.redis.datatype.stream.StreamReads;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -25,6 +26,8 @@ import java.util.Map;
 public final class DataCommands {
   /** The single bucket that holds the keys of all clients in Redis Cluster mode. */
   public static final String CLUSTER_BUCKET = "redis-cluster";
+
+  public static final String NOT_BUSY = "NOTBUSY No scripts in execution right now.";
 
   private static final Map<String, DataCommand> BY_NAME = defineCommands();
 
@@ -78,6 +81,12 @@ public final class DataCommands {
     return BY_NAME.get(name);
   }
 
+  public static boolean isScriptKill(List<byte[]> command) {
+    return command.size() == 2
+        && Arguments.word(command.get(0)).equals("SCRIPT")
+        && Arguments.word(command.get(1)).equals("KILL");
+  }
+
   /**
    * Executes a command atomically. If the command fails, its changes are rolled back and an error
    * reply is returned.
@@ -87,8 +96,8 @@ public final class DataCommands {
   public static Reply run(CommandCall call) {
     DataCommand command = find(call.word(0));
     // No script is running, because a running script would have intercepted SCRIPT KILL.
-    if (RunningScripts.isKill(call.arguments())) {
-      return Reply.error(RunningScripts.NOT_BUSY);
+    if (isScriptKill(call.arguments())) {
+      return Reply.error(NOT_BUSY);
     }
     // The command was forwarded by a node that runs a newer version of Aitta.
     if (command == null) {

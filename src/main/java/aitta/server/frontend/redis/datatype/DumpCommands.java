@@ -2,7 +2,6 @@ package aitta.server.frontend.redis.datatype;
 
 import aitta.core.model.Key;
 import aitta.core.strong.ConsumerGroup;
-import aitta.core.strong.Fields.Field;
 import aitta.core.strong.GroupRecord.Consumer;
 import aitta.core.strong.GroupRecord.Group;
 import aitta.core.strong.GroupRecord.Pending;
@@ -21,10 +20,10 @@ import aitta.server.frontend.redis.datatype.dump.StreamDump;
 import aitta.server.frontend.redis.datatype.dump.StreamDump.SavedGroup;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.ToLongFunction;
 
 /**
  * DUMP and RESTORE, which move keys between servers. Some Redis Cluster clients also use them to
@@ -45,19 +44,29 @@ final class DumpCommands {
       return Reply.NIL;
     }
     if (found.kind() == ObjectType.VALUE) {
-      return Reply.of(Dump.of(call.value(call.key())).bytes());
+      return Reply.of(Dump.of(call.value(call.key())).bytes(call.meter()));
     }
     if (found.kind() == ObjectType.LIST) {
-      return Reply.of(Dump.ofList(ListCommands.read(call, call.list(), 0, found.count())).bytes());
+      return Reply.of(
+          Dump.ofList(ListCommands.read(call, call.list(), 0, found.count()), call.meter())
+              .bytes(call.meter()));
     }
     if (found.kind() == ObjectType.STREAM) {
-      return Reply.of(Dump.ofStream(dumpStream(call)).bytes());
+      return Reply.of(Dump.ofStream(dumpStream(call)).bytes(call.meter()));
     }
     Map<byte[], byte[]> values = Dump.byName();
-    for (Field field : call.read(call.fields(found.kind()).all())) {
-      values.put(field.name(), field.value().bytes());
+    List<byte[]> pairs =
+        call.collect(
+            call.fields(found.kind()).all(),
+            (field, add) -> {
+              add.accept(field.name());
+              add.accept(field.value().bytes());
+            });
+    for (int i = 0; i < pairs.size(); i += 2) {
+      call.meter().poll(0);
+      values.put(pairs.get(i), pairs.get(i + 1));
     }
-    return Reply.of(new Dump(found.kind(), values).bytes());
+    return Reply.of(new Dump(found.kind(), values).bytes(call.meter()));
   }
 
   private static StreamDump dumpStream(CommandCall call) {
@@ -65,30 +74,40 @@ final class DumpCommands {
     List<SavedGroup> groups = new ArrayList<>();
     for (ConsumerGroup group : stream.groups().all()) {
       Group state = group.state();
-      int name = state.group().length;
-      call.chargeReply(name);
-      List<Consumer> consumers =
-          read(call, group.consumers(), consumer -> name + consumer.name().length);
-      List<Pending> pending =
-          read(
-              call,
-              group.pending(StreamId.ZERO, StreamId.MAX),
-              entry -> name + entry.consumer().length);
+      List<Consumer> consumers = read(group.consumers());
+      List<Pending> pending = read(group.pending(StreamId.ZERO, StreamId.MAX));
       consumers.replaceAll(consumer -> consumer.mapTime(call.time()::toWall));
       pending.replaceAll(entry -> entry.mapTime(call.time()::toWall));
       groups.add(new SavedGroup(state, consumers, pending));
     }
+    // An entry takes far less memory while it is encoded, so each one is decoded only when it is
+    // written.
+    List<byte[]> encoded =
+        call.collect(
+            stream.range(StreamId.ZERO, StreamId.MAX, false),
+            (entry, add) -> {
+              add.accept(entry.id().bytes());
+              add.accept(Entry.encode(entry.fields()));
+            });
     List<Entry> entries =
-        read(call, stream.range(StreamId.ZERO, StreamId.MAX, false), Entry::bytes);
+        new AbstractList<>() {
+          @Override
+          public Entry get(int index) {
+            return new Entry(
+                StreamId.of(encoded.get(2 * index)), Entry.decode(encoded.get(2 * index + 1)));
+          }
+
+          @Override
+          public int size() {
+            return encoded.size() / 2;
+          }
+        };
     return new StreamDump(entries, stream.head(), groups);
   }
 
-  private static <T> List<T> read(CommandCall call, Iterable<T> items, ToLongFunction<T> bytes) {
+  private static <T> List<T> read(Iterable<T> items) {
     List<T> read = new ArrayList<>();
-    for (T item : items) {
-      call.chargeReply(bytes.applyAsLong(item));
-      read.add(item);
-    }
+    items.forEach(read::add);
     return read;
   }
 

@@ -20,6 +20,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Commands that pick random elements of a hash, set or sorted set, or scan its elements page by
@@ -88,23 +89,15 @@ final class FieldCommands {
     }
     Supplier<Field> any = () -> fields.randomField(call.random());
     if (all <= MAX_NAMES && all / Fields.ROWS_PER_RANDOM_FIELD < Math.abs(count)) {
-      List<byte[]> sortKeys = new ArrayList<>();
-      fields.all().forEach(field -> sortKeys.add(field.sortKey()));
+      List<byte[]> sortKeys =
+          call.collect(fields.all(), (field, add) -> add.accept(field.sortKey()));
       any = () -> fields.withSortKey(sortKeys.get(call.random().nextInt(sortKeys.size())));
     }
     if (count >= 0) {
       return drawDifferent(call, fields, any, (int) count);
     }
-    List<Field> drawn = new ArrayList<>();
-    for (long i = count; i < 0; i++) {
-      add(call, any.get(), drawn);
-    }
-    return drawn;
-  }
-
-  private static void add(CommandCall call, Field field, List<Field> drawn) {
-    call.chargeReply(field.name().length + field.value().bytes().length);
-    drawn.add(field);
+    Supplier<Field> next = any;
+    return call.read(() -> Stream.generate(next).iterator(), -count);
   }
 
   private static List<Field> drawDifferent(
@@ -114,7 +107,7 @@ final class FieldCommands {
     for (int i = 0; i < 2 * count && drawn.size() < count; i++) {
       Field next = any.get();
       if (seen.put(next.name(), next) == null) {
-        add(call, next, drawn);
+        drawn.add(next);
       }
     }
     // Sampling hit too many duplicates, so take the rest from a shuffle of all fields.
@@ -154,7 +147,13 @@ final class FieldCommands {
     Key key = call.key();
     Fields fields = call.fields(kind);
     byte[] from =
-        call.cursors().find(call.cursor(2), call.bucket(), key, fields.all(), Field::sortKey);
+        call.cursors()
+            .find(
+                call.cursor(2),
+                call.bucket(),
+                key,
+                call.meter().discardingEach(fields.all()),
+                Field::sortKey);
     List<Reply> found = new ArrayList<>();
     int scanned = 0;
     long bytes = 0;
@@ -164,7 +163,6 @@ final class FieldCommands {
       }
       bytes += field.name().length + field.value().bytes().length;
       if (options.pattern().matches(field.name())) {
-        call.chargeReply(field.name().length + field.value().bytes().length);
         found.add(Reply.of(field.name()));
         if (value != null && !options.namesOnly()) {
           found.add(value.apply(field));

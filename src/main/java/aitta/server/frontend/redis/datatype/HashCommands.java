@@ -1,7 +1,6 @@
 package aitta.server.frontend.redis.datatype;
 
 import aitta.core.strong.Fields;
-import aitta.core.strong.Fields.Field;
 import aitta.core.strong.ObjectType;
 import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.DataCommandTable;
@@ -76,9 +75,7 @@ final class HashCommands {
   }
 
   private static byte[] get(CommandCall call, byte[] name) {
-    byte[] value = call.fields(ObjectType.MAP).get(name);
-    call.chargeReply(value == null ? 0 : value.length);
-    return value;
+    return call.fields(ObjectType.MAP).get(name);
   }
 
   private static Reply length(CommandCall call) {
@@ -88,19 +85,21 @@ final class HashCommands {
 
   private static Reply values(CommandCall call) {
     return Reply.values(
-        call.read(call.fields(ObjectType.MAP).all()).stream()
-            .map(field -> field.value().bytes())
-            .toList());
+        call.collect(
+            call.fields(ObjectType.MAP).all(), (field, add) -> add.accept(field.value().bytes())));
   }
 
   private static Reply all(CommandCall call) {
-    List<Field> fields = call.read(call.fields(ObjectType.MAP).all());
+    List<byte[]> pairs =
+        call.collect(
+            call.fields(ObjectType.MAP).all(),
+            (field, add) -> {
+              add.accept(field.name());
+              add.accept(field.value().bytes());
+            });
     return out -> {
-      out.map(fields.size());
-      for (Field field : fields) {
-        out.bulk(field.name());
-        out.bulk(field.value().bytes());
-      }
+      out.map(pairs.size() / 2);
+      pairs.forEach(out::bulk);
     };
   }
 }

@@ -55,8 +55,7 @@ final class KeyCommands {
   }
 
   private static Reply exist(CommandCall call) {
-    return Reply.of(
-        call.keysFrom(1).stream().filter(key -> call.objects().find(key) != null).count());
+    return Reply.of(call.keysFrom(1).stream().filter(call.objects()::has).count());
   }
 
   private static String type(CommandCall call, StoredObject found) {

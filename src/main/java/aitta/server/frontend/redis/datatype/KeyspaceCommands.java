@@ -65,8 +65,7 @@ final class KeyspaceCommands {
         found -> {
           byte[] name = found.key().name();
           if (pattern.matches(name)) {
-            call.chargeReply(name.length);
-            names.add(name);
+            names.add(call.meter().keep(name));
           }
           return true;
         });
@@ -81,8 +80,7 @@ final class KeyspaceCommands {
       CommandCall call, Glob pattern, byte[] from, Predicate<StoredObject> step) {
     byte[] prefix = pattern.prefix();
     byte[] first = Arrays.compareUnsigned(from, prefix) > 0 ? from : prefix;
-    for (StoredObject found : bucket(call).objects(first, null)) {
-      call.countScanned();
+    for (StoredObject found : call.meter().discardingEach(bucket(call).objects(first, null))) {
       if (!startsWith(found.key().name(), prefix) || !step.test(found)) {
         return;
       }
@@ -102,9 +100,9 @@ final class KeyspaceCommands {
                 call.cursor(1),
                 call.bucket(),
                 null,
-                bucket(call).objects(),
+                call.meter().discardingEach(bucket(call).objects()),
                 found -> found.key().name());
-    List<Reply> names = new ArrayList<>();
+    List<byte[]> names = new ArrayList<>();
     long[] next = {0};
     int[] looked = {0};
     each(
@@ -120,12 +118,11 @@ final class KeyspaceCommands {
           boolean isOfType =
               options.type() == null || options.type().equalsIgnoreCase(call.typeOf(found));
           if (isOfType && options.pattern().matches(name)) {
-            call.chargeReply(name.length);
-            names.add(Reply.of(name));
+            names.add(call.meter().keep(name));
           }
           return true;
         });
-    return ScanOptions.page(next[0], names);
+    return ScanOptions.page(next[0], names.stream().map(Reply::of).toList());
   }
 
   /**

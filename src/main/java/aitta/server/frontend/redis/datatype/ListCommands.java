@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
 /**
  * List commands that address elements by index or by value. Pushes and pops are in {@link
@@ -34,13 +36,9 @@ final class ListCommands {
    * the reply's memory budget.
    */
   static List<byte[]> read(CommandCall call, StoredList list, long from, long to) {
-    List<byte[]> read = new ArrayList<>();
-    for (long index = from; index < to; index++) {
-      byte[] element = list.get(index);
-      call.chargeReply(element.length);
-      read.add(element);
-    }
-    return read;
+    return call.collect(
+        () -> LongStream.range(from, to).iterator(),
+        (Long index, Consumer<byte[]> add) -> add.accept(list.get(index)));
   }
 
   /** Parses a list index. A negative index counts from the end of the list. */
@@ -51,9 +49,7 @@ final class ListCommands {
 
   private static Reply get(CommandCall call) {
     StoredList list = call.list();
-    byte[] element = list.get(index(call, 2, list));
-    call.chargeReply(element == null ? 0 : element.length);
-    return Reply.of(element);
+    return Reply.of(list.get(index(call, 2, list)));
   }
 
   private static Reply range(CommandCall call) {
@@ -135,9 +131,8 @@ final class ListCommands {
     List<Long> found = new ArrayList<>();
     long count = list.count();
     for (long i = 0; i < Math.min(count, maxCompared) && found.size() < maxMatches; i++) {
-      call.countScanned();
       long index = fromEnd ? count - 1 - i : i;
-      if (Arrays.equals(list.get(index), element)) {
+      if (call.meter().discarding(() -> Arrays.equals(list.get(index), element))) {
         found.add(index);
       }
     }

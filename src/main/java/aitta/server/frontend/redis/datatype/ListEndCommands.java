@@ -82,9 +82,8 @@ final class ListEndCommands {
   }
 
   private static byte[] take(CommandCall call, StoredList list, boolean fromLeft) {
-    byte[] taken = fromLeft ? list.removeFirst() : list.removeLast();
-    call.chargeReply(taken == null ? 0 : taken.length);
-    return taken;
+    byte[] taken = call.meter().discarding(fromLeft ? list::removeFirst : list::removeLast);
+    return taken == null ? null : call.meter().keep(taken);
   }
 
   /**

@@ -49,11 +49,12 @@ final class ScriptCommands {
             keys,
             call.from(firstArgument),
             (command, protocol) -> {
-              RespWriter out = new RespWriter();
+              RespWriter out = new RespWriter(call.meter(), Long.MAX_VALUE);
               out.version(protocol);
-              reply(call, keys, isReadOnly, command).writeTo(out);
+              out.writeResultOf(() -> reply(call, keys, isReadOnly, command));
               return out.takeAll();
-            });
+            },
+            call.meter());
   }
 
   private static Reply reply(
@@ -81,7 +82,7 @@ final class ScriptCommands {
       return Reply.error("ERR Write commands are not allowed from read-only scripts.");
     }
     if (!command.isRead()) {
-      script.scripts().write();
+      script.meter().forbidInterruption(); // SCRIPT KILL is refused from now on.
     }
     if (script.bucket().equals(DataCommands.CLUSTER_BUCKET)) {
       for (byte[] key : command.keysOf(arguments)) {

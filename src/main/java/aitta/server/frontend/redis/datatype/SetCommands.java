@@ -21,7 +21,7 @@ final class SetCommands {
     table.write("SADD", -3, SetCommands::add);
     table.write("SREM", -3, call -> HashCommands.remove(call, ObjectType.SET));
     table.write("SMOVE", 4, KeySpec.TWO, SetCommands::move);
-    table.read("SMEMBERS", 2, call -> set(names(call.read(call.fields(ObjectType.SET).all()))));
+    table.read("SMEMBERS", 2, call -> set(call.names(call.fields(ObjectType.SET).all())));
     table.read("SCARD", 2, call -> Reply.of(call.fields(ObjectType.SET).count()));
     table.read("SISMEMBER", 3, call -> Reply.of(call.fields(ObjectType.SET).has(call.bytes(2))));
     table.read("SMISMEMBER", -3, SetCommands::haveSeveral);

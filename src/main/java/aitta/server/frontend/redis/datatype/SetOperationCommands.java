@@ -34,7 +34,7 @@ final class SetOperationCommands {
    *
    * @param weight the factor by which scores are multiplied
    */
-  private record Source(Fields members, double weight) {
+  private record Source(Fields members, long count, double weight) {
     /**
      * Returns the member's weighted score, or null if this input does not contain the member. As in
      * Redis, a product of infinity and zero stays NaN here, and is left to the aggregate function.
@@ -52,6 +52,9 @@ final class SetOperationCommands {
       return Double.isNaN(product) ? 0 : product;
     }
   }
+
+  /** The memory of a member in a result beyond its name: a map entry and a score, in bytes. */
+  private static final int MEMBER_BYTES = 64;
 
   private SetOperationCommands() {}
 
@@ -95,7 +98,8 @@ final class SetOperationCommands {
       boolean isSortedSet = kind == null && found != null && found.kind() == ObjectType.SORTED_SET;
       Fields members =
           call.objects().fields(key, isSortedSet ? ObjectType.SORTED_SET : ObjectType.SET);
-      sources.add(new Source(members, weights == null ? 1 : weights[sources.size()]));
+      sources.add(
+          new Source(members, members.count(), weights == null ? 1 : weights[sources.size()]));
     }
     return sources;
   }
@@ -163,16 +167,15 @@ final class SetOperationCommands {
     Map<byte[], Double> result = Dump.byName();
     if (operation != Operation.DIFF) {
       // Redis adds the scores in this order, which decides how the sum is rounded.
-      sources.sort(Comparator.comparingLong(source -> source.members().count()));
+      sources.sort(Comparator.comparingLong(Source::count));
     }
     if (operation == Operation.UNION) {
       for (Source source : sources) {
-        for (Field member : source.members().all()) {
-          call.countScanned();
+        for (Field member : call.meter().discardingEach(source.members().all())) {
           double score = source.score(member);
           Double before = result.get(member.name());
           if (before == null) {
-            call.chargeReply(member.name().length);
+            keep(call, member);
           }
           result.put(
               member.name(), before == null ? score : aggregate.applyAsDouble(before, score));
@@ -182,8 +185,7 @@ final class SetOperationCommands {
     }
     Source first = sources.get(0);
     List<Source> others = sources.subList(1, sources.size());
-    for (Field member : first.members().all()) {
-      call.countScanned();
+    for (Field member : call.meter().discardingEach(first.members().all())) {
       Double score =
           operation == Operation.INTER
               ? common(member.name(), first.score(member), others, aggregate)
@@ -191,7 +193,7 @@ final class SetOperationCommands {
                   ? null
                   : Double.valueOf(first.score(member));
       if (score != null) {
-        call.chargeReply(member.name().length);
+        keep(call, member);
         result.put(member.name(), score);
         if (result.size() == most) {
           break;
@@ -199,6 +201,11 @@ final class SetOperationCommands {
       }
     }
     return result;
+  }
+
+  private static void keep(CommandCall call, Field member) {
+    call.meter().keep(member.name());
+    call.meter().keep(MEMBER_BYTES);
   }
 
   /**
@@ -220,7 +227,7 @@ final class SetOperationCommands {
   private static Reply ranked(CommandCall call, Map<byte[], Double> members) {
     List<Map.Entry<byte[], Double>> ranked = new ArrayList<>(members.entrySet());
     // The sort is stable, so ties stay ordered by name. Adding zero makes -0 and 0 a tie.
-    ranked.sort(Comparator.comparingDouble(member -> member.getValue() + 0.0));
+    ranked.sort(call.polling(Comparator.comparingDouble(member -> member.getValue() + 0.0)));
     List<byte[]> names = ranked.stream().map(Map.Entry::getKey).toList();
     List<byte[]> options = call.from(2 + (int) call.integer(1));
     return options.stream().map(Arguments::word).anyMatch("WITHSCORES"::equals)

@@ -28,7 +28,7 @@ final class SortCommands {
    * An element and its sort key. The weight is null if the key that the BY pattern names does not
    * exist.
    */
-  private record WeightedElement(byte[] element, byte[] weight) {}
+  private record WeightedElement(byte[] element, byte[] weight, double number) {}
 
   static void addTo(DataCommandTable table) {
     table.write("SORT", -2, KeySpec.ONE.andAfterOption("STORE"), call -> sort(call, true));
@@ -102,19 +102,20 @@ final class SortCommands {
       return elements.stream();
     }
     Comparator<byte[]> plain = Arrays::compareUnsigned;
-    Comparator<byte[]> order = Comparator.nullsFirst(plain);
+
     List<WeightedElement> weighed = new ArrayList<>();
     for (byte[] element : elements) {
       byte[] weight = by == null ? element : lookUp(call, "BY", by, element);
-      weighed.add(new WeightedElement(element, weight));
+      double number = isAlpha ? 0 : call.meter().discarding(() -> number(weight));
+      call.meter().poll(0);
+      weighed.add(new WeightedElement(element, weight, number));
     }
-    if (!isAlpha) {
-      weighed.forEach(one -> number(one.weight()));
-      order = Comparator.comparingDouble(SortCommands::number);
-    }
+    Comparator<WeightedElement> byWeight =
+        isAlpha
+            ? Comparator.comparing(WeightedElement::weight, Comparator.nullsFirst(plain))
+            : Comparator.comparingDouble(WeightedElement::number);
     Comparator<WeightedElement> whole =
-        Comparator.comparing(WeightedElement::weight, order)
-            .thenComparing(WeightedElement::element, plain);
+        call.polling(byWeight.thenComparing(WeightedElement::element, plain));
     return weighed.stream()
         .sorted(isDescending ? whole.reversed() : whole)
         .map(WeightedElement::element);
@@ -157,15 +158,20 @@ final class SortCommands {
    * @param option {@code BY} or {@code GET}, for the error message
    */
   private static byte[] lookUp(CommandCall call, String option, byte[] pattern, byte[] element) {
+    call.meter().poll(pattern.length);
+    byte[] value = call.meter().discarding(() -> find(call, option, pattern, element));
+    return value == null || value == element ? value : call.meter().keep(value);
+  }
+
+  private static byte[] find(CommandCall call, String option, byte[] pattern, byte[] element) {
     String name = text(pattern);
     if (name.equals("#")) {
-      call.chargeReply(element.length);
       return element;
     }
     if (call.bucket().equals(DataCommands.CLUSTER_BUCKET)) {
       throw new RedisError("ERR " + option + " option of SORT denied in cluster mode.");
     }
-    call.chargeReply(0); // a nil element also takes memory in the reply
+
     int star = name.indexOf('*');
     if (star < 0) {
       return null;
@@ -180,12 +186,9 @@ final class SortCommands {
     if (found == null || found.kind() != kind) {
       return null;
     }
-    byte[] value =
-        kind == ObjectType.VALUE
-            ? found.value().bytes()
-            : call.objects().fields(key, kind).get(bytes(name.substring(end + 2)));
-    call.chargeReply(value == null ? 0 : value.length);
-    return value;
+    return kind == ObjectType.VALUE
+        ? found.value().bytes()
+        : call.objects().fields(key, kind).get(bytes(name.substring(end + 2)));
   }
 
   /** Parses a weight. Adding zero turns -0 into 0, so that the two are a tie. */

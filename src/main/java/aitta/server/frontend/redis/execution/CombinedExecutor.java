@@ -5,12 +5,10 @@ import aitta.core.quorum.Request;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.request.ObjectRequestExecutor;
 import aitta.core.strong.request.RequestExecutor;
+import aitta.core.strong.row.Meter;
 import aitta.core.strong.row.Notice;
 import aitta.server.frontend.redis.channel.Channels;
 import java.util.List;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * The Raft state machine of strong buckets, with support for Redis commands. It passes Redis
@@ -22,7 +20,7 @@ public record CombinedExecutor(RedisCommandExecutor commands, Channels channels)
   @Override
   public Outcome run(Request request, ObjectStore objects, int n) {
     return request instanceof Request.RunCommands run
-        ? commands.runBriefly(run, objects)
+        ? commands.run(run, objects)
         : new ObjectRequestExecutor(objects, n).run(request);
   }
 
@@ -32,12 +30,8 @@ public record CombinedExecutor(RedisCommandExecutor commands, Channels channels)
   }
 
   @Override
-  public WorkerExecution runOnWorker(
-      Request request,
-      ObjectStore objects,
-      Function<Supplier<Outcome>, Outcome> around,
-      Consumer<Outcome> done) {
-    return commands.runAside((Request.RunCommands) request, objects, around, done);
+  public Outcome respondDuring(Request running, Meter meter, Request other) {
+    return RedisCommandExecutor.respondDuring(running, meter, other);
   }
 
   @Override

@@ -5,11 +5,13 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.request.RequestExecutor;
-import aitta.core.strong.request.SlowRequestException;
 import aitta.core.strong.row.EntryFullException;
+import aitta.core.strong.row.Meter;
+import aitta.core.strong.row.RefusedError;
+import aitta.core.strong.row.RerunError;
+import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.CommandRequest;
-import aitta.server.frontend.redis.command.RunningScripts;
 import aitta.server.frontend.redis.command.ScanCursors;
 import aitta.server.frontend.redis.command.ScriptRunner;
 import aitta.server.frontend.redis.command.WouldBlockException;
@@ -18,17 +20,10 @@ import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.frontend.redis.protocol.RespWriter;
 import aitta.server.persistence.state.table.CorruptionException;
-import aitta.server.support.concurrent.Daemons;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,47 +37,22 @@ public final class RedisCommandExecutor {
       "ERR internal error; see the log of the key's leader node for details";
   private static final Logger LOG = LoggerFactory.getLogger(RedisCommandExecutor.class);
 
-  /**
-   * How long a script may run on the Raft replica's own thread before it is restarted on a worker
-   * thread. Most scripts need far less time.
-   */
-  private static final Duration BRIEF = Duration.ofMillis(20);
-
-  /** The number of threads for long-running scripts. Each script may use up to 64 MiB. */
-  private static final int MAX_THREADS = 2;
+  /** An upper bound on the size of an encoded {@code SCRIPT KILL} request. */
+  private static final int MAX_KILL_BYTES = 256;
 
   private final RandomGenerator random;
   private final ScriptRunner scripts;
-  private final Duration scriptTimeout;
+
   private final ScanCursors cursors = new ScanCursors();
-  private final Executor threads = threads();
 
   /**
    * Creates an executor.
    *
    * @param random must be thread-safe
-   * @param scriptTimeout the time limit for all scripts of one request
    */
-  public RedisCommandExecutor(
-      RandomGenerator random, ScriptRunner scripts, Duration scriptTimeout) {
+  public RedisCommandExecutor(RandomGenerator random, ScriptRunner scripts) {
     this.random = random;
     this.scripts = scripts;
-    this.scriptTimeout = scriptTimeout;
-  }
-
-  private static Executor threads() {
-    ThreadPoolExecutor threads =
-        new ThreadPoolExecutor(
-            MAX_THREADS,
-            MAX_THREADS,
-            10,
-            TimeUnit.SECONDS,
-            // This queue needs no bound, because each key range submits at most one request at a
-            // time.
-            new LinkedBlockingQueue<>(),
-            Daemons.named("aitta-script"));
-    threads.allowCoreThreadTimeOut(true);
-    return threads;
   }
 
   /** Splits a pipeline into its commands; see {@link RequestExecutor#split}. */
@@ -99,45 +69,42 @@ public final class RedisCommandExecutor {
         .toList();
   }
 
-  /** Runs one command or transaction, and encodes the reply for the client. */
-  public Outcome run(Request.RunCommands request, ObjectStore objects) {
-    return run(request, objects, new RunningScripts(scripts, scriptTimeout, true).begin());
+  /** Handles {@code SCRIPT KILL}; see {@link RequestExecutor#respondDuring}. */
+  public static @Nullable Outcome respondDuring(Request running, Meter meter, Request other) {
+    if (!(other instanceof Request.RunCommands run)
+        || run.waiter() != null
+        || run.commands().length > MAX_KILL_BYTES
+        || !contains(run, DataCommands::isScriptKill)) {
+      return null;
+    }
+    if (!(running instanceof Request.RunCommands script)
+        || !contains(script, command -> Arguments.word(command.get(0)).startsWith("EVAL"))) {
+      return failed(DataCommands.NOT_BUSY);
+    }
+    return meter.interrupt("Script killed by user with SCRIPT KILL")
+        ? done(run, Reply.OK)
+        : failed(
+            "UNKILLABLE Sorry the script already executed write commands against the dataset. It will"
+                + " finish or time out after "
+                + RequestExecutor.MAX_RUN_TIME.toSeconds()
+                + " s at the latest.");
+  }
+
+  /** Tests the commands that the request runs first: all of a transaction, or one of a pipeline. */
+  private static boolean contains(Request.RunCommands request, Predicate<List<byte[]>> test) {
+    CommandRequest all = CommandRequest.decode(request.commands());
+    return all.commands().stream().limit(all.isTransaction() ? Long.MAX_VALUE : 1).anyMatch(test);
   }
 
   /**
-   * Like {@link #run}, but allows scripts only a few milliseconds.
+   * Runs one command or transaction, and encodes the reply for the client.
    *
-   * @throws SlowRequestException if the scripts need longer; the request then had no effect
+   * @throws RerunError if the meter has stopped this attempt; the request then had no effect
    */
-  public Outcome runBriefly(Request.RunCommands request, ObjectStore objects) {
-    return run(request, objects, new RunningScripts(scripts, BRIEF, false).begin());
-  }
-
-  /** Runs commands on a script thread; see {@link RequestExecutor#runOnWorker}. */
-  public RequestExecutor.WorkerExecution runAside(
-      Request.RunCommands request,
-      ObjectStore objects,
-      Function<Supplier<Outcome>, Outcome> around,
-      Consumer<Outcome> done) {
-    RunningScripts running = new RunningScripts(scripts, scriptTimeout, true);
-    threads.execute(
-        () -> {
-          Outcome outcome = failed(INTERNAL_ERROR);
-          try {
-            outcome = around.apply(() -> run(request, objects, running.begin()));
-          } catch (SlowRequestException e) {
-            outcome = null;
-          } finally {
-            done.accept(outcome);
-          }
-        });
-    return running;
-  }
-
-  private Outcome run(Request.RunCommands request, ObjectStore objects, RunningScripts running) {
+  public Outcome run(Request.RunCommands request, ObjectStore objects) {
     boolean isFirstInEntry = objects.isUnchanged();
     try {
-      return objects.atomically(() -> runAll(request, objects, running));
+      return objects.atomically(() -> runAll(request, objects));
     } catch (WouldBlockException e) {
       return request.waiter() != null && request.waiter().mayWait()
           ? new Outcome.Blocked(
@@ -150,13 +117,15 @@ public final class RedisCommandExecutor {
       throw e;
     } catch (RedisError e) {
       return failed(e.getMessage() + "; nothing was done");
-    } catch (SlowRequestException | CorruptionException e) {
+    } catch (RefusedError e) {
+      return failed("ERR " + e.getMessage() + "; nothing was done");
+    } catch (CorruptionException e) {
       throw e;
     } catch (RuntimeException e) {
       // Catch everything, because an uncaught exception would crash the range leader. After a
-      // cancellation, an exception is not a bug: the data may have changed while the script ran.
-      if (running.isCancelled()) {
-        throw new SlowRequestException();
+      // cancellation, an exception is not a bug: the data may have changed during the run.
+      if (objects.meter().isCancelled()) {
+        throw new RerunError(0);
       }
       LOG.error("A Redis command failed with an unexpected exception; please report this bug", e);
       return failed(INTERNAL_ERROR);
@@ -176,9 +145,10 @@ public final class RedisCommandExecutor {
     return new Outcome.CommandsDone(out.takeAll());
   }
 
-  private Outcome runAll(Request.RunCommands request, ObjectStore objects, RunningScripts running) {
+  private Outcome runAll(Request.RunCommands request, ObjectStore objects) {
     CommandRequest commands = CommandRequest.decode(request.commands());
-    RespWriter out = new RespWriter();
+    objects.meter().poll(request.commands().length);
+    RespWriter out = new RespWriter(objects.meter(), commands.maxBytes());
     out.version(commands.protocol());
     String bucket = request.key().bucket();
     if (hasChanged(commands.watched(), bucket, objects)) {
@@ -191,13 +161,11 @@ public final class RedisCommandExecutor {
     boolean hasWaited = request.waiter() != null && request.waiter().waitedMillis() > 0;
     List<List<byte[]>> all = commands.commands();
     for (List<byte[]> arguments : commands.isTransaction() ? all : all.subList(0, 1)) {
-      CommandCall call =
-          new CommandCall(
-              arguments, commands, bucket, objects, random, cursors, running, hasWaited);
-      DataCommands.run(call).writeTo(out);
-      if (commands.isTransaction()) {
-        call.checkReply(out.size());
-      }
+      out.writeResultOf(
+          () ->
+              DataCommands.run(
+                  new CommandCall(
+                      arguments, commands, bucket, objects, random, cursors, scripts, hasWaited)));
     }
     return new Outcome.CommandsDone(out.takeAll());
   }

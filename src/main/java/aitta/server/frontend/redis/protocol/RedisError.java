@@ -68,8 +68,7 @@ public final class RedisError extends RuntimeException {
       return new RedisError("TRYAGAIN " + overloaded.detail() + "; nothing was done");
     }
     if (outcome instanceof Outcome.Busy busy) {
-      return new RedisError(
-          "BUSY " + busy.detail() + "; nothing was done. SCRIPT KILL may stop the script", true);
+      return new RedisError("BUSY " + busy.detail() + "; nothing was done", true);
     }
     if (outcome instanceof Outcome.NotReady notReady) {
       return new RedisError("LOADING " + notReady.detail());

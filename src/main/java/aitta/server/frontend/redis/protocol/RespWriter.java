@@ -1,9 +1,12 @@
 package aitta.server.frontend.redis.protocol;
 
+import aitta.core.strong.row.Meter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes replies in RESP2 or RESP3, the two versions of the Redis protocol. Large values are
@@ -16,12 +19,50 @@ public final class RespWriter {
   /** The size of an output chunk in bytes. A value of at least this size becomes its own chunk. */
   private static final int CHUNK = 16 << 10;
 
+  /** The maximum size of a leader's reply, which is sent between nodes as a single message. */
+  private static final long MAX_REPLY_BYTES = 64L << 20;
+
+  private final @Nullable Meter meter;
+  private final long maxBytes;
+  private long mark; // the discarding scope of the reply that is being written
+  private boolean isDiscarding;
   private byte[] bytes = new byte[LEAST];
   private int size;
   // completed chunks, which precede the current buffer
   private List<byte[]> full = new ArrayList<>();
   private int fullSize;
   private boolean isResp3;
+
+  /** Creates a writer without limits. */
+  public RespWriter() {
+    this(null, Long.MAX_VALUE);
+  }
+
+  /**
+   * Creates a writer for a leader, which polls the meter and declares its output there.
+   *
+   * @param maxBytes the size above which writing fails with a {@link RedisError}
+   */
+  public RespWriter(@Nullable Meter meter, long maxBytes) {
+    this.meter = meter;
+    this.maxBytes = maxBytes;
+  }
+
+  /**
+   * Runs a command and writes its reply. Afterwards, only the output and the changed rows count
+   * against the meter, which this writer must have.
+   */
+  public void writeResultOf(Supplier<Reply> command) {
+    long start = meter.mark();
+    long keptBesides = meter.kept() - fullSize;
+    Reply reply = command.get();
+    mark = meter.mark();
+    isDiscarding = true;
+    reply.writeTo(this);
+    isDiscarding = false;
+    meter.discardSince(start);
+    meter.keepOnly(keptBesides + fullSize);
+  }
 
   /** Sets the RESP version, 2 or 3, for all subsequent output. */
   public void version(int protocol) {
@@ -42,12 +83,18 @@ public final class RespWriter {
     pass();
     List<byte[]> taken = full;
     full = new ArrayList<>();
+    if (meter != null) {
+      meter.keep(-fullSize);
+    }
     fullSize = 0;
     return taken;
   }
 
   /** Removes the output and returns it as a single array. */
   public byte[] takeAll() {
+    if (meter != null) {
+      meter.reserve(size());
+    }
     byte[] all = new byte[size()];
     int at = 0;
     for (byte[] piece : take()) {
@@ -69,6 +116,26 @@ public final class RespWriter {
   private void add(byte[] piece) {
     full.add(piece);
     fullSize += piece.length;
+    if (meter != null) {
+      checkSize();
+      if (isDiscarding) {
+        meter.discardSince(mark);
+      }
+      meter.keep(piece.length);
+      meter.poll(piece.length);
+    }
+  }
+
+  private void checkSize() {
+    if (fullSize > maxBytes) {
+      throw RedisError.noMemory(maxBytes);
+    }
+    if (fullSize > MAX_REPLY_BYTES) {
+      throw new RedisError(
+          "ERR a reply may have up to "
+              + (MAX_REPLY_BYTES >> 20)
+              + " MiB; request fewer elements at a time");
+    }
   }
 
   /** Appends a reply that is already encoded. */

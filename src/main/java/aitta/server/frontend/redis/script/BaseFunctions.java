@@ -1,5 +1,6 @@
 package aitta.server.frontend.redis.script;
 
+import java.util.Arrays;
 import org.luaj.vm2.LuaClosure;
 import org.luaj.vm2.LuaError;
 import org.luaj.vm2.LuaNumber;
@@ -182,7 +183,10 @@ final class BaseFunctions {
     if (from < 1) {
       throw new BadArgumentException(1, "index out of range");
     }
-    return all.subargs(from + 1);
+    // A copy is returned, because a view would keep the skipped values reachable but unmeasured.
+    LuaValue[] rest = new LuaValue[(int) Math.max(0, (long) all.narg() - from)];
+    Arrays.setAll(rest, i -> all.arg(from + 1 + i));
+    return LuaValue.varargsOf(rest);
   }
 
   private static Varargs unpack(Varargs all) {
@@ -200,7 +204,7 @@ final class BaseFunctions {
   }
 
   private static Varargs set(Varargs all) {
-    ScriptExecution.current().chargeTableEntry();
+
     table(all, 1).rawset(all.arg(2), all.arg(3));
     return all.arg1();
   }

@@ -1,5 +1,6 @@
 package aitta.server.frontend.redis.script;
 
+import java.util.HexFormat;
 import org.luaj.vm2.LuaError;
 import org.luaj.vm2.LuaNumber;
 import org.luaj.vm2.LuaString;
@@ -39,6 +40,7 @@ final class JsonFunctions {
 
   private static void write(LuaValue value, LuaStringBuilder out, int depth) {
     ScriptExecution.current().step();
+    out.discardGarbage();
     if (value instanceof LuaString text) {
       write(text, out);
     } else if (value instanceof LuaNumber) {
@@ -123,7 +125,7 @@ final class JsonFunctions {
         case '\r' -> out.add("\\r");
         default -> {
           if (c < ' ' || c == 127) {
-            out.add(String.format("\\u%04x", c));
+            out.add("\\u00").add(HexFormat.of().toHexDigits((byte) c)).discardGarbage();
           } else {
             out.add(c);
           }

@@ -1,5 +1,6 @@
 package aitta.server.frontend.redis.script;
 
+import aitta.core.strong.row.Meter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.luaj.vm2.LuaError;
@@ -58,7 +59,7 @@ final class JsonReader {
   }
 
   private LuaValue value() {
-    ScriptExecution.current().chargeTableEntry();
+    ScriptExecution.current().step();
     int c = next();
     if (c == '"') {
       return string();
@@ -98,7 +99,7 @@ final class JsonReader {
   }
 
   private LuaTable array() {
-    LuaTable all = new LuaTable();
+    LuaTable all = new ScriptTable();
     if (next() == ']') {
       at++;
       return all;
@@ -112,7 +113,7 @@ final class JsonReader {
   }
 
   private LuaTable object() {
-    LuaTable all = new LuaTable();
+    LuaTable all = new ScriptTable();
     if (next() == '}') {
       at++;
       return all;
@@ -148,7 +149,9 @@ final class JsonReader {
       at++;
     }
     try {
-      return LuaValue.valueOf(Double.parseDouble(text.substring(from, at).tojstring()));
+      Meter meter = ScriptExecution.current().meter();
+      return LuaValue.valueOf(
+          meter.discarding(() -> Double.parseDouble(text.substring(from, at).tojstring())));
     } catch (NumberFormatException e) {
       at = from;
       throw new LuaError("Expected value but found invalid number at character " + (from + 1));
@@ -156,6 +159,14 @@ final class JsonReader {
   }
 
   private LuaString string() {
+    Meter meter = ScriptExecution.current().meter();
+    long mark = meter.mark();
+    LuaString read = quoted();
+    meter.discardSince(mark + LiveMemory.STRING_BYTES + LiveMemory.ARRAY_BYTES + read.m_length);
+    return read;
+  }
+
+  private LuaString quoted() {
     LuaStringBuilder out = new LuaStringBuilder();
     int from = at++;
     while (at < text.m_length) {
@@ -168,6 +179,7 @@ final class JsonReader {
       }
       if (c == '\\' && at < text.m_length) {
         escaped(out, text.luaByte(at++));
+        out.discardGarbage();
       } else {
         out.add(c);
       }

@@ -204,6 +204,7 @@ final class LuaPattern {
     }
     int size = Math.max(0, length[capture]);
     int first = from[capture];
+    run.meter().poll(size);
     boolean isSame =
         text.length - s >= size && Arrays.equals(text, first, first + size, text, s, s + size);
     return isSame ? s + size : -1;
@@ -226,6 +227,7 @@ final class LuaPattern {
         }
         p += pattern[p] == '%' ? 2 : 1;
       } while (p >= pattern.length || pattern[p] != ']');
+      run.meter().poll(p - at);
       return p + 1;
     }
     return p;
@@ -245,6 +247,7 @@ final class LuaPattern {
   }
 
   private boolean isInSet(int c, int open, int close) {
+    run.meter().poll(close - open);
     int p = open + 1;
     boolean isIn = pattern[p] != '^';
     p += isIn ? 0 : 1;
@@ -315,8 +318,9 @@ final class LuaPattern {
         : part(from[index], from[index] + length[index]);
   }
 
-  /** Returns a substring of the text and charges it to the script's memory limit. */
+  /** Returns a substring of the text. */
   LuaString part(int start, int end) {
-    return run.newString(Arrays.copyOfRange(text, start, end));
+    run.meter().reserve(end - start);
+    return LuaString.valueUsing(Arrays.copyOfRange(text, start, end));
   }
 }

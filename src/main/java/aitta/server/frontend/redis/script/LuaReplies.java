@@ -24,12 +24,12 @@ final class LuaReplies {
   }
 
   private static Reply of(LuaValue value, int depth) {
-    ScriptExecution.current().chargeTableEntry();
+    ScriptExecution.current().step();
     if (depth > MAX_DEPTH) {
       return Reply.error("ERR reached lua stack limit");
     }
     if (value instanceof LuaString text) {
-      ScriptExecution.current().chargeMemory(text.m_length);
+
       return Reply.of(bytes(text));
     }
     if (value instanceof LuaNumber) {
@@ -41,12 +41,17 @@ final class LuaReplies {
     return value instanceof LuaTable table ? ofTable(table, depth) : Reply.NIL;
   }
 
+  private static String line(LuaString text) {
+    ScriptExecution.current().meter().reserve(4L * text.m_length); // It is decoded as UTF-16.
+    return text.tojstring();
+  }
+
   private static Reply ofTable(LuaTable table, int depth) {
     if (table.rawget(ScriptError.ERR) instanceof LuaString error) {
-      return Reply.error(error.tojstring());
+      return Reply.error(line(error));
     }
     if (table.rawget(OK) instanceof LuaString status) {
-      String text = status.tojstring().replace('\r', ' ').replace('\n', ' ');
+      String text = line(status).replace('\r', ' ').replace('\n', ' ');
       return Reply.simple(text);
     }
     if (table.rawget("double") instanceof LuaNumber number) {
@@ -82,6 +87,7 @@ final class LuaReplies {
   }
 
   static byte[] bytes(LuaString text) {
+    ScriptExecution.current().meter().reserve(text.m_length);
     return Arrays.copyOfRange(text.m_bytes, text.m_offset, text.m_offset + text.m_length);
   }
 
@@ -104,11 +110,11 @@ final class LuaReplies {
         at++;
       }
       at += 2;
-      return ScriptExecution.current().newString(Arrays.copyOfRange(reply, from, at - 2));
+      return LuaString.valueUsing(Arrays.copyOfRange(reply, from, at - 2));
     }
 
     LuaValue next() {
-      ScriptExecution.current().chargeTableEntry();
+      ScriptExecution.current().step();
       char type = (char) reply[at++];
       LuaString line = line();
       return switch (type) {
@@ -131,11 +137,12 @@ final class LuaReplies {
         return LuaValue.FALSE;
       }
       at += size + 2;
-      return ScriptExecution.current().newString(Arrays.copyOfRange(reply, at - size - 2, at - 2));
+      ScriptExecution.current().meter().reserve(size);
+      return LuaString.valueUsing(Arrays.copyOfRange(reply, at - size - 2, at - 2));
     }
 
     private LuaTable array(int size) {
-      LuaTable all = new LuaTable(size, 0);
+      LuaTable all = new ScriptTable(size, 0);
       for (int i = 1; i <= size; i++) {
         all.rawset(i, next());
       }
@@ -143,7 +150,7 @@ final class LuaReplies {
     }
 
     private LuaTable members(int size) {
-      LuaTable all = new LuaTable(0, size);
+      LuaTable all = new ScriptTable(0, size);
       for (int i = 0; i < size; i++) {
         all.rawset(next(), LuaValue.TRUE);
       }
@@ -151,7 +158,7 @@ final class LuaReplies {
     }
 
     private LuaTable pairs(int size) {
-      LuaTable all = new LuaTable(0, size);
+      LuaTable all = new ScriptTable(0, size);
       for (int i = 0; i < size; i++) {
         LuaValue name = next();
         all.rawset(name, next());
@@ -168,7 +175,7 @@ final class LuaReplies {
     }
 
     private static LuaTable table(String name, LuaValue value) {
-      LuaTable table = new LuaTable();
+      LuaTable table = new ScriptTable();
       table.rawset(LuaValue.valueOf(name), value);
       return table;
     }

@@ -1,13 +1,17 @@
 package aitta.server.frontend.redis.script;
 
+import aitta.core.strong.row.Meter;
+import aitta.core.strong.row.RefusedError;
+import aitta.core.strong.row.RerunError;
+import aitta.server.frontend.redis.command.MeteredBuffer;
 import aitta.server.frontend.redis.command.ScriptRunner;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
-import aitta.server.support.config.MemoryBudget;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.List;
 import java.util.stream.Stream;
 import org.luaj.vm2.Globals;
@@ -47,6 +51,12 @@ public final class LuaScripts implements ScriptRunner {
             BaseFunctions.class,
             Environment.class,
             JsonReader.class,
+            LiveMemory.class,
+            LuaStringBuilder.class,
+            MeteredBuffer.class,
+            RefusedError.class,
+            RerunError.class,
+            StringFunctions.class,
             LuaReplies.class,
             NumberText.class,
             ScriptError.class,
@@ -73,32 +83,29 @@ public final class LuaScripts implements ScriptRunner {
   /** Compiled scripts, keyed by the SHA-1 of their source. */
   private final Cache<String, CompiledScript> known;
 
-  private final long maxBytes;
-
-  /** Creates a runner with the limits of a node that has a large heap. */
+  /** Creates a runner with the cache of a node that has a large heap. */
   public LuaScripts() {
-    this(MemoryBudget.LARGEST_SCRIPT);
+    this(32 << 20);
   }
 
   /**
    * Creates a runner.
    *
-   * @param maxBytes how much each script may allocate; the cache may use half as much
+   * @param cacheBytes the limit for the compiled scripts
    */
-  public LuaScripts(long maxBytes) {
-    this.maxBytes = maxBytes;
+  public LuaScripts(long cacheBytes) {
     this.known =
         Caffeine.newBuilder()
-            .maximumWeight(maxBytes / 2)
+            .maximumWeight(cacheBytes)
             .weigher((String hash, CompiledScript one) -> one.size())
             .build();
   }
 
   @Override
-  public Reply run(
-      byte[] text, List<byte[]> keys, List<byte[]> arguments, Host host, Runnable check) {
+  public Reply run(byte[] text, List<byte[]> keys, List<byte[]> arguments, Host host, Meter meter) {
+    meter.beginScript();
     String hash = ScriptHash.of(text);
-    ScriptExecution run = new ScriptExecution(host, check, maxBytes);
+    ScriptExecution run = new ScriptExecution(host, meter);
     run.begin();
     try {
       CompiledScript script = known.getIfPresent(hash);
@@ -110,7 +117,7 @@ public final class LuaScripts implements ScriptRunner {
       Environment globals = new Environment(run, table(keys), table(arguments));
       run.globals(globals);
       LuaClosure function = new LuaClosure(script.script(), globals);
-      return ScriptError.guard(() -> LuaReplies.of(function.invoke(LuaValue.NONE).arg1()));
+      return ScriptError.guard(() -> run.result(function.invoke(LuaValue.NONE).arg1()));
     } catch (LuaError e) {
       return Reply.error(described(e, hash));
     } catch (ScriptAbortedError e) {
@@ -129,21 +136,19 @@ public final class LuaScripts implements ScriptRunner {
    * @throws RedisError with the compiler's message if it does not
    */
   public static void check(byte[] text) {
-    ScriptExecution run = new ScriptExecution(null, () -> {}, MemoryBudget.LARGEST_SCRIPT);
+    ScriptExecution run = new ScriptExecution(null, Meter.unlimited());
     run.begin();
     try {
       compile(text);
     } catch (LuaError e) {
       throw new RedisError(described(e, ""));
-    } catch (ScriptAbortedError e) {
-      throw new RedisError("ERR " + e.getMessage());
     } finally {
       run.end();
     }
   }
 
   private static LuaTable table(List<byte[]> values) {
-    LuaTable table = new LuaTable(values.size(), 0);
+    LuaTable table = new ScriptTable(values.size(), 0);
     for (int i = 0; i < values.size(); i++) {
       table.rawset(i + 1, LuaString.valueUsing(values.get(i)));
     }
@@ -169,9 +174,17 @@ public final class LuaScripts implements ScriptRunner {
    * @throws LuaError for any failure of the compiler, which does not check all of its input
    */
   static Prototype compile(byte[] text, String name) {
-    ScriptExecution.current().chargeMemory((long) COMPILED_BYTES_PER_SOURCE_BYTE * text.length);
+    ScriptExecution run = ScriptExecution.current();
+    InputStream source =
+        new ByteArrayInputStream(text) {
+          @Override
+          public synchronized int read() {
+            run.step();
+            return super.read();
+          }
+        };
     try {
-      return new PatchedPrototype(LuaC.instance.compile(new ByteArrayInputStream(text), name));
+      return new PatchedPrototype(LuaC.instance.compile(source, name));
     } catch (LuaError e) {
       throw e;
     } catch (StackOverflowError e) {

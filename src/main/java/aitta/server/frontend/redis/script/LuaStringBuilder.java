@@ -1,16 +1,18 @@
 package aitta.server.frontend.redis.script;
 
-import java.io.ByteArrayOutputStream;
+import aitta.core.strong.row.Meter;
+import aitta.server.frontend.redis.command.MeteredBuffer;
 import java.nio.charset.StandardCharsets;
 import org.luaj.vm2.LuaString;
 
-/** Builds a Lua string and charges its bytes to the running script's memory limit. */
+/** Builds a Lua string within the running script's limits. */
 final class LuaStringBuilder {
-  private final ScriptExecution run = ScriptExecution.current();
-  private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+  private final Meter meter = ScriptExecution.current().meter();
+  private final MeteredBuffer out = new MeteredBuffer(meter);
+  private final long mark = meter.mark();
 
   LuaStringBuilder add(int one) {
-    run.chargeMemory(2);
+
     out.write(one);
     return this;
   }
@@ -20,15 +22,13 @@ final class LuaStringBuilder {
   }
 
   LuaStringBuilder add(byte[] more) {
-    run.step();
-    run.chargeMemory(2L * more.length);
+
     out.writeBytes(more);
     return this;
   }
 
   LuaStringBuilder add(LuaString more) {
-    run.step();
-    run.chargeMemory(2L * more.m_length);
+
     out.write(more.m_bytes, more.m_offset, more.m_length);
     return this;
   }
@@ -42,7 +42,21 @@ final class LuaStringBuilder {
     return this;
   }
 
+  /** Appends a part of an array. */
+  LuaStringBuilder add(byte[] more, int from, int length) {
+    out.write(more, from, length);
+    return this;
+  }
+
+  /**
+   * Declares that nothing but this builder's content is left of what was allocated since its
+   * creation.
+   */
+  void discardGarbage() {
+    meter.discardSince(mark);
+  }
+
   LuaString done() {
-    return run.newString(out.toByteArray());
+    return LuaString.valueUsing(out.take());
   }
 }

@@ -39,6 +39,8 @@ final class MessagePackFunctions {
   }
 
   private static void write(LuaValue value, LuaStringBuilder out, int depth) {
+    ScriptExecution.current().step();
+    out.discardGarbage();
     if (value instanceof LuaString text) {
       head(out, text.m_length, 0xa0, 32, 0xd9);
       out.add(text);
@@ -155,7 +157,7 @@ final class MessagePackFunctions {
     }
 
     private LuaValue value() {
-      ScriptExecution.current().chargeTableEntry();
+      ScriptExecution.current().step();
       int type = (int) number(1);
       if (type < 0x80 || type >= 0xe0) {
         return LuaValue.valueOf((byte) type);
@@ -189,7 +191,7 @@ final class MessagePackFunctions {
         throw new LuaError("Missing bytes in input.");
       }
       at += (int) size;
-      return ScriptExecution.current().newString(Arrays.copyOfRange(data, at - (int) size, at));
+      return LuaString.valueUsing(Arrays.copyOfRange(data, at - (int) size, at));
     }
 
     private void enter() {

@@ -65,6 +65,7 @@ final class NumberText {
     if (!(value instanceof LuaString text)) {
       return value.tonumber();
     }
+    ScriptExecution.current().meter().poll(text.m_length);
     Matcher found =
         NUMBER.matcher(
             new String(text.m_bytes, text.m_offset, text.m_length, StandardCharsets.ISO_8859_1));

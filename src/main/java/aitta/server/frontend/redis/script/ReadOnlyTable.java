@@ -14,19 +14,16 @@ import org.luaj.vm2.lib.VarArgFunction;
 final class ReadOnlyTable extends LuaTable {
   private boolean isSealed;
 
-  /** Adds a library function that checks the script's time limit on every call. */
+  /** Adds a library function that checks the script's limits on every call. */
   ReadOnlyTable add(String called, Function<Varargs, Varargs> work) {
     rawset(
         valueOf(called),
         new VarArgFunction() {
           @Override
           public Varargs invoke(Varargs arguments) {
-            ScriptExecution.current()
-                // Check on every call, because one library call can take as long as many Lua
-                // instructions.
-                .check();
+
             try {
-              return work.apply(arguments);
+              return ScriptExecution.current().callLibrary(work, arguments);
             } catch (BadArgumentException e) {
               throw new LuaError(e.of(called));
             }

@@ -66,7 +66,6 @@ final class RedisFunctions {
       } else {
         return error("ERR Lua redis lib command arguments must be strings or integers");
       }
-      ScriptExecution.current().chargeMemory(command.get(i - 1).length);
     }
     return LuaReplies.read(ScriptExecution.current().command(command));
   }
@@ -80,7 +79,7 @@ final class RedisFunctions {
       return error("ERR wrong number or type of arguments");
     }
     boolean isError = kind.equals("err");
-    LuaTable reply = new LuaTable();
+    LuaTable reply = new ScriptTable();
     String line = text.tojstring();
     reply.rawset(
         LuaValue.valueOf(kind),

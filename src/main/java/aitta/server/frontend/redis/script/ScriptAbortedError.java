@@ -11,8 +11,8 @@ final class ScriptAbortedError extends Error {
   }
 
   /**
-   * Wraps an exception from a Redis command or from the time limit check. {@link LuaScripts}
-   * rethrows the cause once the interpreter has unwound.
+   * Wraps an exception from a Redis command. {@link LuaScripts} rethrows the cause once the
+   * interpreter has unwound.
    */
   ScriptAbortedError(RuntimeException cause) {
     super(null, cause, false, false);

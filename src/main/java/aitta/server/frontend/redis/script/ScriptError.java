@@ -37,7 +37,7 @@ final class ScriptError extends LuaError {
   }
 
   static LuaTable table(LuaString text) {
-    LuaTable error = new LuaTable();
+    LuaTable error = new ScriptTable();
     error.rawset(ERR, text);
     return error;
   }

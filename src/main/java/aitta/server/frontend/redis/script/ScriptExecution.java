@@ -1,22 +1,31 @@
 package aitta.server.frontend.redis.script;
 
+import aitta.core.strong.row.Meter;
 import aitta.server.frontend.redis.command.ScriptRunner.Host;
+import aitta.server.frontend.redis.protocol.Reply;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Function;
 import org.luaj.vm2.Lua;
 import org.luaj.vm2.LuaClosure;
 import org.luaj.vm2.LuaError;
 import org.luaj.vm2.LuaNumber;
 import org.luaj.vm2.LuaString;
-import org.luaj.vm2.LuaTable;
 import org.luaj.vm2.LuaValue;
 import org.luaj.vm2.Varargs;
 import org.luaj.vm2.lib.DebugLib;
 
 /**
- * The state of one running script. This class enforces the script's limits on time, memory and call
- * depth. It is a LuaJ debug hook, which the interpreter calls before each instruction. Not
- * thread-safe.
+ * The state of one running script. It is a LuaJ debug hook, which the interpreter calls before each
+ * instruction. It limits the call depth, and polls the {@link Meter}. Not thread-safe.
+ *
+ * <p>Most of what a script allocates is garbage. Whenever enough has been allocated, this class
+ * therefore measures the {@link LiveMemory}, and the meter forgives the rest. It does so only
+ * between instructions and at the start of library functions, where every live value is reachable
+ * from a stack frame. A library function that calls back into Lua must declare any other memory
+ * that it holds with {@link Meter#keep}.
  */
 final class ScriptExecution extends DebugLib {
   /** The maximum call depth, which equals Redis's limit on nested C calls. */
@@ -28,35 +37,49 @@ final class ScriptExecution extends DebugLib {
    */
   private static final int MAX_FRAMES = 2_000;
 
-  private static final int SLOT_BYTES = 64; // estimated bytes per table entry
-  private static final int STEPS_PER_CHECK = 256; // steps between two checks of the time limit
+  private static final int STEPS_PER_CHECK = 256; // steps between two checks of the limits
+
+  /** The least allocation between two measurements of the live memory, in bytes. */
+  private static final long MIN_GARBAGE_BYTES = 1 << 20;
+
+  /** Shorter concatenations are left to the check that follows every few steps. */
+  private static final int LONG_STRING_BYTES = 512;
+
+  /** A library function may make this many copies of its longest argument without a check. */
+  private static final int ARGUMENT_COPIES = 3;
+
   private static final ThreadLocal<ScriptExecution> CURRENT = new ThreadLocal<>();
 
   private final Host host;
-  private final Runnable check;
-  private final long maxBytes;
+  private final Meter meter;
   private final LuaClosure[] functions = new LuaClosure[MAX_DEPTH];
   private final LuaValue[][] stacks = new LuaValue[MAX_DEPTH][];
   private final int[] programCounters = new int[MAX_DEPTH];
+  // The interpreter's Java frames also refer to the following values.
+  private final Varargs[] varargs = new Varargs[MAX_DEPTH];
+  private final Varargs[] lastResults = new Varargs[MAX_DEPTH];
+  private final Varargs[] tailArguments = new Varargs[MAX_DEPTH];
+  private final Deque<Varargs> libraryArguments = new ArrayDeque<>();
+  private Varargs pendingTailArguments; // of a tail call whose callee has not started yet
   private Random random = new Random();
   private LuaValue globals;
   private boolean allowsSparseArrays;
   private int protocol = 2;
   private int depth;
   private int steps;
-  private long bytes;
+  private final long mark; // the start of the script's discarding scope
+  private long liveBytes; // the result of the last measurement, which is declared to the meter
+  private long measureAtBytes;
 
-  /**
-   * Creates the state for one execution of a script.
-   *
-   * @param check called frequently; aborts the script by throwing an exception
-   * @param maxBytes the limit on the script's total allocations, including those that have become
-   *     garbage
-   */
-  ScriptExecution(Host host, Runnable check, long maxBytes) {
-    this.maxBytes = maxBytes;
+  ScriptExecution(Host host, Meter meter) {
     this.host = host;
-    this.check = check;
+    this.meter = meter;
+    this.mark = meter.mark();
+    this.measureAtBytes = meter.used() + MIN_GARBAGE_BYTES;
+  }
+
+  Meter meter() {
+    return meter;
   }
 
   /** Returns the script execution of the current thread. */
@@ -105,7 +128,6 @@ final class ScriptExecution extends DebugLib {
   }
 
   byte[] command(List<byte[]> command) {
-    check();
     if (StackWalker.getInstance().walk(all -> all.limit(MAX_FRAMES).count()) == MAX_FRAMES) {
       throw new LuaError("stack overflow");
     }
@@ -118,46 +140,84 @@ final class ScriptExecution extends DebugLib {
     }
   }
 
-  /**
-   * Counts one small unit of work, and checks the time limit every {@link #STEPS_PER_CHECK} units.
-   */
+  /** Counts one small unit of work within a library function. */
   void step() {
     if ((++steps & (STEPS_PER_CHECK - 1)) == 0) {
-      check();
+      meter.check();
     }
   }
 
-  /** Aborts the script if it has timed out or has been killed. */
-  void check() {
+  /** Calls a library function. Whatever it declares to the meter is taken back when it ends. */
+  Varargs callLibrary(Function<Varargs, Varargs> function, Varargs arguments) {
+    long longest = 0;
+    for (int i = arguments.narg(); i >= 1; i--) {
+      longest =
+          arguments.arg(i) instanceof LuaString text ? Math.max(longest, text.m_length) : longest;
+    }
+    pendingTailArguments = null;
+    libraryArguments.push(arguments);
+    int calls = libraryArguments.size();
+    long keptBesides = meter.kept() - liveBytes;
     try {
-      check.run();
-    } catch (RuntimeException e) { // rethrown as an Error, which Lua's pcall cannot catch
-      throw new ScriptAbortedError(e);
+      checkBefore(ARGUMENT_COPIES * longest);
+      return function.apply(arguments);
+    } finally {
+      // A stack overflow may have kept inner calls from cleaning up.
+      while (libraryArguments.size() >= calls) {
+        libraryArguments.pop();
+      }
+      meter.keepOnly(keptBesides + liveBytes);
+    }
+  }
+
+  /** Converts the value that the script has returned. */
+  Reply result(LuaValue value) {
+    libraryArguments.push(value);
+    checkBefore(0);
+    return LuaReplies.of(value);
+  }
+
+  /**
+   * Checks the limits before an allocation. The live memory may be measured, so the caller must
+   * hold no large value that is neither in a stack frame nor an argument of the current library
+   * function.
+   */
+  void checkBefore(long upcomingBytes) {
+    long used = meter.used();
+    if (used >= measureAtBytes || upcomingBytes > meter.maxBytes() - used) {
+      measure();
+    }
+    if (upcomingBytes >= Meter.SMALL_BYTES) {
+      meter.reserve(upcomingBytes);
+    } else {
+      meter.check();
     }
   }
 
   /**
-   * Charges bytes that are about to be allocated, and aborts the script if they exceed its memory
-   * limit.
+   * Makes the meter count the live values instead of all that the script has allocated. As in Lua's
+   * own collector, the next measurement is due when the memory has doubled, which keeps the cost
+   * proportional to the allocation. It is due earlier if that is needed to stay within the limit.
    */
-  void chargeMemory(long more) {
-    bytes += more;
-    if (bytes > maxBytes || more < 0) {
-      throw new ScriptAbortedError(
-          "the script needs more than " + (maxBytes >> 20) + " MiB; nothing was done");
+  private void measure() {
+    LiveMemory live = new LiveMemory(meter);
+    for (int i = 0; i < depth; i++) {
+      live.add(functions[i]);
+      live.addAll(stacks[i]);
+      live.addAll(varargs[i]);
+      live.addAll(lastResults[i]);
+      live.addAll(tailArguments[i]);
     }
-  }
-
-  /** Wraps the bytes as a Lua string and charges them to the memory limit. */
-  LuaString newString(byte[] text) {
-    chargeMemory(text.length + SLOT_BYTES);
-    return LuaString.valueUsing(text);
-  }
-
-  /** Charges one new table entry to the memory limit. */
-  void chargeTableEntry() {
-    step();
-    chargeMemory(SLOT_BYTES);
+    libraryArguments.forEach(live::addAll);
+    live.add(globals.rawget("KEYS"));
+    live.add(globals.rawget("ARGV"));
+    long bytes = live.total();
+    meter.discardSince(mark);
+    meter.keep(bytes - liveBytes);
+    liveBytes = bytes;
+    long used = meter.used();
+    measureAtBytes =
+        used + Math.max(MIN_GARBAGE_BYTES, Math.min(bytes, (meter.maxBytes() - used) / 2));
   }
 
   /**
@@ -183,12 +243,21 @@ final class ScriptExecution extends DebugLib {
     }
     functions[depth] = function;
     stacks[depth] = stack;
+    varargs[depth] = arguments;
+    tailArguments[depth] = pendingTailArguments;
+    pendingTailArguments = null;
     programCounters[depth++] = 0;
   }
 
   @Override
   public void onReturn() {
     stacks[--depth] = null;
+    varargs[depth] = null;
+    lastResults[depth] = null;
+    tailArguments[depth] = null;
+    if (depth > 0) {
+      functions[depth] = null; // The outermost frame is still needed by line().
+    }
   }
 
   @Override
@@ -223,45 +292,50 @@ final class ScriptExecution extends DebugLib {
 
   @Override
   public void onInstruction(int pc, Varargs more, int top) {
-    step();
     int at = depth - 1;
+    if (lastResults[at] != more) {
+      lastResults[at] = more;
+    }
+    if ((++steps & (STEPS_PER_CHECK - 1)) == 0) {
+      checkBefore(0);
+    }
     programCounters[at] = pc;
     LuaValue[] stack = stacks[at];
     int code = ((PatchedPrototype) functions[at].p).prepare(pc, stack, top);
     switch (Lua.GET_OPCODE(code)) {
       case Lua.OP_CONCAT -> prepareConcat(stack, Lua.GETARG_B(code), Lua.GETARG_C(code));
-      case Lua.OP_NEWTABLE ->
-          chargeMemory(2 * SLOT_BYTES + 16L * (Lua.GETARG_B(code) + (long) Lua.GETARG_C(code)));
-      case Lua.OP_CLOSURE -> chargeMemory(2 * SLOT_BYTES);
-      case Lua.OP_SETLIST ->
-          chargeMemory(16L * Math.max(Lua.GETARG_B(code), top - Lua.GETARG_A(code)));
-      case Lua.OP_SETTABLE -> chargeNewEntry(stack[Lua.GETARG_A(code)], at, Lua.GETARG_B(code));
-      case Lua.OP_SETTABUP ->
-          chargeNewEntry(
-              functions[at].upValues[Lua.GETARG_A(code)].getValue(), at, Lua.GETARG_B(code));
+      case Lua.OP_TAILCALL -> {
+        int first = Lua.GETARG_A(code) + 1;
+        int count = Lua.GETARG_B(code) == 0 ? top - more.narg() - first : Lua.GETARG_B(code) - 1;
+        pendingTailArguments =
+            LuaValue.varargsOf(stack, first, count, Lua.GETARG_B(code) == 0 ? more : LuaValue.NONE);
+      }
+      // These instructions copy lists of values, which may be long.
+      case Lua.OP_CALL, Lua.OP_RETURN, Lua.OP_SETLIST -> {
+        if (Lua.GETARG_B(code) == 0 && more.narg() > STEPS_PER_CHECK) {
+          checkBefore(2L * Long.BYTES * more.narg());
+        }
+      }
       default -> {}
     }
   }
 
   /**
-   * Prepares a string concatenation: formats numeric operands as Lua does, and charges the result
-   * to the memory limit.
+   * Prepares a string concatenation: formats numeric operands as Lua does, and checks that the
+   * result fits.
    */
   private void prepareConcat(LuaValue[] stack, int first, int last) {
-    long size = SLOT_BYTES;
+    long size = 0;
     for (int i = first; i <= last; i++) {
       if (stack[i] instanceof LuaNumber) {
         stack[i] = NumberText.of(stack[i]);
       }
       size += stack[i] instanceof LuaString text ? text.m_length : 0;
     }
-    chargeMemory(size);
-  }
-
-  private void chargeNewEntry(LuaValue table, int at, int key) {
-    LuaValue name = ((PatchedPrototype) functions[at].p).operand(key, stacks[at]);
-    if (table instanceof LuaTable && table.rawget(name).isnil()) {
-      chargeMemory(SLOT_BYTES);
+    // With more than two operands, LuaJ fills a buffer that it copies as it grows.
+    long needed = last - first > 1 ? 2 * size : size;
+    if (needed >= LONG_STRING_BYTES) {
+      checkBefore(needed);
     }
   }
 }

@@ -13,7 +13,32 @@ import org.luaj.vm2.LuaValue;
  * interpreter, but only one value in LuaJ.
  */
 final class ScriptTable extends LuaTable {
+  private static final int ARRAY_SLOT_BYTES = 4;
+
+  /** A bucket, and on average less than one entry and one link. */
+  private static final int HASH_SLOT_BYTES = 48;
+
   private int constructedLength;
+  private Object lastMark;
+
+  ScriptTable() {}
+
+  /** Creates a table with room for that many array elements and other entries. */
+  ScriptTable(int elements, int entries) {
+    super(elements, entries);
+  }
+
+  /** Returns the memory of the table's slots in bytes, including those that are no longer used. */
+  long slotBytes() {
+    return (long) ARRAY_SLOT_BYTES * getArrayLength() + (long) HASH_SLOT_BYTES * getHashLength();
+  }
+
+  /** Marks the table as reached by a {@link LiveMemory}, and returns whether that is new. */
+  boolean mark(Object token) {
+    boolean isNew = lastMark != token;
+    lastMark = token;
+    return isNew;
+  }
 
   /**
    * Records the number of array elements in the table constructor, including nil elements. For

@@ -3,7 +3,6 @@ package aitta.server.frontend.redis.script;
 import static aitta.server.frontend.redis.script.BaseFunctions.integer;
 import static aitta.server.frontend.redis.script.BaseFunctions.text;
 
-import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.function.IntUnaryOperator;
 import org.luaj.vm2.LuaError;
@@ -12,6 +11,7 @@ import org.luaj.vm2.LuaString;
 import org.luaj.vm2.LuaTable;
 import org.luaj.vm2.LuaValue;
 import org.luaj.vm2.Varargs;
+import org.luaj.vm2.lib.VarArgFunction;
 
 /**
  * The Lua library {@code string}. It also serves method calls on strings, such as {@code
@@ -74,7 +74,7 @@ final class StringFunctions {
     for (int i = 0; i < text.length; i++) {
       text[i] = (byte) change.applyAsInt(text[i]);
     }
-    return ScriptExecution.current().newString(text);
+    return LuaString.valueUsing(text);
   }
 
   private static Varargs reversed(Varargs all) {
@@ -83,16 +83,16 @@ final class StringFunctions {
     for (int i = 0; i < text.length; i++) {
       reversed[i] = text[text.length - 1 - i];
     }
-    return ScriptExecution.current().newString(reversed);
+    return LuaString.valueUsing(reversed);
   }
 
   private static Varargs repeated(Varargs all) {
-    byte[] text = bytes(all, 1);
-    long count = Math.max(0, integer(all, 2, 0));
-    ScriptExecution.current().chargeMemory(text.length * count);
-    byte[] repeated = new byte[(int) (text.length * count)];
-    for (int i = 0; i < repeated.length; i++) {
-      repeated[i] = text[i % text.length];
+    LuaString text = text(all, 1);
+    long size = (long) text.m_length * Math.max(0, integer(all, 2, 0));
+    ScriptExecution.current().checkBefore(size);
+    byte[] repeated = new byte[Math.toIntExact(size)];
+    for (int at = 0; at < repeated.length; at += text.m_length) {
+      text.copyInto(0, repeated, at, text.m_length);
     }
     return LuaString.valueUsing(repeated);
   }
@@ -103,8 +103,9 @@ final class StringFunctions {
     int from = toIndex(first, text.m_length);
     int last = integer(all, 3, first);
     int to = last < 0 ? text.m_length + last + 1 : Math.min(last, text.m_length);
-    LuaValue[] codes = new LuaValue[from < to ? to - from : 0];
-    ScriptExecution.current().chargeMemory(16L * codes.length);
+    int count = from < to ? to - from : 0;
+    ScriptExecution.current().checkBefore((long) Long.BYTES * count);
+    LuaValue[] codes = new LuaValue[count];
     for (int i = 0; i < codes.length; i++) {
       codes[i] = LuaValue.valueOf(text.luaByte(from + i));
     }
@@ -120,7 +121,7 @@ final class StringFunctions {
       }
       text[i] = (byte) code;
     }
-    return ScriptExecution.current().newString(text);
+    return LuaString.valueUsing(text);
   }
 
   private static Varargs find(Varargs all, boolean includePositions) {
@@ -157,6 +158,7 @@ final class StringFunctions {
   }
 
   private static int plainEnd(byte[] text, byte[] part, int at) {
+    ScriptExecution.current().meter().poll(part.length);
     int end = at + part.length;
     return end <= text.length && Arrays.equals(text, at, end, part, 0, part.length) ? end : -1;
   }
@@ -171,28 +173,48 @@ final class StringFunctions {
   }
 
   private static Varargs matches(Varargs all) {
-    byte[] text = bytes(all, 1);
-    byte[] pattern = bytes(all, 2);
-    ScriptExecution.current()
-        .chargeMemory((long) text.length + pattern.length); // the iterator keeps these copies
-    int[] next = {0};
-    return new ReadOnlyTable()
-        .add(
-            "next",
-            nothing -> {
-              LuaPattern matcher = new LuaPattern(text, pattern);
-              for (int i = next[0]; i <= text.length; i++) {
-                ScriptExecution.current().step();
-                int end = matcher.match(i, 0);
-                if (end >= 0) {
-                  next[0] = end == i ? end + 1 : end;
-                  return LuaValue.varargsOf(captures(matcher, i, end, false));
-                }
-              }
-              next[0] = text.length + 1;
-              return LuaValue.NIL;
-            })
-        .rawget("next");
+    return new Matches(bytes(all, 1), bytes(all, 2));
+  }
+
+  /** The iterator that {@code string.gmatch} returns. */
+  static final class Matches extends VarArgFunction {
+    private final byte[] text;
+    private final byte[] pattern;
+    private int next;
+
+    Matches(byte[] text, byte[] pattern) {
+      this.text = text;
+      this.pattern = pattern;
+    }
+
+    /** Returns the size of the copies that the iterator keeps. */
+    long bytes() {
+      return (long) text.length + pattern.length;
+    }
+
+    @Override
+    public Varargs invoke(Varargs ignored) {
+      return ScriptExecution.current().callLibrary(self -> nextMatch(), this);
+    }
+
+    private Varargs nextMatch() {
+      LuaPattern matcher = new LuaPattern(text, pattern);
+      for (int i = next; i <= text.length; i++) {
+        ScriptExecution.current().step();
+        int end = matcher.match(i, 0);
+        if (end >= 0) {
+          next = end == i ? end + 1 : end;
+          return LuaValue.varargsOf(captures(matcher, i, end, false));
+        }
+      }
+      next = text.length + 1;
+      return LuaValue.NIL;
+    }
+
+    @Override
+    public String tojstring() {
+      return "function: builtin: next";
+    }
   }
 
   private static Varargs replaced(Varargs all) {
@@ -208,7 +230,11 @@ final class StringFunctions {
     int most = integer(all, 4, Integer.MAX_VALUE);
     boolean isAnchored = pattern.length > 0 && pattern[0] == '^';
     LuaPattern matcher = new LuaPattern(text, pattern);
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    boolean callsBack = !by.isstring();
+    if (callsBack) { // A measurement of the live memory during a callback would miss the copies.
+      ScriptExecution.current().meter().keep((long) text.length + pattern.length);
+    }
+    LuaStringBuilder out = new LuaStringBuilder();
     int count = 0;
     int at = 0;
     while (count < most) {
@@ -216,13 +242,17 @@ final class StringFunctions {
       int end = matcher.match(at, isAnchored ? 1 : 0);
       if (end >= 0) {
         count++;
-        append(out, replacement(matcher, by, at, end));
+        if (callsBack) {
+          out.add(replacement(matcher, by, at, end));
+        } else {
+          fill(out, matcher, text(by, 1), at, end);
+          out.discardGarbage();
+        }
       }
       if (end > at) {
         at = end;
       } else if (at < text.length) {
-        ScriptExecution.current().chargeMemory(2);
-        out.write(text[at++]);
+        out.add(text[at++]);
       } else {
         break;
       }
@@ -230,23 +260,15 @@ final class StringFunctions {
         break;
       }
     }
-    ScriptExecution.current().chargeMemory(text.length);
-    if (at < text.length) {
-      out.write(text, at, text.length - at);
-    }
-    return LuaValue.varargsOf(
-        ScriptExecution.current().newString(out.toByteArray()), LuaValue.valueOf(count));
-  }
 
-  private static void append(ByteArrayOutputStream out, LuaString part) {
-    ScriptExecution.current().chargeMemory(2L * part.m_length);
-    out.write(part.m_bytes, part.m_offset, part.m_length);
+    if (at < text.length) {
+      out.add(text, at, text.length - at);
+    }
+    return LuaValue.varargsOf(out.done(), LuaValue.valueOf(count));
   }
 
   private static LuaString replacement(LuaPattern matcher, LuaValue by, int start, int end) {
-    if (by instanceof LuaString || by instanceof LuaNumber) {
-      return filled(matcher, text(by, 1), start, end);
-    }
+
     LuaValue result =
         by instanceof LuaTable
             ? by.get(matcher.capture(0, start, end))
@@ -260,23 +282,23 @@ final class StringFunctions {
     return text(result, 1);
   }
 
-  private static LuaString filled(LuaPattern matcher, LuaString by, int start, int end) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
+  private static void fill(
+      LuaStringBuilder out, LuaPattern matcher, LuaString by, int start, int end) {
+    ScriptExecution.current().meter().poll(by.m_length);
     for (int i = 0; i < by.m_length; i++) {
       int c = by.luaByte(i);
       if (c != '%' || i + 1 == by.m_length) {
-        out.write(c);
+        out.add(c);
         continue;
       }
       int next = by.luaByte(++i);
       if (next == '0') {
-        append(out, matcher.part(start, end));
+        out.add(matcher.part(start, end));
       } else if (next >= '1' && next <= '9') {
-        append(out, text(matcher.capture(next - '1', start, end), 1));
+        out.add(text(matcher.capture(next - '1', start, end), 1));
       } else {
-        out.write(next);
+        out.add(next);
       }
     }
-    return ScriptExecution.current().newString(out.toByteArray());
   }
 }

@@ -33,10 +33,11 @@ final class StructFunctions {
 
   private static List<Item> items(Varargs all) {
     String format = BaseFunctions.text(all, 1).tojstring();
-    ScriptExecution.current().chargeMemory(64L * format.length());
+
     List<Item> items = new ArrayList<>();
     boolean isLittle = true;
     for (int i = 0; i < format.length(); ) {
+      ScriptExecution.current().step();
       char kind = format.charAt(i++);
       int from = i;
       while (i < format.length() && Character.isDigit(format.charAt(i)) && i - from < 7) {
@@ -81,6 +82,7 @@ final class StructFunctions {
     LuaStringBuilder out = new LuaStringBuilder();
     int argument = 1;
     for (Item item : items(all)) {
+      ScriptExecution.current().step();
       switch (item.kind()) {
         case 'x' -> out.add(0);
         case 's' -> out.add(BaseFunctions.text(all, ++argument)).add(0);
@@ -111,6 +113,7 @@ final class StructFunctions {
     int at = BaseFunctions.integer(all, 3, 1) - 1;
     List<LuaValue> values = new ArrayList<>();
     for (Item item : items(all)) {
+      ScriptExecution.current().step();
       int size = item.size();
       if (item.kind() == 's') {
         while (at + size < data.length && at >= 0 && data[at + size] != 0) {
@@ -136,7 +139,7 @@ final class StructFunctions {
   private static LuaValue read(Item item, byte[] data, int at, int size) {
     if (item.kind() == 'c' || item.kind() == 's') {
       int end = at + size - (item.kind() == 's' ? 1 : 0);
-      return ScriptExecution.current().newString(Arrays.copyOfRange(data, at, end));
+      return LuaString.valueUsing(Arrays.copyOfRange(data, at, end));
     }
     long number = number(data, at, size, item.isLittle());
     return switch (item.kind()) {

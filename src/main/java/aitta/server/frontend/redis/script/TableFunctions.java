@@ -3,7 +3,6 @@ package aitta.server.frontend.redis.script;
 import static aitta.server.frontend.redis.script.BaseFunctions.integer;
 import static aitta.server.frontend.redis.script.BaseFunctions.table;
 
-import java.io.ByteArrayOutputStream;
 import org.luaj.vm2.LuaError;
 import org.luaj.vm2.LuaNumber;
 import org.luaj.vm2.LuaString;
@@ -28,7 +27,7 @@ final class TableFunctions {
   private TableFunctions() {}
 
   private static Varargs insert(Varargs all) {
-    ScriptExecution.current().chargeTableEntry();
+
     LuaTable table = table(all, 1);
     int size = table.length();
     if (all.narg() == 2) {
@@ -67,25 +66,19 @@ final class TableFunctions {
     LuaString between = all.arg(2).isnil() ? LuaValue.valueOf("") : BaseFunctions.text(all, 2);
     int last = all.arg(4).isnil() ? table.length() : integer(all, 4, 0);
     int first = integer(all, 3, 1);
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    LuaStringBuilder out = new LuaStringBuilder();
     for (long i = first; i <= last; i++) {
       LuaValue value = table.rawget((int) i);
       if (!(value instanceof LuaString || value instanceof LuaNumber)) {
         throw new LuaError(
             "invalid value (" + value.typename() + ") at index " + i + " in table for 'concat'");
       }
-      append(out, value instanceof LuaString text ? text : NumberText.of(value));
+      out.add(value instanceof LuaString text ? text : NumberText.of(value)).discardGarbage();
       if (i < last) {
-        append(out, between);
+        out.add(between);
       }
     }
-    return LuaString.valueUsing(out.toByteArray());
-  }
-
-  private static void append(ByteArrayOutputStream out, LuaString text) {
-    ScriptExecution.current().step();
-    ScriptExecution.current().chargeMemory(2L * text.m_length);
-    out.write(text.m_bytes, text.m_offset, text.m_length);
+    return out.done();
   }
 
   /**

@@ -17,34 +17,34 @@ final class TextFormat {
 
   static Varargs format(Varargs all) {
     String format = latin(BaseFunctions.text(all, 1));
-    StringBuilder out = new StringBuilder();
+    LuaStringBuilder out = new LuaStringBuilder();
+    // A __tostring metamethod may cause a measurement of the live memory, which misses this copy.
+    ScriptExecution.current().meter().keep(format.length());
     Matcher item = ITEM.matcher(format);
     int argument = 1;
     for (int at = 0; at < format.length(); ) {
       char c = format.charAt(at);
       if (c != '%') {
-        out.append(c);
+        out.add(c);
         at++;
         continue;
       }
       if (format.startsWith("%%", at)) {
-        out.append('%');
+        out.add('%');
         at += 2;
         continue;
       }
       if (!item.region(at, format.length()).lookingAt()) {
         throw new LuaError("invalid option '%' to 'format'");
       }
-      String shown = one(item, all, ++argument);
-      ScriptExecution.current().chargeMemory(4L * shown.length());
-      out.append(shown);
+      out.add(one(item, all, ++argument).getBytes(StandardCharsets.ISO_8859_1));
       at = item.end();
     }
-    return ScriptExecution.current()
-        .newString(out.toString().getBytes(StandardCharsets.ISO_8859_1));
+    return out.done();
   }
 
   private static String latin(LuaString text) {
+    ScriptExecution.current().meter().reserve(2L * text.m_length);
     return new String(text.m_bytes, text.m_offset, text.m_length, StandardCharsets.ISO_8859_1);
   }
 
@@ -121,6 +121,8 @@ final class TextFormat {
   }
 
   private static String quoted(String text) {
+    ScriptExecution.current().meter().reserve(16L * text.length()); // It may grow fourfold.
+
     return '"'
         + text.replace("\\", "\\\\")
             .replace("\"", "\\\"")

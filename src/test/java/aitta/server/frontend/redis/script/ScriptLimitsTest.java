@@ -4,14 +4,17 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import aitta.core.strong.row.Meter;
+import aitta.core.strong.row.RefusedError;
 import aitta.server.frontend.redis.RespClient;
 import aitta.server.frontend.redis.RunningRedis;
 import aitta.server.frontend.redis.command.ScriptRunner;
-import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.strong.execution.Meters;
 import aitta.server.support.security.Protection;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -95,17 +98,24 @@ class ScriptLimitsTest {
                         List.of(),
                         List.of(),
                         (command, protocol) -> reply,
-                        () -> {}))
-        .isInstanceOf(RedisError.class)
-        .hasMessage("ERR the script needs more than 64 MiB; nothing was done");
+                        Meters.running(64 << 20, Duration.ofMinutes(1))))
+        .isInstanceOf(RefusedError.class)
+        .hasMessage("the script needs more than 64 MiB");
   }
 
   @Test
   void smallNodeAbortsAScriptAtItsLowerLimit() {
     byte[] script = "return #('x'):rep(2e7)".getBytes(US_ASCII);
     assertThatThrownBy(
-            () -> new LuaScripts(16 << 20).run(script, List.of(), List.of(), null, () -> {}))
-        .hasMessage("ERR the script needs more than 16 MiB; nothing was done");
+            () ->
+                new LuaScripts()
+                    .run(
+                        script,
+                        List.of(),
+                        List.of(),
+                        null,
+                        Meters.running(16 << 20, Duration.ofMinutes(1))))
+        .hasMessage("the script needs more than 16 MiB");
   }
 
   @ParameterizedTest
@@ -200,16 +210,17 @@ class ScriptLimitsTest {
     try (URLClassLoader fresh = new URLClassLoader(code, ClassLoader.getPlatformClassLoader())) {
       Class<?> runner = fresh.loadClass(LuaScripts.class.getName());
       Class<?> host = fresh.loadClass(ScriptRunner.Host.class.getName());
+      Class<?> meter = fresh.loadClass(Meter.class.getName());
       Object reply =
           runner
-              .getMethod("run", byte[].class, List.class, List.class, host, Runnable.class)
+              .getMethod("run", byte[].class, List.class, List.class, host, meter)
               .invoke(
                   runner.getConstructor().newInstance(),
                   script.getBytes(US_ASCII),
                   List.of(),
                   List.of(),
                   null,
-                  (Runnable) () -> {});
+                  meter.getMethod("unlimited").invoke(null));
       assertThat(reply.toString()).doesNotContain("ERR");
     }
   }

@@ -1,6 +1,8 @@
 package aitta.server.frontend.redis.datatype.dump;
 
 import aitta.core.strong.ObjectType;
+import aitta.core.strong.row.Meter;
+import aitta.server.frontend.redis.command.MeteredBuffer;
 import aitta.server.frontend.redis.command.Score;
 import aitta.server.frontend.redis.protocol.RedisError;
 import java.io.ByteArrayOutputStream;
@@ -69,22 +71,23 @@ public record Dump(ObjectType kind, Map<byte[], byte[]> fields, StreamDump strea
     return ByteBuffer.wrap(payload, 0, payload.length - FOOTER);
   }
 
-  public static Dump ofList(List<byte[]> elements) {
+  public static Dump ofList(List<byte[]> elements, Meter meter) {
     Map<byte[], byte[]> fields = byName();
     for (byte[] element : elements) {
+      meter.poll(0);
       fields.put(ByteBuffer.allocate(Integer.BYTES).putInt(fields.size()).array(), element);
     }
     return new Dump(ObjectType.LIST, fields);
   }
 
-  public byte[] bytes() {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
+  public byte[] bytes(Meter meter) {
+    MeteredBuffer out = new MeteredBuffer(meter);
     if (kind == ObjectType.VALUE) {
       out.write(STRING);
       write(out, fields.get(VALUE));
     } else if (kind == ObjectType.STREAM) {
       out.write(STREAM);
-      stream.writeTo(out);
+      stream.writeTo(out, meter);
     } else {
       out.write(
           switch (kind) {
@@ -94,8 +97,11 @@ public record Dump(ObjectType kind, Map<byte[], byte[]> fields, StreamDump strea
             default -> HASH;
           });
       writeLength(out, fields.size());
-      fields.forEach((name, value) -> write(out, name, value));
+      for (Map.Entry<byte[], byte[]> field : meter.discardingEach(fields.entrySet())) {
+        write(out, field.getKey(), field.getValue());
+      }
     }
+    meter.reserve(out.size());
     return withFooter(out);
   }
 
@@ -103,12 +109,11 @@ public record Dump(ObjectType kind, Map<byte[], byte[]> fields, StreamDump strea
   static byte[] withFooter(ByteArrayOutputStream out) {
     out.write(VERSION);
     out.write(0);
-    byte[] summed = out.toByteArray();
-    return ByteBuffer.allocate(summed.length + Long.BYTES)
-        .order(ByteOrder.LITTLE_ENDIAN)
-        .put(summed)
-        .putLong(checksum(summed, summed.length))
-        .array();
+    out.writeBytes(new byte[Long.BYTES]);
+    byte[] payload = out.toByteArray();
+    int end = payload.length - Long.BYTES;
+    ByteBuffer.wrap(payload).order(ByteOrder.LITTLE_ENDIAN).putLong(end, checksum(payload, end));
+    return payload;
   }
 
   private void write(ByteArrayOutputStream out, byte[] name, byte[] value) {

@@ -34,9 +34,6 @@ public final class DumpReader {
   /** The maximum total size of a payload's compressed strings after decompression. */
   private static final int MAX_DECOMPRESSED_BYTES = 16 << 20;
 
-  /** The estimated memory of an element that is held before it can be stored, in bytes. */
-  private static final long HELD_ELEMENT_BYTES = 64;
-
   private static final int SORTED_SET_2 = 5;
   private static final int INTSET = 11;
   private static final int HASH_LISTPACK = 16;
@@ -90,15 +87,15 @@ public final class DumpReader {
     switch (type) {
       case Dump.STRING ->
           call.objects().setValue(call.key(), call.checked(text()), ObjectStore.NEVER);
-      case Dump.LIST -> repeat(() -> addElement(text()));
-      case QUICKLIST -> repeat(this::quicklistNode);
-      case Dump.SET -> repeat(() -> addMember(text()));
+      case Dump.LIST -> storeEach(() -> addElement(text()));
+      case QUICKLIST -> storeEach(this::quicklistNode);
+      case Dump.SET -> storeEach(() -> addMember(text()));
       case INTSET -> integers(ByteBuffer.wrap(text()).order(ByteOrder.LITTLE_ENDIAN));
       case SET_LISTPACK -> unpack(pack -> addMember(pack.next()));
-      case Dump.HASH -> repeat(() -> addField(text(), text()));
+      case Dump.HASH -> storeEach(() -> addField(text(), text()));
       case HASH_LISTPACK -> unpack(pack -> addField(pack.next(), pack.next()));
-      case Dump.SORTED_SET -> repeat(() -> addScored(text(), bytes(in, in.get() & 0xff)));
-      case SORTED_SET_2 -> repeat(() -> addScored(text(), ascii(in.getDouble())));
+      case Dump.SORTED_SET -> storeEach(() -> addScored(text(), bytes(in, in.get() & 0xff)));
+      case SORTED_SET_2 -> storeEach(() -> addScored(text(), ascii(in.getDouble())));
       case SORTED_SET_LISTPACK -> unpack(pack -> addScored(pack.next(), pack.next()));
       case OLD_STREAM, Dump.STREAM, NEW_STREAM -> stream(type);
       default -> throw new RedisError(MALFORMED);
@@ -114,10 +111,24 @@ public final class DumpReader {
     }
   }
 
+  /** Acts like {@link #repeat}, for items that are stored and leave nothing else behind. */
+  private void storeEach(Runnable item) {
+    long mark = call.meter().mark();
+    repeat(
+        () -> {
+          item.run();
+          call.meter().discardSince(mark);
+          call.meter().poll(0);
+        });
+  }
+
   /** Reads a listpack, and then items from it until it ends. */
   private void unpack(java.util.function.Consumer<Listpack.Reader> item) {
-    for (Listpack.Reader pack = new Listpack.Reader(text()); pack.hasNext(); ) {
+    Listpack.Reader pack = new Listpack.Reader(text());
+    long mark = call.meter().mark();
+    while (pack.hasNext()) {
       item.accept(pack);
+      call.meter().discardSince(mark);
     }
   }
 
@@ -156,7 +167,7 @@ public final class DumpReader {
 
   private void stream(int type) {
     StreamEntries stream = call.stream();
-    repeat(() -> streamNode(id(ByteBuffer.wrap(text())), new Listpack.Reader(text())));
+    storeEach(() -> streamNode(id(ByteBuffer.wrap(text())), new Listpack.Reader(text())));
     require(number() == stream.count());
     StreamId last = numericId();
     require(last.compareTo(stream.head().last()) >= 0);
@@ -176,7 +187,10 @@ public final class DumpReader {
     List<byte[]> names = elements(pack, pack.nextNumber());
     pack.next();
     StreamEntries stream = call.stream();
+    long mark = call.meter().mark();
     while (pack.hasNext()) {
+      call.meter().discardSince(mark);
+      call.meter().poll(names.size());
       long flags = pack.nextNumber();
       StreamId id =
           new StreamId(base.millis() + pack.nextNumber(), base.sequence() + pack.nextNumber());
@@ -199,7 +213,7 @@ public final class DumpReader {
     List<byte[]> elements = new ArrayList<>();
     while (elements.size() < count) {
       elements.add(pack.next());
-      call.checkReply(HELD_ELEMENT_BYTES * elements.size());
+      call.meter().poll(0);
     }
     return elements;
   }
@@ -217,7 +231,7 @@ public final class DumpReader {
     repeat(
         () -> {
           require(unowned.put(id(in), new Delivery(in.getLong(), number())) == null);
-          call.checkReply(HELD_ELEMENT_BYTES * unowned.size());
+          call.meter().poll(0);
         });
     repeat(
         () -> {
@@ -233,8 +247,10 @@ public final class DumpReader {
                 StreamId id = id(in);
                 Delivery delivery = unowned.remove(id);
                 require(delivery != null);
+                long mark = call.meter().mark();
                 groups.restore(
                     new Pending(name, id, consumer, delivery.millis(), delivery.count()));
+                call.meter().discardSince(mark);
               });
         });
     require(unowned.isEmpty());
@@ -295,6 +311,7 @@ public final class DumpReader {
       throw new RedisError(RedisError.TOO_LARGE);
     }
     decompressionBudget -= (int) size;
+    call.meter().reserve(size);
     byte[] text = new byte[(int) size];
     int at = 0;
     while (from.hasRemaining()) {

@@ -6,6 +6,8 @@ import aitta.core.strong.GroupRecord.Pending;
 import aitta.core.strong.StreamEntries.Entry;
 import aitta.core.strong.StreamHead;
 import aitta.core.strong.StreamId;
+import aitta.core.strong.row.Meter;
+import aitta.server.frontend.redis.command.MeteredBuffer;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -33,12 +35,14 @@ public record StreamDump(List<Entry> entries, StreamHead head, List<StreamDump.S
   public record SavedGroup(Group state, List<Consumer> consumers, List<Pending> pending) {}
 
   /** Writes the entries, then the stream's metadata, then the consumer groups. */
-  void writeTo(ByteArrayOutputStream out) {
+  void writeTo(MeteredBuffer out, Meter meter) {
+    long mark = meter.mark();
     Dump.writeLength(out, (entries.size() + NODE_ENTRIES - 1) / NODE_ENTRIES);
     for (int i = 0; i < entries.size(); i += NODE_ENTRIES) {
       List<Entry> node = entries.subList(i, Math.min(entries.size(), i + NODE_ENTRIES));
       Dump.write(out, node.get(0).id().bytes());
-      Dump.write(out, listpack(node));
+      Dump.write(out, listpack(node, meter));
+      meter.discardSince(mark);
     }
     writeNumber(out, entries.size());
     writeId(out, head.last());
@@ -90,11 +94,15 @@ public record StreamDump(List<Entry> entries, StreamHead head, List<StreamDump.S
         ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN).putLong(millis).array());
   }
 
-  private static byte[] listpack(List<Entry> node) {
+  private static byte[] listpack(List<Entry> node, Meter meter) {
     Listpack.Writer pack = new Listpack.Writer();
     StreamId base = node.get(0).id();
     pack.add(node.size()).add(0).add(0).add(0);
+    long bytes = 0;
     for (Entry entry : node) {
+      bytes += entry.bytes();
+      meter.reserve(2 * bytes); // The pack doubles when it grows.
+
       pack.add(0)
           .add(entry.id().millis() - base.millis())
           .add(entry.id().sequence() - base.sequence())

@@ -39,7 +39,7 @@ public final class PendingCommands {
       GroupCommands.markSeen(call, call.key(), group, consumer);
       long count = deliveries >= 0 ? deliveries : earlierDeliveries + (idsOnly ? 0 : 1);
       group.assign(entry.id(), consumer, deliveredMillis, count);
-      return idsOnly ? StreamReads.reply(entry.id()) : StreamReads.reply(call, entry);
+      return idsOnly ? StreamReads.reply(entry.id()) : StreamReads.reply(entry);
     }
   }
 
@@ -82,10 +82,8 @@ public final class PendingCommands {
     }
     List<Reply> consumers = new ArrayList<>();
     for (Consumer consumer : group.consumers()) {
-      call.countScanned();
       long count = consumer.pending().count();
       if (count > 0) {
-        call.chargeReply(consumer.name().length);
         consumers.add(Reply.array(Reply.of(consumer.name()), Reply.of(Long.toString(count))));
       }
     }
@@ -116,12 +114,15 @@ public final class PendingCommands {
       range = group.pending(start, end);
     }
     List<Reply> found = new ArrayList<>();
-    for (Iterator<Pending> all = range.iterator(); found.size() < count && all.hasNext(); ) {
-      call.countScanned();
+    long mark = call.meter().mark();
+    for (Iterator<Pending> all = range.iterator();
+        found.size() < count && all.hasNext();
+        mark = call.meter().mark()) {
       Pending entry = all.next();
       long idle = entry.idleMillis(call.now());
-      if (idle >= minIdle) {
-        call.chargeReply(entry.consumer().length);
+      if (idle < minIdle) {
+        call.meter().discardSince(mark);
+      } else {
         found.add(
             Reply.array(
                 StreamReads.reply(entry.id()),

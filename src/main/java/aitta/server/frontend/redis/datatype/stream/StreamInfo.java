@@ -28,12 +28,6 @@ public final class StreamInfo {
 
   private static final int DEFAULT_COUNT = 10;
 
-  /**
-   * The approximate size in bytes of the fixed labels, such as {@code name} and {@code pending}, in
-   * the description of one group or consumer.
-   */
-  private static final int DESCRIPTION_BYTES = 128;
-
   private static final List<String> HELP =
       List.of(
           "XINFO <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
@@ -92,7 +86,7 @@ public final class StreamInfo {
     if (isFull) {
       long limit = count == 0 ? Long.MAX_VALUE : count < 0 ? DEFAULT_COUNT : count;
       Iterable<Entry> entries = stream.range(StreamId.ZERO, StreamId.MAX, false);
-      all.put("entries", list(entries, limit, entry -> StreamReads.reply(call, entry)));
+      all.put("entries", list(entries, limit, entry -> StreamReads.reply(entry)));
       all.put(
           "groups",
           list(stream.groups().all(), Long.MAX_VALUE, group -> fullGroup(call, group, limit)));
@@ -106,12 +100,12 @@ public final class StreamInfo {
 
   private static Reply edge(CommandCall call, StreamEntries stream, boolean isLast) {
     Iterator<Entry> entries = stream.range(StreamId.ZERO, StreamId.MAX, isLast).iterator();
-    return entries.hasNext() ? StreamReads.reply(call, entries.next()) : Reply.NIL;
+    return entries.hasNext() ? StreamReads.reply(entries.next()) : Reply.NIL;
   }
 
   private static Reply group(CommandCall call, ConsumerGroup group) {
     Group state = group.state();
-    Map<String, Reply> all = named(call, state.group());
+    Map<String, Reply> all = named(state.group());
     all.put("consumers", Reply.of(state.consumers()));
     all.put("pending", Reply.of(state.pending().count()));
     addPosition(all, group);
@@ -120,7 +114,7 @@ public final class StreamInfo {
 
   private static Reply fullGroup(CommandCall call, ConsumerGroup group, long limit) {
     Group state = group.state();
-    Map<String, Reply> all = named(call, state.group());
+    Map<String, Reply> all = named(state.group());
     addPosition(all, group);
     all.put("pel-count", Reply.of(state.pending().count()));
     Iterable<Pending> pending = group.pending(StreamId.ZERO, StreamId.MAX);
@@ -141,7 +135,7 @@ public final class StreamInfo {
   }
 
   private static Reply consumer(CommandCall call, Consumer consumer) {
-    Map<String, Reply> all = named(call, consumer.name());
+    Map<String, Reply> all = named(consumer.name());
     all.put("pending", Reply.of(consumer.pending().count()));
     all.put("idle", Reply.of(Math.max(0, call.now() - consumer.seenMillis())));
     return Reply.map(all);
@@ -149,7 +143,7 @@ public final class StreamInfo {
 
   private static Reply fullConsumer(
       CommandCall call, ConsumerGroup group, Consumer consumer, long limit) {
-    Map<String, Reply> all = named(call, consumer.name());
+    Map<String, Reply> all = named(consumer.name());
     all.put("seen-time", Reply.of(call.time().toWall(consumer.seenMillis())));
     all.put("pel-count", Reply.of(consumer.pending().count()));
     Iterable<Pending> pending = group.pendingOf(consumer, StreamId.ZERO, StreamId.MAX);
@@ -158,7 +152,6 @@ public final class StreamInfo {
   }
 
   private static Reply pending(CommandCall call, Pending entry, boolean withConsumer) {
-    call.chargeReply(entry.consumer().length);
     Reply id = StreamReads.reply(entry.id());
     Reply time = Reply.of(call.time().toWall(entry.deliveredMillis()));
     Reply deliveries = Reply.of(entry.deliveries());
@@ -167,8 +160,7 @@ public final class StreamInfo {
         : Reply.array(id, time, deliveries);
   }
 
-  private static Map<String, Reply> named(CommandCall call, byte[] name) {
-    call.chargeReply(name.length + DESCRIPTION_BYTES);
+  private static Map<String, Reply> named(byte[] name) {
     Map<String, Reply> all = new LinkedHashMap<>();
     all.put("name", Reply.of(name));
     return all;

@@ -10,6 +10,7 @@ import aitta.core.strong.StoredObject;
 import aitta.core.strong.StreamEntries;
 import aitta.core.strong.StreamEntries.Entry;
 import aitta.core.strong.StreamId;
+import aitta.core.strong.row.Meter;
 import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.BlockTimeout;
 import aitta.server.frontend.redis.command.CommandCall;
@@ -18,6 +19,7 @@ import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
+import aitta.server.frontend.redis.protocol.RespWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -132,14 +134,25 @@ public final class StreamReads {
 
   private static List<Reply> read(CommandCall call, Iterable<Entry> entries, long most) {
     List<Reply> read = new ArrayList<>();
-    for (Iterator<Entry> all = entries.iterator(); read.size() < most && all.hasNext(); ) {
-      read.add(reply(call, all.next()));
+    Meter meter = call.meter();
+    for (Iterator<Entry> all = entries.iterator(); read.size() < most; ) {
+      byte[] encoded = meter.discarding(() -> all.hasNext() ? encode(all.next()) : null);
+      if (encoded == null) {
+        break;
+      }
+      read.add(Reply.encoded(meter.keep(encoded)));
     }
     return read;
   }
 
-  static Reply reply(CommandCall call, Entry entry) {
-    call.chargeReply(entry.bytes());
+  /** Encodes an entry, which then takes far less memory. Both RESP versions encode it alike. */
+  private static byte[] encode(Entry entry) {
+    RespWriter out = new RespWriter();
+    reply(entry).writeTo(out);
+    return out.takeAll();
+  }
+
+  static Reply reply(Entry entry) {
     return Reply.array(reply(entry.id()), Reply.values(entry.fields()));
   }
 
@@ -235,7 +248,7 @@ public final class StreamReads {
       if (read.needsAck()) {
         group.assign(entry.id(), call.bytes(read.groupAt() + 1), call.now(), 1);
       }
-      entries.add(reply(call, entry));
+      entries.add(reply(entry));
       budget.spend(entry);
       if (entries.size() == read.count() || budget.isSpent()) {
         break;
@@ -251,11 +264,10 @@ public final class StreamReads {
     for (Pending pending : group.pendingOf(consumer, after.next(), StreamId.MAX)) {
       Entry entry = group.stream().entry(pending.id());
       if (entry == null) {
-        call.chargeReply(0);
         entries.add(Reply.array(reply(pending.id()), Reply.NO_ARRAY));
       } else {
         group.assign(entry.id(), consumer.name(), call.now(), pending.deliveries() + 1);
-        entries.add(reply(call, entry));
+        entries.add(reply(entry));
         budget.spend(entry);
       }
       if (entries.size() == read.count() || budget.isSpent()) {

@@ -1,0 +1,87 @@
+package aitta.server.strong.execution;
+
+import aitta.core.strong.request.RequestExecutor;
+import aitta.core.strong.row.Meter;
+import aitta.server.support.concurrent.Daemons;
+import aitta.server.support.memory.Account;
+import aitta.server.support.memory.Permit;
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+
+/**
+ * The memory, threads and time that the leaders of all ranges on a node share to execute requests.
+ * This class is thread-safe.
+ *
+ * @param workers has one unit for each long-running request that may run at a time
+ * @param threads runs a long-running request at once
+ * @param timeLimit the time for which a long-running request may occupy its range
+ */
+public record ExecutionResources(
+    Account memory, Account workers, Executor threads, Meter.Gauge gauge, Duration timeLimit) {
+  /**
+   * How long a request may run on the Raft replica's own thread before it is restarted on a worker
+   * thread. Most requests need far less time.
+   */
+  private static final Duration BRIEF = Duration.ofMillis(20);
+
+  /** The most memory of one request on any heap, because more would lengthen collector pauses. */
+  private static final long LARGEST_REQUEST = 256L << 20;
+
+  private static final int LEAST_WORKERS = 4;
+
+  /** Reads the JVM's allocation counter of the current thread, and the monotonic clock. */
+  public static final Meter.Gauge JVM =
+      new Meter.Gauge() {
+        private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+        @Override
+        public long allocatedBytes() {
+          return threads.getCurrentThreadAllocatedBytes();
+        }
+
+        @Override
+        public long nanos() {
+          return System.nanoTime();
+        }
+      };
+
+  /** Returns the resources of a real node. Idle threads end by themselves. */
+  public static ExecutionResources of(Account memory) {
+    return new ExecutionResources(
+        memory,
+        new Account("workers", Math.max(LEAST_WORKERS, Runtime.getRuntime().availableProcessors())),
+        Executors.newCachedThreadPool(Daemons.named("aitta-execution")),
+        JVM,
+        RequestExecutor.MAX_RUN_TIME);
+  }
+
+  /** Returns the most memory that one request may use, in bytes. */
+  long maxBytes() {
+    return Math.min(LARGEST_REQUEST, memory.largestClaim());
+  }
+
+  /** Returns the meter for a batch of requests on a replica's own thread. */
+  Meter briefMeter(Permit permit) {
+    return new Meter(
+        gauge,
+        new Meter.Limits(maxBytes(), BRIEF, true),
+        bytes -> permit.tryGrow(bytes - permit.bytes()));
+  }
+
+  /**
+   * Returns the meter for a long-running request. Such requests do not grow into the last quarter
+   * of the account, which remains for the brief requests of other ranges.
+   */
+  Meter longMeter(Permit permit) {
+    return new Meter(
+        gauge,
+        new Meter.Limits(maxBytes(), timeLimit, false),
+        bytes -> {
+          long more = bytes - permit.bytes();
+          return more <= 0 || memory.used() + more <= memory.largestClaim() && permit.tryGrow(more);
+        });
+  }
+}
