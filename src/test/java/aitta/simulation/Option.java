@@ -56,6 +56,8 @@ enum Option {
   STRONG_TTLS,
   /** Clients push jobs in pipelines of up to 40 commands. */
   PIPELINES,
+  /** Some strong requests become long-running; see {@link SlowRequests}. */
+  SLOW_REQUESTS,
   /** Clients stay connected to the feed of the strong bucket, see {@link ConnectedReaders}. */
   CONNECTED_READERS,
   /**

@@ -7,6 +7,7 @@ import aitta.core.strong.Bucket;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.request.ObjectRequestExecutor;
 import aitta.core.strong.request.RequestExecutor;
+import aitta.core.strong.row.Meter;
 import aitta.core.version.ClientView;
 import aitta.core.version.Siblings;
 import aitta.server.frontend.redis.execution.RedisCommandExecutor;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Executes requests at the leader with the production executors, and appends each write to a
@@ -115,10 +117,17 @@ final class RecordingExecutor implements RequestExecutor {
    * Wraps an executor to record the requests that increase the bucket's size while the disk is
    * full.
    */
-  RequestExecutor watch(RequestExecutor executor, BooleanSupplier isFull) {
+  RequestExecutor watch(
+      RequestExecutor executor, BooleanSupplier isFull, Consumer<Meter> afterExecution) {
     return new RequestExecutor() {
       @Override
       public Outcome run(Request request, ObjectStore objects, int n) {
+        Outcome outcome = runWatched(request, objects, n);
+        afterExecution.accept(objects.meter());
+        return outcome;
+      }
+
+      private Outcome runWatched(Request request, ObjectStore objects, int n) {
         if (!isFull.getAsBoolean() || !request.key().equals(history)) {
           return executor.run(request, objects, n);
         }

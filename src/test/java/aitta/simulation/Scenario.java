@@ -141,7 +141,14 @@ enum Scenario {
   /** All seeds lose their disks and create a second cluster, which the first one then finds. */
   SECOND_CLUSTER(WholeNodeScenarios::secondCluster),
   /** A node catches up over links with little bandwidth, while clients keep writing. */
-  SLOW_LINKS(WholeNodeScenarios::slowLinks);
+  SLOW_LINKS(WholeNodeScenarios::slowLinks),
+  /**
+   * Some strong requests and jobs run on worker threads, or wait for memory, beyond their timeout.
+   */
+  STRONG_SLOW_REQUESTS(
+      (seed, random) ->
+          (seed % 3 == 0 ? StrongScenarios.jobs(seed, random) : StrongScenarios.plain(seed, random))
+              .with(Option.SLOW_REQUESTS));
 
   /** Builds a plan. Changing the order of its random draws changes what the recorded seeds run. */
   interface Planner {

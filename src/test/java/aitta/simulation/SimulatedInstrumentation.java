@@ -3,12 +3,14 @@ package aitta.simulation;
 import aitta.core.raft.Members;
 import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
+import aitta.core.strong.row.Meter;
 import aitta.server.cluster.membership.view.RouteTable;
 import aitta.server.eventual.ReplicaRouter;
 import aitta.server.eventual.antientropy.LocalReplicas;
 import aitta.server.eventual.coordinator.VersionAssigner;
 import aitta.server.eventual.hint.RingTargets;
 import aitta.server.eventual.replica.ReplicaGuardian;
+import aitta.server.strong.execution.ExecutionResources;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -25,6 +27,7 @@ final class SimulatedInstrumentation extends Unsupervised {
   private final SimulatedStorage storage;
   private final Map<RandomUse, RandomGenerator> generators = new EnumMap<>(RandomUse.class);
   private final RandomGenerator stewardRandom;
+  private final SlowRequests slowRequests;
 
   /** Changing the order of the random draws in this constructor changes all recorded runs. */
   SimulatedInstrumentation(
@@ -50,11 +53,25 @@ final class SimulatedInstrumentation extends Unsupervised {
     long ofNode = 31 * cluster.seed() + node.id.hashCode();
     generators.put(RandomUse.RAFT, new SplittableRandom(ofNode + storage.disk.disk().start));
     generators.put(RandomUse.RAFT_FEEDS, random.split());
+    slowRequests = new SlowRequests(ofNode + cluster.timeline().now());
   }
 
   @Override
   public RandomGenerator random(RandomUse use, RandomGenerator usual) {
     return generators.get(use);
+  }
+
+  @Override
+  public ExecutionResources execution(ExecutionResources usual) {
+    return cluster.has(Option.SLOW_REQUESTS)
+        ? slowRequests.resources(usual, node, cluster.timeline())
+        : super.execution(usual);
+  }
+
+  void afterExecution(Meter meter) {
+    if (cluster.has(Option.SLOW_REQUESTS)) {
+      slowRequests.afterExecution(meter);
+    }
   }
 
   RandomGenerator stewardRandom() {

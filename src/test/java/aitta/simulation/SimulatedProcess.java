@@ -167,7 +167,10 @@ final class SimulatedProcess {
                     cluster.maxHintBytes(),
                     cluster.hintMaxAge(),
                     storage.raft().room()),
-                executor.watch(cluster.bug().executor(node, executor), storage.raft()::isFull),
+                executor.watch(
+                    cluster.bug().executor(node, executor),
+                    storage.raft()::isFull,
+                    instrumentation::afterExecution),
                 instrumentation));
     startStewards(context, instrumentation.stewardRandom());
     if (cluster.lists()) {

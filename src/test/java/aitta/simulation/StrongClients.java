@@ -138,7 +138,10 @@ final class StrongClients {
           history.begun(request, cluster.timeline().now());
           process.submit(
               sent,
-              () -> true,
+              () -> {
+                history.stillWaiting(request, cluster.timeline().now());
+                return true;
+              },
               outcome -> {
                 cluster
                     .audit()

@@ -77,6 +77,18 @@ final class StrongHistory {
             nanos, nanos + request.request().timeout().toNanos(), stoppedNanos.getAsLong()));
   }
 
+  /**
+   * Restarts the timeout of a Redis command, whose node has just seen that the client still waits.
+   */
+  void stillWaiting(StrongRequest request, long nanos) {
+    lifetimes.put(
+        request.number(),
+        new Lifetime(
+            lifetimes.get(request.number()).begunNanos(),
+            nanos + request.request().timeout().toNanos(),
+            stoppedNanos.getAsLong()));
+  }
+
   Known known() {
     return known;
   }

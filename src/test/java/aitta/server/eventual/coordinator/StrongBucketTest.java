@@ -17,6 +17,7 @@ import aitta.core.quorum.Request.Content;
 import aitta.core.quorum.Request.Supersedes;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Precondition;
+import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.RequestActor;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -219,6 +221,81 @@ class StrongBucketTest {
     respond(new PeerMessage.LeaderHint(id, List.of(new NodeId("b"))));
     assertThat(((Outcome.QuorumNotMet) cluster.get(outcome)).leavesEffectUnknown()).isTrue();
     assertThat(requests).hasSize(1);
+  }
+
+  /** Reports progress to node d every 250 ms, and returns how many reports it has confirmed. */
+  private int reportProgress(long id, Duration time) {
+    Peers leader = cluster.node("a").peers;
+    AtomicInteger confirmed = new AtomicInteger();
+    long proceedId = leader.open((from, reply) -> confirmed.incrementAndGet());
+    for (long millis = 0; millis < time.toMillis(); millis += 250) {
+      respond(new PeerMessage.InProgress(id, proceedId, ClientContext.NOTHING));
+      cluster.pass(Duration.ofMillis(250));
+    }
+    leader.close(proceedId);
+    return confirmed.get();
+  }
+
+  @Test
+  void redisCommandIsWaitedForWhileItsLeaderReportsProgress() {
+    List<PeerMessage> requests = holdRequests();
+    CompletableFuture<Outcome> outcome = d.submit(REDIS_WRITE);
+    cluster.passUntil(() -> requests.size() == 1);
+    assertThat(reportProgress(requests.get(0).id(), TIMEOUT.multipliedBy(3))).isPositive();
+    assertThat(outcome).isNotDone();
+    Outcome done = new Outcome.CommandsDone(new byte[] {'+'});
+    respond(new PeerMessage.Forwarded(requests.get(0).id(), done));
+    assertThat(cluster.get(outcome)).isSameAs(done);
+    assertThat(requests).hasSize(1);
+  }
+
+  @Test
+  void redisCommandFailsOneTimeoutAfterItsLeaderFallsSilent() {
+    List<PeerMessage> requests = holdRequests();
+    CompletableFuture<Outcome> outcome = d.submit(REDIS_WRITE);
+    cluster.passUntil(() -> requests.size() == 1);
+    reportProgress(requests.get(0).id(), TIMEOUT.multipliedBy(2));
+    cluster.pass(TIMEOUT);
+    assertThat(outcome).isDone();
+    assertThat(((Outcome.QuorumNotMet) cluster.get(outcome)).detail()).contains("does not respond");
+  }
+
+  @Test
+  void deadlineIsNotRenewedForAClientThatHasLeft() {
+    List<PeerMessage> requests = holdRequests();
+    AtomicBoolean isWaiting = new AtomicBoolean(true);
+    CompletableFuture<Outcome> outcome =
+        d.submit(REDIS_WRITE, new Caller(Caller.RequestTrace.NONE, isWaiting::get));
+    cluster.passUntil(() -> requests.size() == 1);
+    isWaiting.set(false);
+    assertThat(reportProgress(requests.get(0).id(), TIMEOUT.plusMillis(250))).isZero();
+    assertThat(outcome).isDone();
+  }
+
+  @Test
+  void httpRequestKeepsItsTimeoutAndDoesNotBlameAWorkingLeader() {
+    List<PeerMessage> requests = holdRequests();
+    CompletableFuture<Outcome> outcome = d.submit(WRITE);
+    cluster.passUntil(() -> requests.size() == 1);
+    assertThat(reportProgress(requests.get(0).id(), TIMEOUT.plusMillis(250))).isZero();
+    assertThat(outcome).isDone();
+    assertThat(((Outcome.QuorumNotMet) cluster.get(outcome)).detail())
+        .contains("was still working")
+        .endsWith("it may have been done");
+  }
+
+  @Test
+  void readIsNeitherResentNorFailedWhileItsLargeReplyIsOnItsWay() {
+    List<PeerMessage> requests = holdRequests();
+    CompletableFuture<Outcome> outcome =
+        d.submit(new Request.RunCommands(STRONG_KEY, new byte[0], true, TIMEOUT));
+    cluster.passUntil(() -> requests.size() == 1);
+    respond(new PeerMessage.InProgress(requests.get(0).id(), 0, ClientContext.NOTHING));
+    cluster.pass(TIMEOUT.plusSeconds(5));
+    assertThat(outcome).isNotDone();
+    assertThat(requests).hasSize(1);
+    respond(new PeerMessage.Forwarded(requests.get(0).id(), LEADERS_OUTCOME));
+    assertThat(cluster.get(outcome)).isEqualTo(LEADERS_OUTCOME);
   }
 
   /** The first attempt may still pop an element. */

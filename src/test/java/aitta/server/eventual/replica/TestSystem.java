@@ -85,6 +85,12 @@ public final class TestSystem implements AutoCloseable {
     return new TestSystem(dir, null, STATE.withMemtableBytes(64 << 20));
   }
 
+  /** Like {@link #real}, but the journal accepts events of several megabytes. */
+  public static TestSystem withLargeSegments(Path dir) {
+    return new TestSystem(
+        dir, null, STATE, ConfigFactory.parseString("aitta.journal.segment-size = 4MiB"));
+  }
+
   /** Opens a system with the in-memory journal of Pekko's persistence test kit. */
   public static TestSystem withTestKitJournal(Path dir) {
     return new TestSystem(dir, null, STATE, EventSourcedBehaviorTestKit.config());

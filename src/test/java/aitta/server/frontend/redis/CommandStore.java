@@ -135,7 +135,7 @@ public final class CommandStore {
     List<Notice> notices = new ArrayList<>();
     T result =
         rows.decide(
-            Meters.running(64 << 20, LONGEST),
+            Meters.running(128 << 20, LONGEST),
             objects -> {
               objects.meter().begin(Duration.ofMinutes(1));
               T done = work.apply(objects);

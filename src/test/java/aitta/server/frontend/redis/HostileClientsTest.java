@@ -33,6 +33,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("extended")
 class HostileClientsTest {
   private static final String LARGE = "x".repeat(1 << 20);
+  private static final String OVER_BUDGET =
+      "-ERR the request needs more than 128 MiB; nothing was done";
   private static final String NO_MEMORY =
       "-ERR not enough memory for this command: all clients together may hold 16MiB"
           + " (aitta.http.max-bytes-in-flight)";
@@ -135,10 +137,11 @@ class HostileClientsTest {
     CompletableFuture<Outcome> late = new CompletableFuture<>();
     REDIS.backend.script = request -> late;
     for (int i = 0; i < 8; i++) {
-      long handled = REDIS.backend.requests.size() + REDIS.traffic.errors();
+      long handled = REDIS.backend.requests.size() + REDIS.traffic.statistics().errors();
       hostile().send(command);
       Awaitility.await()
-          .until(() -> REDIS.backend.requests.size() + REDIS.traffic.errors() > handled);
+          .until(
+              () -> REDIS.backend.requests.size() + REDIS.traffic.statistics().errors() > handled);
     }
     assertThat(REDIS.traffic.heldBytes()).isBetween(4L << 20, 16L << 20);
     REDIS.beforeEach(null);
@@ -165,9 +168,9 @@ class HostileClientsTest {
     String[] command = new String[1000];
     Arrays.fill(command, "large");
     command[0] = "MGET";
-    assertThat(hostile().ask(command)).startsWith(NO_MEMORY);
+    assertThat(hostile().ask(command)).isEqualTo(OVER_BUDGET);
     good.ask("HSET", "hash", "a", LARGE);
-    assertThat(hostile().ask("HRANDFIELD", "hash", "-10000", "WITHVALUES")).startsWith(NO_MEMORY);
+    assertThat(hostile().ask("HRANDFIELD", "hash", "-10000", "WITHVALUES")).isEqualTo(OVER_BUDGET);
     good.ask("SADD", "set", "x".repeat(Key.MAX_NAME_BYTES));
     assertThat(hostile().ask("SRANDMEMBER", "set", "-20000")).startsWith(NO_MEMORY);
   }
@@ -244,7 +247,7 @@ class HostileClientsTest {
     List<String> push = new ArrayList<>(List.of("RPUSH", "numbers"));
     List<String> sort = new ArrayList<>(List.of("SORT_RO", "numbers"));
     for (int i = 0; i < 1_000; i++) {
-      push.add("1");
+      push.add("1".repeat(20));
       sort.addAll(List.of("GET", "#"));
     }
     good.ask(push.toArray(String[]::new));

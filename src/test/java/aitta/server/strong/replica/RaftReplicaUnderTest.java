@@ -69,6 +69,7 @@ public final class RaftReplicaUnderTest {
   private final TableId table;
 
   private final NodeClock clock;
+  private final Peers peers;
   private final RedisCommandExecutor commands =
       new RedisCommandExecutor(new Random(1), new LuaScripts());
   public final Account memory = new Account("execution", 32 << 20);
@@ -157,7 +158,7 @@ public final class RaftReplicaUnderTest {
             () -> system.clock().millis() + this.aheadMillis.get(),
             () -> system.clock().nanos() + aheadNanos.get(),
             Duration.ofDays(1));
-    Peers peers =
+    peers =
         new Peers(
             SELF,
             clock,
@@ -261,6 +262,15 @@ public final class RaftReplicaUnderTest {
         false,
         false,
         TIMEOUT);
+  }
+
+  /** Confirms a progress report, as the sender does while its client is waiting. */
+  void confirm(PeerMessage.InProgress report) {
+    peers.tell(SELF, new PeerMessage.Proceed(report.proceedId()));
+  }
+
+  long nowNanos() {
+    return clock.nanos();
   }
 
   public long nowMillis() {

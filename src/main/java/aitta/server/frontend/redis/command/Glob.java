@@ -4,6 +4,7 @@ import aitta.core.model.Key;
 import aitta.server.frontend.redis.protocol.RedisError;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.function.LongConsumer;
 
 /**
  * A Redis glob pattern, as used by KEYS and SCAN. {@code *} matches any sequence of bytes, {@code
@@ -109,9 +110,17 @@ public final class Glob {
    * @throws RedisError if a very long pattern exceeds the step limit for backtracking
    */
   public boolean matches(byte[] name) {
+    return matches(name, steps -> {});
+  }
+
+  /**
+   * Acts like {@link #matches(byte[])}, and reports its work in steps, so that it can be stopped.
+   */
+  public boolean matches(byte[] name, LongConsumer work) {
     if (size == MAX_ELEMENTS) {
-      return name.length >= MAX_ELEMENTS && matchesByBacktracking(name);
+      return name.length >= MAX_ELEMENTS && matchesByBacktracking(name, work);
     }
+    work.accept((long) name.length * words);
     long[] used = new long[words];
     used[0] = 1;
     for (byte b : name) {
@@ -130,7 +139,7 @@ public final class Glob {
    * Matches by backtracking. After a mismatch, the most recent {@code *} consumes one more byte of
    * the name, and matching resumes after that star.
    */
-  private boolean matchesByBacktracking(byte[] name) {
+  private boolean matchesByBacktracking(byte[] name, LongConsumer work) {
     long stepsLeft = (long) MAX_STEPS_PER_BYTE * (name.length + pattern.length);
     BitSet taken = new BitSet(256);
     int at = 0;
@@ -145,6 +154,7 @@ public final class Glob {
       taken.clear();
       int next = at < pattern.length ? read(at, taken) : at;
       stepsLeft -= Math.max(1, next - at);
+      work.accept(next - at);
       if (stepsLeft < 0) {
         throw new RedisError(
             "ERR the pattern is too expensive to match; use one of at most "

@@ -117,6 +117,9 @@ final class BitFieldCommands {
     }
   }
 
+  /** The memory of one integer reply in a list, in bytes. */
+  private static final int REPLY_BYTES = 32;
+
   private BitFieldCommands() {}
 
   static void addTo(DataCommandTable table) {
@@ -130,7 +133,9 @@ final class BitFieldCommands {
     byte[] value = found == null ? CommandCall.EMPTY : found.clone();
     Overflow overflow = Overflow.WRAP;
     List<Reply> replies = new ArrayList<>();
+    long mark = call.meter().mark();
     for (int i = 2; i < call.size(); i++) {
+      call.meter().discardSince(mark + value.length + (long) REPLY_BYTES * replies.size());
       String what = call.word(i);
       if (what.equals("OVERFLOW")) {
         overflow = overflow(call.word(++i));
@@ -153,6 +158,7 @@ final class BitFieldCommands {
       // As in Redis, the string grows even if the operation then fails with an overflow.
       if (field.end() > value.length) {
         call.checkSize(field.end());
+        call.meter().reserve(field.end());
         value = Arrays.copyOf(value, (int) field.end());
       }
       boolean isSet = what.equals("SET");
@@ -204,6 +210,7 @@ final class BitFieldCommands {
         };
     byte[] result = Arrays.copyOf(values.get(0), length);
     for (byte[] next : isNot ? List.<byte[]>of() : values.subList(1, values.size())) {
+      call.meter().poll(length);
       for (int i = 0; i < length; i++) {
         result[i] = (byte) combined.applyAsInt(result[i], i < next.length ? next[i] : 0);
       }

@@ -162,7 +162,7 @@ final class FieldCommands {
         return ScanOptions.page(call.cursors().at(call.bucket(), key, field.sortKey()), found);
       }
       bytes += field.name().length + field.value().bytes().length;
-      if (options.pattern().matches(field.name())) {
+      if (options.pattern().matches(field.name(), call.meter()::poll)) {
         found.add(Reply.of(field.name()));
         if (value != null && !options.namesOnly()) {
           found.add(value.apply(field));

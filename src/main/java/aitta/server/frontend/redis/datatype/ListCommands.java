@@ -132,7 +132,10 @@ final class ListCommands {
     long count = list.count();
     for (long i = 0; i < Math.min(count, maxCompared) && found.size() < maxMatches; i++) {
       long index = fromEnd ? count - 1 - i : i;
-      if (call.meter().discarding(() -> Arrays.equals(list.get(index), element))) {
+      long mark = call.meter().mark();
+      boolean isMatch = Arrays.equals(list.get(index), element);
+      call.meter().discardSince(mark);
+      if (isMatch) {
         found.add(index);
       }
     }

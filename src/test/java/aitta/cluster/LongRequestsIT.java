@@ -1,0 +1,141 @@
+package aitta.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import aitta.server.frontend.redis.RespClient;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Sends expensive Redis commands to nodes with the smallest heap and the default timeout. Each one
+ * must end in its result or in a refusal that names the exceeded limit, while the other two nodes
+ * forward a second client's commands to the same database.
+ */
+@Tag("extended")
+class LongRequestsIT {
+  private static final String REFUSAL =
+      "-ERR the (request|script) (needs more than \\d+ MiB|has run for more than 5000 ms);"
+          + " nothing was done";
+  private static final AtomicInteger DATABASES = new AtomicInteger();
+
+  private static TestCluster cluster;
+  private final List<RespClient> clients = new ArrayList<>();
+
+  @BeforeAll
+  static void start() {
+    cluster =
+        TestCluster.of("long-requests", 3)
+            .heap("180m")
+            .config(SharedCluster.LENIENT_FAILURE_DETECTOR, "aitta.request.timeout = 2s");
+    cluster.start();
+    cluster.awaitHealthy();
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  @BeforeEach
+  void connect() {
+    String database = String.valueOf(DATABASES.getAndIncrement());
+    for (TestNode node : cluster.nodes()) {
+      RespClient client = node.redis();
+      clients.add(client);
+      assertThat(client.ask("SELECT", database)).isEqualTo("+OK");
+      assertThat(client.ask("SET", "served", "0")).isEqualTo("+OK");
+    }
+  }
+
+  @AfterEach
+  void assertNoNodeHasDied() {
+    clients.forEach(RespClient::close);
+    assertThat(cluster.nodes()).allMatch(TestNode::isRunning);
+  }
+
+  private static String[] words(String start, Stream<String> rest) {
+    return Stream.concat(Stream.of(start.split(" ")), rest).toArray(String[]::new);
+  }
+
+  /** Sends a command, checks that other clients are served, and returns the command's reply. */
+  private String askBesideOthers(String... words) {
+    clients.get(0).send(words);
+    for (int i = 1; i <= 20; i++) {
+      assertThat(clients.get(1 + i % 2).ask("INCR", "served")).isEqualTo(":" + i);
+    }
+    return clients.get(0).read();
+  }
+
+  @Test
+  void scriptThatKeepsSubstringsIsRefused() {
+    String script = "local s,t=string.rep('x',1e6),{} for i=1,2e4 do t[i]=s:sub(1,4e5) end";
+    assertThat(askBesideOthers("EVAL_RO", script, "0")).matches(REFUSAL).contains("MiB");
+  }
+
+  @Test
+  void scriptThatAppendsThousandsOfIdsSucceeds() {
+    String script = "local s = '' for i = 1, 5000 do s = s .. ARGV[1] .. ',' end return #s";
+    assertThat(askBesideOthers("EVAL", script, "0", "x".repeat(36))).isEqualTo(":185000");
+  }
+
+  @Test
+  void rangeOfAWholeLargeStreamIsRefusedButItsPagesAreServed() {
+    List<String> add = new ArrayList<>(List.of("XADD", "s", "*"));
+    IntStream.range(0, 30).forEach(i -> add.addAll(List.of("f" + i, "v")));
+    for (int i = 0; i < 140; i++) {
+      clients.get(0).sendAll(Collections.nCopies(500, add)).read(500);
+    }
+    assertThat(clients.get(0).ask("XLEN", "s")).isEqualTo(":70000");
+    assertThat(askBesideOthers("XRANGE", "s", "-", "+")).matches(REFUSAL);
+    for (RespClient client : clients) {
+      assertThat(client.ask("XRANGE", "s", "-", "+", "COUNT", "5000").substring(0, 2))
+          .isEqualTo("[[");
+    }
+  }
+
+  @Test
+  void intersectionOfOneSetWithItselfIsStoppedAtTheTimeLimit() {
+    String[] add = words("SADD s", IntStream.range(0, 20_000).mapToObj(String::valueOf));
+    assertThat(clients.get(0).ask(add)).isEqualTo(":20000");
+    assertThat(
+            askBesideOthers(words("SINTERCARD 20000", Collections.nCopies(20_000, "s").stream())))
+        .matches(REFUSAL)
+        .contains("5000 ms");
+  }
+
+  @Test
+  void largeTransactionIsEitherAppliedAndAnsweredOrRefused() {
+    RespClient client = clients.get(0);
+    client.ask("MULTI");
+    for (int i = 0; i < 28_000; i += 500) {
+      client.pipeline(IntStream.range(i, i + 500).mapToObj(k -> "HINCRBY t" + k + " S 1").toList());
+      assertThat(client.read(500)).containsOnly("+QUEUED");
+    }
+    String reply = askBesideOthers("EXEC");
+    boolean isApplied = reply.startsWith("[");
+    assertThat(isApplied || reply.matches(REFUSAL)).as(reply).isTrue();
+    assertThat(client.ask("DBSIZE")).isEqualTo(isApplied ? ":28001" : ":1");
+  }
+
+  @Test
+  void setWithTensOfThousandsOfMembersIsRestoredWithTheDefaultTimeout() {
+    RespClient client = clients.get(0);
+    for (int i = 0; i < 60_000; i += 5_000) {
+      String[] add = words("SADD s", IntStream.range(i, i + 5_000).mapToObj(String::valueOf));
+      assertThat(client.ask(add)).isEqualTo(":5000");
+    }
+    String payload = client.send("DUMP", "s").readValue().text();
+    assertThat(askBesideOthers("RESTORE", "copy", "0", payload)).isEqualTo("+OK");
+    assertThat(client.ask("SCARD", "copy")).isEqualTo(":60000");
+  }
+}
