@@ -51,7 +51,7 @@ public final class Meter {
   public static final int SMALL_BYTES = 64 << 10;
 
   /** The memory of an array beyond its content, including padding and a reference to it. */
-  private static final int ARRAY_BYTES = 28;
+  public static final int ARRAY_BYTES = 28;
 
   private static final Gauge STILL =
       new Gauge() {
@@ -281,7 +281,8 @@ public final class Meter {
 
   /**
    * Forgives what was allocated since a {@link #mark}. The caller must have declared with {@link
-   * #keep} whatever remains reachable. A scope may be discarded repeatedly, and need not be closed.
+   * #keep} whatever remains reachable. Alternatively, it may add the size of that memory to the
+   * mark. A scope may be discarded repeatedly, and need not be closed.
    */
   public void discardSince(long mark) {
     if (hasChecked && isArmed) {
