@@ -122,7 +122,7 @@ enum Check {
   /** At rest, every node has each acknowledged change of a bucket's properties. */
   SETTING_KEPT(Guarantee.DURABILITY),
   /** A node that is behind catches up while writes continue, if its links are faster than they. */
-  TRANSFER_FINISHES(Guarantee.CONVERGENCE),
+  TRANSFER_FINISHES(Guarantee.RECOVERY_FINISHES),
   /**
    * A change feed client that resumes from any cursor at any owner ends up with the same data as
    * the owners.

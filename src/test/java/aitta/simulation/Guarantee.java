@@ -35,5 +35,7 @@ enum Guarantee {
   /** A change feed delivers every change, or reports that the cursor has expired. */
   COMPLETE_FEEDS,
   /** Every queue, buffer, retry, context and wait has a bound. */
-  BOUNDED_RESOURCES
+  BOUNDED_RESOURCES,
+  /** A replica that is behind catches up on any link that is faster than the writes. */
+  RECOVERY_FINISHES
 }

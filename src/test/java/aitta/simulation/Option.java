@@ -66,12 +66,7 @@ enum Option {
    */
   WHOLE_NODES,
   /** All seeds may lose their disks, which the guarantee of explicit membership does not cover. */
-  ALL_SEEDS_LOST,
-  /**
-   * {@link Check#TRANSFER_FINISHES} applies. No scenario sets this option yet, because a Raft
-   * snapshot never finishes on a link on which one chunk takes longer than its timeout.
-   */
-  TRANSFER_DEADLINE;
+  ALL_SEEDS_LOST;
 
   /** Returns the options that the ten lowest bits of a seed select. */
   static Set<Option> selectedBy(long seed) {

@@ -1,9 +1,9 @@
 package aitta.simulation;
 
 import aitta.core.ring.Owners;
+import aitta.server.node.EngineLimits;
 import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.strong.replica.RaftCapacity;
 import aitta.server.strong.table.LostRaftLogs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,12 +17,13 @@ import java.util.stream.IntStream;
 import org.apache.pekko.actor.ActorInitializationException;
 
 /**
- * Provides the Raft replicas of one process with their tables, memory limits and record of lost
- * logs, in place of the production storage layer.
+ * Provides the Raft replicas of one process with their tables, limits and record of lost logs, in
+ * place of the production storage layer.
  */
 final class RaftStorage {
   private static final long KEEP_NANOS = 3_000_000_000L;
   private static final long[] MAX_BYTES = {0, 400, 3_000, 1 << 20};
+  private static final int FAULTY_BATCH_DIVISOR = 512;
 
   private final SimulatedNode node;
   private final SimulatedCluster cluster;
@@ -55,14 +56,16 @@ final class RaftStorage {
   }
 
   /**
-   * Returns the capacity limits of the Raft replicas. In runs with storage faults, the limits are
-   * usually too small to keep all entries that a follower misses during an outage.
+   * Returns the limits of the Raft replicas. In runs with storage faults, the disk budget is
+   * usually too small for the entries that a follower misses during an outage. Only a few entries
+   * or rows are then loaded at once, so that applying, catching up and snapshots take several
+   * steps.
    */
-  RaftCapacity room() {
+  EngineLimits.Raft room() {
+    long faulty = MAX_BYTES[(int) (cluster.seed() >> 8 ^ cluster.seed() >> 2) & 3];
     return hasFaults
-        ? new RaftCapacity(
-            MAX_BYTES[(int) (cluster.seed() >> 8 ^ cluster.seed() >> 2) & 3], 0, this::isFull)
-        : new RaftCapacity(0, 1 << 20, this::isFull);
+        ? ScaledLimits.raft(faulty, FAULTY_BATCH_DIVISOR, this::isFull)
+        : ScaledLimits.raft(1 << 30, 1, this::isFull);
   }
 
   boolean isFull() {

@@ -2,7 +2,7 @@ package aitta.simulation;
 
 import aitta.server.eventual.replica.SiblingLimits;
 import aitta.server.node.EngineLimits;
-import aitta.server.strong.replica.RaftCapacity;
+import aitta.server.strong.replica.RaftDiskBudget;
 import aitta.server.strong.table.SnapshotChunk;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.config.TombstoneSettings;
@@ -10,11 +10,15 @@ import aitta.server.support.memory.Accounts;
 import aitta.server.support.throttle.Rate;
 import aitta.server.support.throttle.ResponseThrottle;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 
 /** The limits of a simulated node. They are scaled down, so that small runs reach them. */
 final class ScaledLimits {
   /** In runs with whole nodes, sizes and bandwidths are this many times smaller than real ones. */
   static final int SIZE_DIVISOR = 16;
+
+  /** The disk budget for Raft logs in runs with whole nodes. */
+  static final int RAFT_LOG_BYTES = 128 << 10;
 
   private static final long BUDGET = 64L << 20;
   private static final long ROW_CACHE_BYTES = 1 << 30; // large enough to avoid random eviction
@@ -23,7 +27,7 @@ final class ScaledLimits {
   private ScaledLimits() {}
 
   static EngineLimits of(
-      SiblingLimits siblings, long maxHintBytes, Duration hintMaxAge, RaftCapacity raft) {
+      SiblingLimits siblings, long maxHintBytes, Duration hintMaxAge, EngineLimits.Raft raft) {
     TombstoneSettings tombstones =
         new TombstoneSettings(SimulatedCluster.GRACE, SimulatedCluster.SETTLE);
     return new EngineLimits(
@@ -49,7 +53,19 @@ final class ScaledLimits {
         new SiblingLimits(100, 16L << 20),
         BUDGET,
         Duration.ofMinutes(10),
-        new RaftCapacity(32 << 10, 0, SnapshotChunk.MAX_BYTES / SIZE_DIVISOR, () -> false));
+        raft(RAFT_LOG_BYTES, SIZE_DIVISOR, () -> false));
+  }
+
+  /**
+   * Returns the limits of the Raft replicas.
+   *
+   * @param divisor how many times smaller than real ones the batches and snapshot chunks are
+   */
+  static EngineLimits.Raft raft(long logBytes, int divisor, BooleanSupplier isDiskFull) {
+    return new EngineLimits.Raft(
+        new RaftDiskBudget(() -> logBytes, 128, isDiskFull),
+        EngineLimits.Raft.MIN_BATCH_BYTES / divisor,
+        SnapshotChunk.DEFAULT_BYTES / divisor);
   }
 
   /** Returns a throttle that never delays a response. */

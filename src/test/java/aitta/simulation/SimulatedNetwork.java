@@ -1,8 +1,10 @@
 package aitta.simulation;
 
 import aitta.core.model.NodeId;
+import aitta.server.cluster.peer.Backlog;
 import aitta.server.cluster.peer.Envelope;
 import aitta.server.cluster.peer.PeerFormat;
+import aitta.server.cluster.peer.PeerTransport;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RelayMessage;
 import java.util.ArrayList;
@@ -120,6 +122,15 @@ final class SimulatedNetwork {
   /** Sets the bandwidth of each link. Each of a link's two connections gets half of it. */
   void limit(long bytesPerSecond) {
     this.bytesPerSecond = bytesPerSecond;
+  }
+
+  /** Returns the large messages on a link, as {@link PeerTransport#backlog} does. */
+  Backlog backlog(NodeId from, NodeId to, long bytes) {
+    if (bytes < LARGE_BYTES / 2) {
+      return Backlog.NONE;
+    }
+    long sentAt = busyUntil.getOrDefault(new Connection(new Link(from, to), true), 0L);
+    return () -> timeline.now() > sentAt + slowestNanos;
   }
 
   /**

@@ -7,7 +7,8 @@ import java.util.Map;
 /**
  * Verifies {@link Check#TRANSFER_FINISHES} once per second. While all nodes are ready and
  * connected, none of them may be behind for longer than a deadline. The deadline is several times
- * what the slowest link of any plan needs to carry all data of that plan.
+ * what the slowest link of any plan needs to carry all data of that plan. The check ends once so
+ * many disks are lost that a range may have to wait for an operator.
  */
 final class TransferCheck {
   private static final long SECOND = 1_000_000_000;
@@ -31,7 +32,8 @@ final class TransferCheck {
 
   private void check() {
     long strongKeys = clients.strongKeysBefore(run.timeline().now() - LAG_NANOS);
-    boolean isWhole = run.nodes().stream().allMatch(this::isReadyAndConnected);
+    boolean isWhole =
+        clients.canRecoverUnaided() && run.nodes().stream().allMatch(this::isReadyAndConnected);
     for (WholeNode node : run.nodes()) {
       String unfinished = isWhole ? node.data().unfinishedTransfer(strongKeys) : null;
       int seconds = unfinished == null ? 0 : secondsBehind.getOrDefault(node.id, 0) + 1;

@@ -154,6 +154,11 @@ final class WholeNodeClients {
     return run.nodes().stream().mapToInt(WholeNode::disksLost).sum();
   }
 
+  /** Returns whether every replica must be able to recover without an operator. */
+  boolean canRecoverUnaided() {
+    return disksLost() == 0 || !mayNeedOperator();
+  }
+
   /** Whether too few owners may be left to confirm that each other's replicas are complete. */
   private boolean mayNeedOperator() {
     Plan plan = run.plan();

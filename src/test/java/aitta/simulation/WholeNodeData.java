@@ -10,6 +10,7 @@ import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.view.Addresses;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.Peer;
+import aitta.server.cluster.peer.Backlog;
 import aitta.server.cluster.peer.Envelope;
 import aitta.server.cluster.peer.PeerTransport;
 import aitta.server.cluster.peer.Peers;
@@ -25,6 +26,7 @@ import aitta.server.persistence.state.table.TableId;
 import aitta.server.store.PeerRequests;
 import aitta.server.strong.table.LostRaftLogs;
 import aitta.server.strong.table.RaftTables;
+import aitta.server.strong.table.StoredRaftLogs;
 import aitta.server.support.config.HostPort;
 import aitta.testing.DirectRef;
 import java.util.List;
@@ -50,6 +52,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * and links, with the ring and the reachability that the node's own membership actors report.
  */
 final class WholeNodeData implements Part {
+  private static final int MAX_ENTRIES_AT_REST = 32;
+
   private static final long POLL_NANOS = 50_000_000;
 
   private final WholeNode node;
@@ -86,7 +90,18 @@ final class WholeNodeData implements Part {
     }
     Supplier<ClusterView> views = context.view();
     PeerRequests requests = new PeerRequests();
-    PeerTransport transport = (to, envelope) -> send(views.get().peers().get(to), envelope);
+    PeerTransport transport =
+        new PeerTransport() {
+          @Override
+          public boolean send(NodeId to, Envelope envelope) {
+            return WholeNodeData.this.send(views.get().peers().get(to), envelope);
+          }
+
+          @Override
+          public Backlog backlog(NodeId to, long bytes) {
+            return run.network().backlog(node.id, to, bytes);
+          }
+        };
     peers = new Peers(node.id, node.clock, requests, transport, DirectRef::of, random.split());
     Owners owners =
         new Owners(node.id, () -> views.get().knownRing(), id -> views.get().isReachable(id));
@@ -213,6 +228,12 @@ final class WholeNodeData implements Part {
       return "the recovery of an eventual replica";
     }
     return hints != null && hints.values().stream().anyMatch(count -> count > 0) ? "hints" : null;
+  }
+
+  /** Returns whether a Raft log has more entries on disk than any follower at rest can need. */
+  boolean hasLongRaftLog() {
+    return engines.logs().running().keySet().stream()
+        .anyMatch(range -> StoredRaftLogs.length(tables, TableId.log(range)) > MAX_ENTRIES_AT_REST);
   }
 
   @Override

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -35,6 +36,7 @@ final class WholeNodeRun {
   private final Plan plan;
   private final BugHooks bug;
   private final Path home;
+  private final BiConsumer<NodeId, Envelope> onArrival;
   private final SimulatedNetwork network;
   private final List<WholeNode> nodes = new ArrayList<>();
   private final List<EventTrace.TraceEntry> trace = new ArrayList<>();
@@ -44,11 +46,13 @@ final class WholeNodeRun {
   private boolean haveAllSeedsLostTheRing;
   private long lastUid;
 
-  private WholeNodeRun(World world, Plan plan, BugHooks bug, Path home) {
+  private WholeNodeRun(
+      World world, Plan plan, BugHooks bug, Path home, BiConsumer<NodeId, Envelope> onArrival) {
     this.timeline = world.timeline();
     this.plan = plan;
     this.bug = bug;
     this.home = home;
+    this.onArrival = onArrival;
     this.network =
         new SimulatedNetwork(
             timeline, plan.seed(), true, plan.has(Option.HELD_MESSAGES), this::deliver);
@@ -59,7 +63,13 @@ final class WholeNodeRun {
   }
 
   static Simulation.Result run(World world, Plan plan, BugHooks bug) {
-    WholeNodeRun run = new WholeNodeRun(world, plan, bug, temporaryFolder());
+    return run(world, plan, bug, (to, envelope) -> {});
+  }
+
+  /** Runs a plan, and shows each message of the engines to {@code onArrival} with its receiver. */
+  static Simulation.Result run(
+      World world, Plan plan, BugHooks bug, BiConsumer<NodeId, Envelope> onArrival) {
+    WholeNodeRun run = new WholeNodeRun(world, plan, bug, temporaryFolder(), onArrival);
     try {
       return LoggedViolations.watch(run.audit, run::run);
     } finally {
@@ -83,9 +93,7 @@ final class WholeNodeRun {
   private Simulation.Result run() {
     network.calm();
     network.limit(FAST_BYTES_PER_SECOND);
-    if (plan.has(Option.TRANSFER_DEADLINE)) {
-      new TransferCheck(this, clients).start();
-    }
+    new TransferCheck(this, clients).start();
     for (Plan.Action action : plan.actions()) {
       timeline.runUntil(action.atMillis() * MILLI);
       if (audit.isClean()) {
@@ -257,6 +265,11 @@ final class WholeNodeRun {
         }
       }
     }
+    for (WholeNode node : nodes) {
+      if (node.data().hasLongRaftLog()) {
+        return node.id + " has not compacted its Raft log";
+      }
+    }
     return clients.whatIsUnsettled();
   }
 
@@ -265,6 +278,7 @@ final class WholeNodeRun {
   private void deliver(NodeId to, Envelope envelope) {
     for (WholeNode node : nodes) {
       if (node.id.equals(to) && node.data() != null) {
+        onArrival.accept(to, envelope);
         node.data().received(envelope);
       }
     }

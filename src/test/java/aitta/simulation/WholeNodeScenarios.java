@@ -17,6 +17,8 @@ final class WholeNodeScenarios {
   /** The bandwidths of slow links in bytes per second. They stand for 2, 8 and 32 Mbit/s. */
   private static final int[] BANDWIDTHS = {16 << 10, 64 << 10, 256 << 10};
 
+  private static final long CATCH_UP_OUTAGE_MILLIS = 6_000;
+
   private final SplittableRandom random;
   private final Script script;
   private final int seeds;
@@ -94,8 +96,8 @@ final class WholeNodeScenarios {
   }
 
   /**
-   * Returns a plan in which a node misses more Raft entries than the leader keeps, or loses its
-   * disk. The writes that follow use a small part of the bandwidth.
+   * Returns a plan in which a node misses more or fewer Raft entries than the leader keeps, or
+   * loses its disk. The writes that follow use a small part of the bandwidth.
    */
   static Plan slowLinks(long seed, SplittableRandom random) {
     WholeNodeScenarios story = new WholeNodeScenarios(random, 3, 0);
@@ -104,12 +106,39 @@ final class WholeNodeScenarios {
     story.strongWrites(10, 1 << 10, 50);
     story.add(random.nextBoolean() ? Kind.CRASH : Kind.LOSE_DISK, random.nextInt(3), 12_000);
     story.requests(5_000);
-    story.strongWrites(120, 1 << 10, 50);
+    story.strongWrites(seed / BANDWIDTHS.length % 2 == 0 ? 40 : 120, 1 << 10, 50);
     story.script.after(500);
     story.script.add(
         Kind.LIMIT_BANDWIDTH, 0, Plan.ANY, BANDWIDTHS[(int) (seed % BANDWIDTHS.length)]);
     story.strongWrites(2 * (TransferCheck.DEADLINE_SECONDS + 15), 32, 500);
     return story.plan(seed);
+  }
+
+  /**
+   * Returns a plan in which three nodes store strong values, and one node then fails and returns
+   * while the writes continue. The links are slow from the failure on.
+   *
+   * @param node the index of the node that fails
+   * @param stored the number of values before the failure
+   * @param later the number of values afterwards, which are written {@code apartMillis} apart
+   */
+  static Plan catchUp(
+      Kind failure,
+      int node,
+      int valueBytes,
+      int stored,
+      int later,
+      long apartMillis,
+      int bandwidth) {
+    WholeNodeScenarios story = new WholeNodeScenarios(new SplittableRandom(1), 3, 0);
+    story.startAll(100);
+    story.script.after(8_000);
+    story.strongWrites(stored, valueBytes, 20);
+    story.script.after(1_000);
+    story.add(failure, node, CATCH_UP_OUTAGE_MILLIS);
+    story.script.add(Kind.LIMIT_BANDWIDTH, 0, Plan.ANY, bandwidth);
+    story.strongWrites(later, valueBytes, apartMillis);
+    return story.plan(1);
   }
 
   private void add(Kind kind, int node, long lastsMillis) {

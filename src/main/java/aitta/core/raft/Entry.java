@@ -24,7 +24,7 @@ public record Entry(Position at, Content content) {
           }
         };
 
-    /** Returns the number of bytes that count towards the log's memory limit. */
+    /** Returns the size of the encoded content, which is 0 only for {@link #NONE}. */
     int sizeBytes();
   }
 

@@ -10,6 +10,7 @@ import aitta.core.raft.Message.Confirm;
 import aitta.core.raft.Message.Confirmed;
 import aitta.core.raft.Message.Signal;
 import aitta.core.raft.Message.SnapshotRequired;
+import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +61,7 @@ record Follower(@Nullable NodeId leader, boolean isInstallingSnapshot) implement
       append(raft, from, append);
     } else if (body instanceof Committed committed) {
       committed(raft, from, committed.last());
+      raft.minMatchIndex = Math.max(raft.minMatchIndex, committed.minMatchIndex());
     } else if (body == Signal.TAKE_OVER
         && raft.avoidsLeadership()
         && raft.members.owners().contains(from)) {
@@ -92,7 +94,7 @@ record Follower(@Nullable NodeId leader, boolean isInstallingSnapshot) implement
       rejectAppend(raft, from, before.index());
       return;
     }
-    append.entries().forEach(entry -> appendEntry(raft, entry));
+    appendEntries(raft, append.entries());
     long last = before.index() + append.entries().size();
     raft.commitIndex = Math.max(raft.commitIndex, Math.min(append.commitIndex(), last));
     raft.minMatchIndex = Math.max(raft.minMatchIndex, append.minMatchIndex());
@@ -131,24 +133,31 @@ record Follower(@Nullable NodeId leader, boolean isInstallingSnapshot) implement
   }
 
   /**
-   * Appends an entry from the leader, first truncating any uncommitted entries that conflict with
-   * it.
+   * Appends those of the leader's entries that the log lacks, first truncating any uncommitted
+   * entries that conflict with them.
    */
-  private static void appendEntry(RaftProtocol raft, Entry entry) {
-    long index = entry.at().index();
-    if (index <= raft.entries.base().index() || raft.entries.has(entry.at())) {
+  private static void appendEntries(RaftProtocol raft, List<Entry> entries) {
+    int known = 0;
+    while (known < entries.size() && isKnown(raft, entries.get(known).at())) {
+      known++;
+    }
+    if (known == entries.size()) {
       return;
     }
-    if (index <= raft.entries.lastIndex()) {
+    Position first = entries.get(known).at();
+    if (first.index() <= raft.entries.lastIndex()) {
       Invariant.check(
-          index > raft.commitIndex,
+          first.index() > raft.commitIndex,
           "entry %s would overwrite a committed entry of replica %s",
-          entry.at(),
+          first,
           raft);
-      raft.entries = raft.entries.upTo(index - 1);
-      raft.disk = raft.disk.truncated(index - 1);
+      raft.truncate(first.index() - 1);
     }
-    raft.entries = raft.entries.with(entry);
+    raft.append(entries.subList(known, entries.size()));
+  }
+
+  private static boolean isKnown(RaftProtocol raft, Position at) {
+    return at.index() <= raft.entries.base().index() || raft.entries.has(at);
   }
 
   private static void rejectAppend(RaftProtocol raft, NodeId leader, long index) {

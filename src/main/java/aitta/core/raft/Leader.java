@@ -16,25 +16,41 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The leader role: replicates and commits entries, confirms reads and transfers leadership.
  *
  * @param first index of the no-op entry that starts this leader's term
- * @param announcedCommitIndex the commit index that was last announced to the followers
+ * @param firstBase the index up to which the log could be compacted when the term began
+ * @param announced what was last announced to the followers
  * @param transferTarget the target of a pending leadership transfer, or null
  */
 record Leader(
     long first,
+    long firstBase,
     Map<NodeId, FollowerProgress> peers,
-    long announcedCommitIndex,
+    Notice announced,
     PendingReads reads,
     @Nullable NodeId transferTarget)
     implements RaftRole {
   private static final int RETRY_MILLIS = 250;
   private static final int COMMIT_NOTICE_MILLIS = 200;
-  private static final int BATCH_BYTES = 1 << 20;
+
+  /** The size up to which one append has both stored entries and entries that are being written. */
+  private static final int MIXED_APPEND_BYTES = 1 << 20;
+
+  /** The indexes up to which followers may apply their entries and compact their logs. */
+  record Notice(long commitIndex, long minMatchIndex) {
+    static Notice of(RaftProtocol raft) {
+      return new Notice(raft.lastApplied, raft.minMatchIndex);
+    }
+
+    boolean isOutdated(RaftProtocol raft) {
+      return commitIndex < raft.lastApplied || minMatchIndex < raft.minMatchIndex;
+    }
+  }
 
   /**
    * Starts the term by appending a no-op entry. Entries of earlier terms are committed only
@@ -48,21 +64,22 @@ record Leader(
         .forEach(owner -> peers.put(owner, FollowerProgress.after(last)));
     raft.add(Entry.Content.NONE);
     raft.wakeAt = RaftProtocol.NEVER;
-    return new Leader(last + 1, peers, raft.lastApplied, PendingReads.NONE, null);
+    long base = Math.max(raft.entries.base().index(), raft.minMatchIndex);
+    return new Leader(last + 1, base, peers, Notice.of(raft), PendingReads.NONE, null);
   }
 
   private void with(RaftProtocol raft, NodeId id, FollowerProgress peer) {
     Map<NodeId, FollowerProgress> changed = new TreeMap<>(peers);
     changed.put(id, peer);
-    raft.become(new Leader(first, changed, announcedCommitIndex, reads, transferTarget));
+    raft.become(new Leader(first, firstBase, changed, announced, reads, transferTarget));
   }
 
   private void with(RaftProtocol raft, PendingReads now) {
-    raft.become(new Leader(first, peers, announcedCommitIndex, now, transferTarget));
+    raft.become(new Leader(first, firstBase, peers, announced, now, transferTarget));
   }
 
-  private void with(RaftProtocol raft, long announced, @Nullable NodeId target) {
-    raft.become(new Leader(first, peers, announced, reads, target));
+  private void with(RaftProtocol raft, Notice notice, @Nullable NodeId target) {
+    raft.become(new Leader(first, firstBase, peers, notice, reads, target));
   }
 
   private FollowerProgress progress(NodeId follower) {
@@ -118,7 +135,7 @@ record Leader(
   void propose(RaftProtocol raft, Entry.Content content) {
     raft.add(content);
     // The append that carries the new entry also announces the commit index.
-    with(raft, raft.lastApplied, null);
+    with(raft, Notice.of(raft), null);
     if (!isAwaiting(raft)) {
       raft.wakeAt = RaftProtocol.NEVER; // The timer was set only for that announcement.
     }
@@ -154,8 +171,7 @@ record Leader(
       now(raft).with(raft, reads.confirm(from, confirmed.read()));
     } else if (body == Signal.FIND_LEADER) {
       if (from.equals(transferTarget)) {
-        with(
-            raft, announcedCommitIndex, null); // The follower has declined the leadership transfer.
+        with(raft, announced, null); // The follower has declined the leadership transfer.
       }
       now(raft).probe(raft, from);
     } else {
@@ -171,7 +187,7 @@ record Leader(
   private void lacks(RaftProtocol raft, NodeId id, AppendRejected lacks) {
     long base = raft.entries.base().index();
     with(raft, id, progress(id).rejected(Math.max(lacks.last(), base)));
-    if (lacks.index() <= base) {
+    if (lacks.index() <= base || lacks.last() < base) {
       raft.send(id, new SnapshotRequired(raft.entries.base()));
       now(raft).with(raft, id, now(raft).progress(id).sent(base));
     }
@@ -181,7 +197,7 @@ record Leader(
   void probe(RaftProtocol raft, NodeId id) {
     // A former owner receives no entries. It only needs to know which entry was committed last.
     if (!peers.containsKey(id)) {
-      raft.send(id, new Committed(raft.entries.at(raft.lastApplied)));
+      raft.send(id, new Committed(raft.applied(), 0));
       return;
     }
     FollowerProgress peer = progress(id);
@@ -199,6 +215,7 @@ record Leader(
   public void advance(RaftProtocol raft) {
     advanceCommitIndex(raft);
     raft.deliver();
+    advanceMinMatchIndex(raft);
     for (NodeId id : peers.keySet()) {
       now(raft).sendEntries(raft, id);
     }
@@ -225,7 +242,23 @@ record Leader(
     if (byMajority >= first) {
       raft.commitIndex = Math.max(raft.commitIndex, byMajority);
     }
-    raft.minMatchIndex = Math.max(raft.minMatchIndex, has[0]);
+  }
+
+  /**
+   * Determines how far all owners may compact their logs. A follower that has not responded in this
+   * term may need any entry. No entries are kept for a follower that needs a snapshot anyway, until
+   * that snapshot is taken.
+   */
+  private void advanceMinMatchIndex(RaftProtocol raft) {
+    long base = raft.entries.base().index();
+    long unneeded = raft.lastApplied;
+    for (FollowerProgress peer : peers.values()) {
+      long has = Math.max(peer.matchIndex(), firstBase);
+      if (has >= base && !peer.isInstallingSnapshot()) {
+        unneeded = Math.min(unneeded, has);
+      }
+    }
+    raft.minMatchIndex = Math.max(raft.minMatchIndex, Math.min(unneeded, raft.snapshotIndex));
   }
 
   private void sendEntries(RaftProtocol raft, NodeId id) {
@@ -237,10 +270,33 @@ record Leader(
     if (before < raft.entries.base().index()) {
       probe(raft, id);
     } else if (before < raft.entries.lastIndex()) {
-      List<Entry> entries = raft.entries.batch(before, BATCH_BYTES);
-      append(raft, id, before, entries);
-      with(raft, id, peer.sent(before + entries.size()));
+      long inTransit = raft.stored.inTransitUpTo(id, before + 1);
+      List<Entry> entries = inTransit > before ? List.of() : entriesAfter(raft, id, before);
+      if (!entries.isEmpty()) {
+        append(raft, id, before, entries);
+      }
+      long sent = Math.max(inTransit, before + entries.size());
+      if (sent > before) {
+        with(raft, id, peer.sent(sent));
+      }
+    } else if (before == raft.entries.lastIndex() && peer.matchIndex() < before) {
+      probe(raft, id); // After a snapshot, the follower has all entries but has acknowledged none.
     }
+  }
+
+  /** Returns the next entries for a follower, or none if they cannot be loaded now. */
+  private static List<Entry> entriesAfter(RaftProtocol raft, NodeId id, long before) {
+    long durable = raft.disk.durableIndex();
+    if (before >= durable) {
+      return raft.unwrittenAfter(before);
+    }
+    List<Entry> loaded = raft.load(before, durable, range -> raft.stored.loadToSend(id, range));
+    if (before + loaded.size() < durable) {
+      return loaded;
+    }
+    List<Entry> all = Stream.concat(loaded.stream(), raft.unwritten.stream()).toList();
+    long bytes = all.stream().mapToLong(entry -> entry.content().sizeBytes()).sum();
+    return bytes <= MIXED_APPEND_BYTES ? all : loaded;
   }
 
   private void confirmReads(RaftProtocol raft) {
@@ -288,7 +344,7 @@ record Leader(
   private void offer(RaftProtocol raft, NodeId id) {
     raft.send(id, Signal.TAKE_OVER);
     with(raft, id, progress(id).offered(true));
-    now(raft).with(raft, announcedCommitIndex, id);
+    now(raft).with(raft, announced, id);
   }
 
   /**
@@ -324,7 +380,7 @@ record Leader(
 
   private void setTimer(RaftProtocol raft) {
     boolean isAwaiting = isAwaiting(raft);
-    if (!isAwaiting && announcedCommitIndex == raft.lastApplied) {
+    if (!isAwaiting && !announced.isOutdated(raft)) {
       raft.wakeAt = RaftProtocol.NEVER;
     } else if (raft.wakeAt == RaftProtocol.NEVER) {
       raft.wakeIn(isAwaiting ? RETRY_MILLIS : COMMIT_NOTICE_MILLIS);
@@ -333,13 +389,13 @@ record Leader(
 
   @Override
   public void onTimeout(RaftProtocol raft) {
-    if (announcedCommitIndex < raft.lastApplied) {
-      Committed committed = new Committed(raft.entries.at(raft.lastApplied));
+    if (announced.isOutdated(raft)) {
+      Committed committed = new Committed(raft.applied(), raft.minMatchIndex);
       peers.keySet().stream()
           .filter(id -> !raft.isUnreachable(id))
           .forEach(id -> raft.send(id, committed));
     }
-    with(raft, raft.lastApplied, null);
+    with(raft, Notice.of(raft), null);
     for (NodeId id : peers.keySet()) {
       if (awaits(raft, id)) {
         now(raft).missed(raft, id);

@@ -53,7 +53,8 @@ public record Message(int epoch, long term, Body body) {
    * {@code before}.
    *
    * @param commitIndex highest index that is committed and on the leader's disk
-   * @param minMatchIndex highest index that all owners have on disk
+   * @param minMatchIndex index up to which the log may be compacted, because every owner either has
+   *     those entries on disk or needs a snapshot anyway
    */
   public record Append(Position before, List<Entry> entries, long commitIndex, long minMatchIndex)
       implements Body {
@@ -86,8 +87,11 @@ public record Message(int epoch, long term, Body body) {
   /**
    * Announces that all entries up to {@code last} are committed and on the leader's disk. It needs
    * no acknowledgement.
+   *
+   * @param minMatchIndex as in {@link Append}, so that followers compact their logs without further
+   *     writes. Release 1.0.0 does not send it, and it then reads as 0
    */
-  public record Committed(Position last) implements Body {}
+  public record Committed(Position last, long minMatchIndex) implements Body {}
 
   /**
    * Asks a follower to confirm that the sender is still the leader, so that a read can be served.

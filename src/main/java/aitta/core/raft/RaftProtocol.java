@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -37,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  *   raft.on(new Propose(position, content), now)
  * </pre>
  *
+ * <p>The protocol holds the contents of an entry only until the entry is on disk. Afterwards it
+ * loads them through {@link StoredEntries}, to apply them or to send them to a follower.
+ *
  * <p>After each start, the replica asks its peers whether it has lost votes or entries. If the
  * shell already knows that the disk may be stale, it passes {@link PersistentState#lost}.
  */
@@ -48,16 +52,20 @@ public final class RaftProtocol {
 
   final NodeId self;
   private long maxBytes = Long.MAX_VALUE;
+  // The lowest index after which the caller needs the entries for a snapshot that it serves.
+  long snapshotIndex = Long.MAX_VALUE;
   final RandomGenerator random;
+  StoredEntries stored;
 
   Members members;
   HardState state;
-  Entries entries;
+  LogOutline entries;
+  List<Entry> unwritten = List.of(); // the entries after the last one on disk
   WriteProgress disk;
   RaftRole role;
   long commitIndex; // highest index known to be committed
   long lastApplied; // highest index emitted to be applied
-  long minMatchIndex; // highest index that all owners have stored
+  long minMatchIndex; // highest index that no owner needs from the log anymore
   Map<NodeId, Promise> promises; // votes and acknowledgements received from each peer
   // The last entry of the former owner, as reported in this epoch. Cleared if either node restarts.
   Map<NodeId, Position> formerOwnerHas = Map.of();
@@ -77,9 +85,16 @@ public final class RaftProtocol {
    * Creates a replica from its persisted state.
    *
    * @param members the configuration of the newest epoch that the caller knows
+   * @param stored loads the entries of {@code saved}, and those of each {@link Write} that has been
+   *     reported as persisted
    * @param random randomizes election timeouts
    */
-  public RaftProtocol(NodeId self, Members members, PersistentState saved, RandomGenerator random) {
+  public RaftProtocol(
+      NodeId self,
+      Members members,
+      PersistentState saved,
+      StoredEntries stored,
+      RandomGenerator random) {
     if (members.epoch() < saved.state().epoch()) {
       throw new IllegalArgumentException(
           "the persisted state "
@@ -91,10 +106,8 @@ public final class RaftProtocol {
     this.members = members;
     this.random = random;
     state = saved.state().epoch(members.epoch());
-    entries = Entries.after(saved.base());
-    for (Entry entry : saved.entries()) {
-      entries = entries.with(entry);
-    }
+    this.stored = stored;
+    entries = saved.log();
     HardState onDisk = state.isLost() ? null : saved.state();
     disk = new WriteProgress(0, false, onDisk, entries.lastIndex(), entries.lastIndex());
     commitIndex = saved.applied();
@@ -191,9 +204,12 @@ public final class RaftProtocol {
     return role instanceof Leader leader ? leader.isReplicated(this) : leader().isPresent();
   }
 
-  /** Returns the total size of the log entries in memory. */
-  public long bytes() {
-    return entries.bytes();
+  /**
+   * Returns the outline of the log. The caller may delete the stored entries up to its base once it
+   * has applied them, without waiting for a {@link Write}.
+   */
+  public LogOutline log() {
+    return entries;
   }
 
   /**
@@ -204,17 +220,32 @@ public final class RaftProtocol {
     maxBytes = bytes;
   }
 
+  /**
+   * Keeps the entries after {@code index} in the logs of all owners, because the caller serves a
+   * snapshot that was taken at that entry. The limit of {@link #keepAtMost} takes precedence.
+   *
+   * @param index {@link Long#MAX_VALUE} if no snapshot is being served
+   */
+  public void keepAfter(long index) {
+    snapshotIndex = index;
+  }
+
   /** Returns whether any current owner of the range is unreachable. */
   public boolean isOwnerAway() {
     return !Collections.disjoint(members.owners(), unreachable);
   }
 
-  /**
-   * Returns the position of the last applied entry, which is also the position of a snapshot taken
-   * now.
-   */
+  /** Returns the position of the last entry that was emitted to be applied. */
   public Position applied() {
     return entries.at(lastApplied);
+  }
+
+  /**
+   * Returns the position of a snapshot of a state machine that has applied the entries up to {@code
+   * index}. Returns empty if the log no longer has all later entries.
+   */
+  public Optional<Position> snapshotAt(long index) {
+    return index < entries.base().index() ? Optional.empty() : Optional.of(entries.at(index));
   }
 
   /**
@@ -231,6 +262,7 @@ public final class RaftProtocol {
       MessageDispatch.take(this, received.from(), received.message());
     } else if (fact instanceof Fact.Persisted persisted) {
       disk = disk.persisted(persisted.number());
+      unwritten = unwrittenAfter(disk.durableIndex());
       held = held.release(disk.number(), reaction().messages);
     } else if (fact instanceof Fact.Propose propose) {
       propose(propose);
@@ -304,6 +336,11 @@ public final class RaftProtocol {
         "entry %d is being written, but the last entry is %d",
         disk.submittedIndex(),
         last);
+    Invariant.check(
+        disk.durableIndex() + unwritten.size() == last,
+        "entries after %d are neither on disk nor in memory, and the last entry is %d",
+        disk.durableIndex() + unwritten.size(),
+        last);
   }
 
   private void signal(Fact.Signal signal) {
@@ -333,8 +370,7 @@ public final class RaftProtocol {
     if (!disk.isBusy() && disk.lacks(state, entries)) {
       long keep = disk.submittedIndex();
       disk = disk.writing(state, entries);
-      List<Entry> added = entries.between(keep, entries.lastIndex());
-      write = new Write(disk.number(), state, entries.base(), keep, added);
+      write = new Write(disk.number(), state, entries.base(), keep, unwrittenAfter(keep));
     }
     if (isAllOnDisk()) {
       reaction().messages.addAll(reaction().deferred);
@@ -440,19 +476,64 @@ public final class RaftProtocol {
 
   void add(Entry.Content content) {
     Position at = new Position(state.epoch(), state.term(), entries.lastIndex() + 1);
-    entries = entries.with(new Entry(at, content));
+    append(List.of(new Entry(at, content)));
+  }
+
+  /** Appends entries that directly follow the last entry. */
+  void append(List<Entry> added) {
+    for (Entry entry : added) {
+      entries = entries.with(entry);
+    }
+    unwritten =
+        unwritten.isEmpty() ? added : Stream.concat(unwritten.stream(), added.stream()).toList();
+  }
+
+  /** Removes the entries after index {@code keep}. */
+  void truncate(long keep) {
+    int kept = unwritten.size() - (int) Math.min(unwritten.size(), entries.lastIndex() - keep);
+    unwritten = List.copyOf(unwritten.subList(0, kept));
+    entries = entries.upTo(keep);
+    disk = disk.truncated(keep);
+  }
+
+  /** Returns the entries after an index, which must be at least that of the last entry on disk. */
+  List<Entry> unwrittenAfter(long index) {
+    int count = Math.toIntExact(entries.lastIndex() - index);
+    return List.copyOf(unwritten.subList(unwritten.size() - count, unwritten.size()));
   }
 
   /**
-   * Emits committed entries to be applied once they are on the local disk, and compacts the log.
+   * Loads the first of the stored entries from {@code after} (exclusive) to {@code upTo}, and
+   * checks that they belong to this log.
+   */
+  List<Entry> load(long after, long upTo, Function<StoredEntries.Request, List<Entry>> loader) {
+    List<Entry> loaded =
+        loader.apply(new StoredEntries.Request(after, upTo, entries.bytesBetween(after, upTo)));
+    long index = after;
+    for (Entry entry : loaded) {
+      index++;
+      Invariant.check(
+          index <= upTo && entry.at().equals(entries.at(index)),
+          "the disk returned entry %s in place of entry %s",
+          entry.at(),
+          index);
+    }
+    return loaded;
+  }
+
+  /**
+   * Emits committed entries to be applied once they are on the local disk, and compacts the log. A
+   * state machine that is being replaced needs no entries, and they would overwrite parts of the
+   * snapshot.
    */
   void deliver() {
     long upTo = Math.min(commitIndex, disk.durableIndex());
-    if (upTo > lastApplied) {
-      reaction().committed.addAll(entries.between(lastApplied, upTo));
-      lastApplied = upTo;
+    if (upTo > lastApplied && isWhole()) {
+      List<Entry> loaded = load(lastApplied, upTo, stored::loadToApply);
+      reaction().committed.addAll(loaded);
+      lastApplied += loaded.size();
     }
-    entries = entries.trimmed(minMatchIndex, lastApplied, maxBytes);
+    entries = entries.trimmed(isWhole() ? minMatchIndex : lastApplied, lastApplied, maxBytes);
   }
 
   void wakeIn(long millis) {

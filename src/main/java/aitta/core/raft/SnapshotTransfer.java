@@ -3,6 +3,7 @@ package aitta.core.raft;
 import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Message.Signal;
+import java.util.List;
 
 /**
  * The follower's side of installing a snapshot, which is needed if it lacks compacted entries or
@@ -25,7 +26,6 @@ final class SnapshotTransfer {
     if (raft.isWhole()) {
       begin(raft);
     }
-    raft.minMatchIndex = raft.lastApplied;
     raft.wakeAt = RaftProtocol.NEVER;
     raft.notifyShell(new Effects.OwnershipEnded());
   }
@@ -54,7 +54,8 @@ final class SnapshotTransfer {
         at,
         raft);
     raft.state = raft.state.table(HardState.Table.WHOLE);
-    raft.entries = Entries.after(at);
+    raft.entries = LogOutline.after(at);
+    raft.unwritten = List.of();
     raft.disk = raft.disk.copied(at.index());
     raft.commitIndex = at.index();
     raft.lastApplied = at.index();

@@ -26,11 +26,11 @@ record WriteProgress(
         submittedIndex);
   }
 
-  boolean lacks(HardState now, Entries entries) {
+  boolean lacks(HardState now, LogOutline entries) {
     return !now.equals(state) || submittedIndex < entries.lastIndex();
   }
 
-  WriteProgress writing(HardState now, Entries entries) {
+  WriteProgress writing(HardState now, LogOutline entries) {
     return new WriteProgress(number + 1, true, now, entries.lastIndex(), durableIndex);
   }
 

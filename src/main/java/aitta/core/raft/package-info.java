@@ -26,6 +26,8 @@
  *       request.
  *   <li>Only one entry is in flight at a time, because the next entry is computed from the
  *       committed state.
+ *   <li>The log is compacted as soon as all owners have its entries, because the state machine is
+ *       on disk and serves as the snapshot. Entries are kept only for followers that are behind.
  *   <li>A follower may confirm the leadership for a read before the leader asks; see {@link
  *       aitta.core.raft.Confirmation}.
  *   <li>A replica that knows a leader denies pre-votes (section 9.6) and pings that leader instead.

@@ -362,7 +362,7 @@ final class DataWiring {
             shared,
             storage,
             new MembershipTopology(guardian, node, reports::anyNodeHasRaftLogs),
-            EngineLimits.of(node, throttling, storage::isFull),
+            EngineLimits.of(node, throttling, storage),
             new CombinedExecutor(commands, channels),
             Instrumentation.NONE));
   }

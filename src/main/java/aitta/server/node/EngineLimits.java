@@ -1,20 +1,22 @@
 package aitta.server.node;
 
+import aitta.core.codec.FeatureLevel;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.settings.RuntimeSetting;
 import aitta.server.cluster.settings.RuntimeSettings;
 import aitta.server.cluster.settings.TransferRates;
 import aitta.server.eventual.hint.HintDelivery;
 import aitta.server.eventual.replica.SiblingLimits;
-import aitta.server.strong.replica.RaftCapacity;
+import aitta.server.strong.replica.RaftDiskBudget;
+import aitta.server.strong.replica.RaftTransfers;
 import aitta.server.support.config.MemoryBudget;
 import aitta.server.support.config.Settings;
 import aitta.server.support.config.TombstoneSettings;
 import aitta.server.support.memory.Accounts;
 import aitta.server.support.throttle.Rate;
 import java.time.Duration;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -26,7 +28,7 @@ public record EngineLimits(
     Hints hints,
     Repair repair,
     Requests requests,
-    RaftCapacity raft,
+    Raft raft,
     Accounts accounts) {
   /**
    * There are more request-handling actors than threads, so one slow actor delays only a few
@@ -62,7 +64,32 @@ public record EngineLimits(
       Duration hedgeAfter,
       Duration fallbackAfter) {}
 
-  static EngineLimits of(NodeContext node, TransferRates rates, BooleanSupplier isDiskFull) {
+  /**
+   * The limits of the Raft replicas.
+   *
+   * @param minBatchBytes see {@link RaftTransfers}
+   */
+  public record Raft(RaftDiskBudget diskBudget, int minBatchBytes, int maxBatchBytes) {
+    public static final int MIN_BATCH_BYTES = 16 << 10;
+    public static final int MAX_BATCH_BYTES = 4 << 20;
+
+    static Raft of(NodeContext node, NodeStorage storage) {
+      long onDisk =
+          node.settings().storage().raftLogBytesOn(storage.store().diskSpace().totalBytes());
+      // Release 1.0.0 loads its whole log, so the log must fit the heap while a rollback is
+      // possible.
+      long inHeap = Math.min(onDisk, node.settings().memory().resources().heapBytes() / 8);
+      LongSupplier logBytes =
+          () -> node.view().get().level().number() < FeatureLevel.SECOND.number() ? inHeap : onDisk;
+      int ranges = node.view().get().knownRing().ranges();
+      // The four snapshot chunks that a node can hold may take a quarter of the account.
+      long batchBytes = Math.min(MAX_BATCH_BYTES, node.accounts().storing().capacity() / 16);
+      return new Raft(
+          new RaftDiskBudget(logBytes, ranges, storage::isFull), MIN_BATCH_BYTES, (int) batchBytes);
+    }
+  }
+
+  static EngineLimits of(NodeContext node, TransferRates rates, NodeStorage storage) {
     Settings settings = node.settings();
     MemoryBudget memory = settings.memory();
     RuntimeSettings runtime = node.runtimeSettings();
@@ -98,10 +125,7 @@ public record EngineLimits(
             memory.lingeringBytes(),
             settings.request().hedgeAfterMin(),
             settings.request().fallbackAfter()),
-        new RaftCapacity(
-            memory.raftLogBytes(),
-            memory.raftLogBytes() / 4 / node.view().get().knownRing().ranges(),
-            isDiskFull),
+        Raft.of(node, storage),
         node.accounts());
   }
 }

@@ -14,6 +14,7 @@ import aitta.server.strong.replica.RaftRouter;
 import aitta.server.strong.replica.RaftSetup;
 import aitta.server.strong.replica.RaftStates;
 import aitta.server.strong.replica.RaftStatistics;
+import aitta.server.strong.replica.RaftTransfers;
 import aitta.server.strong.table.LostRaftLogs;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -27,6 +28,7 @@ final class StrongWiring {
       EngineSetup setup, LostRaftLogs lost, RaftStatistics statistics, ChangeSignals signals) {
     SharedContext shared = setup.shared();
     Instrumentation instrumentation = setup.instrumentation();
+    EngineLimits.Raft limits = setup.limits().raft();
     RaftRouter logs =
         RaftRouter.start(
             new RaftSetup(
@@ -41,7 +43,11 @@ final class StrongWiring {
                     ExecutionResources.of(setup.limits().accounts().execution())),
                 lost,
                 new RaftStates(),
-                setup.limits().raft(),
+                limits.diskBudget(),
+                new RaftTransfers(
+                    setup.limits().accounts().storing(),
+                    limits.minBatchBytes(),
+                    limits.maxBatchBytes()),
                 setup.limits().replicas().tombstones().grace(),
                 new LogStarts(shared.self(), Dot.drawWriter(setup.random(RandomUse.RAFT_FEEDS))),
                 statistics,

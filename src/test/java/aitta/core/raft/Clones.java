@@ -22,6 +22,7 @@ final class Clones {
               f ->
                   !List.of(
                           "random",
+                          "stored",
                           "wakeAt",
                           "trials",
                           "disk",
@@ -39,7 +40,8 @@ final class Clones {
     }
     try {
       RaftProtocol clone =
-          new RaftProtocol(log.self, log.members, PersistentState.of(HardState.fresh()), () -> 0);
+          new RaftProtocol(
+              log.self, log.members, PersistentState.of(HardState.fresh()), log.stored, () -> 0);
       for (Field field : FIELDS) {
         field.set(clone, field.get(log));
       }

@@ -23,7 +23,10 @@ class DepartedOwnerTest {
   private static final PersistentState EMPTY = PersistentState.of(HardState.fresh());
   private static final PersistentState UP_TO_SIX =
       new PersistentState(
-          HardState.fresh().epoch(1).vote(1, A), new Position(1, 1, 6), List.of(), 6, Map.of());
+          HardState.fresh().epoch(1).vote(1, A),
+          LogOutline.after(new Position(1, 1, 6)),
+          6,
+          Map.of());
 
   private RaftProtocol raft;
   private long now;
@@ -44,7 +47,7 @@ class DepartedOwnerTest {
   @Test
   void newDataLossBlocksElectionEvenIfAnOperatorAcceptedAnEarlierLoss() {
     HardState afterLoss = HardState.fresh().epoch(1).vote(1L << 40, A);
-    start(new PersistentState(afterLoss, new Position(1, 1, 6), List.of(), 6, Map.of()));
+    start(new PersistentState(afterLoss, LogOutline.after(new Position(1, 1, 6)), 6, Map.of()));
     departed(A, C);
     assertThat(raft.leader()).isEmpty();
   }
@@ -70,7 +73,7 @@ class DepartedOwnerTest {
   }
 
   private void start(PersistentState saved) {
-    raft = new RaftProtocol(B, members(Set.of()), saved, () -> 1L << 33);
+    raft = LoadsAll.start(B, members(Set.of()), saved, () -> 1L << 33);
     input(new Fact.PeerGone(A));
     input(new Fact.PeerGone(C));
     runTimers();
@@ -97,7 +100,7 @@ class DepartedOwnerTest {
    * grants every vote.
    */
   private void input(Fact fact) {
-    Effects effects = raft.on(fact, now);
+    Effects effects = LoadsAll.on(raft, fact, now);
     wakeAt = effects.wakeAtMillis();
     if (effects.write() != null) {
       input(new Fact.Persisted(effects.write().number()));

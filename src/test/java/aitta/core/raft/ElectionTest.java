@@ -23,7 +23,7 @@ class ElectionTest {
 
   private void start(NodeId self) {
     Members members = new Members(1, List.of(A, B, C), List.of());
-    raft = new RaftProtocol(self, members, StoredLog.EMPTY.saved(), () -> 1L << 33);
+    raft = LoadsAll.start(self, members, StoredLog.EMPTY.saved(), () -> 1L << 33);
     for (Effects.OutgoingMessage sent : input(Fact.Signal.TICK).messages()) {
       long id = ((RecoveryRequest) sent.message().body()).id();
       RecoveryResponse nothing =
@@ -33,7 +33,7 @@ class ElectionTest {
   }
 
   private Effects input(Fact fact) {
-    Effects effects = raft.on(fact, now);
+    Effects effects = LoadsAll.on(raft, fact, now);
     if (effects.write() != null) {
       input(new Fact.Persisted(effects.write().number()));
     }

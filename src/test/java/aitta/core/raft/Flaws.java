@@ -44,7 +44,7 @@ final class Flaws {
         return effects;
       }
       List<Entry> committed = new ArrayList<>(effects.committed());
-      committed.addAll(log.entries.between(log.lastApplied, log.disk.durableIndex()));
+      committed.addAll(world.entries(node, log.lastApplied, log.disk.durableIndex()));
       return with(effects, committed, effects.notifications());
     }
   }
@@ -189,7 +189,7 @@ final class Flaws {
         return effects;
       }
       List<Entry> committed = new ArrayList<>(effects.committed());
-      committed.addAll(log.entries.between(log.lastApplied, byMajority));
+      committed.addAll(world.entries(node, log.lastApplied, byMajority));
       return with(effects, committed, effects.notifications());
     }
   }

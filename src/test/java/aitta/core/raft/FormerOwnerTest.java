@@ -54,8 +54,8 @@ class FormerOwnerTest {
   private void start(Members members) {
     HardState state = HardState.fresh().epoch(2).vote(5, B);
     PersistentState saved =
-        new PersistentState(state, new Position(2, 5, 9), List.of(), 9, Map.of());
-    raft = new RaftProtocol(B, members, saved, () -> 1L << 33);
+        new PersistentState(state, LogOutline.after(new Position(2, 5, 9)), 9, Map.of());
+    raft = LoadsAll.start(B, members, saved, () -> 1L << 33);
     Effects effects = raft.on(Fact.Signal.TICK, 0);
     raft.on(new Fact.Persisted(effects.write().number()), 0);
     for (Effects.OutgoingMessage sent : effects.messages()) {

@@ -44,13 +44,13 @@ class InvariantsTest {
 
   private static RaftProtocol soleLeader() {
     PersistentState empty =
-        new PersistentState(HardState.fresh(), Position.START, List.of(), 0, Map.of());
+        new PersistentState(HardState.fresh(), LogOutline.after(Position.START), 0, Map.of());
     RaftProtocol raft =
-        new RaftProtocol(A, new Members(1, List.of(A), List.of()), empty, new Random(1));
+        LoadsAll.start(A, new Members(1, List.of(A), List.of()), empty, new Random(1));
     for (int second = 0; second < 5; second++) {
-      Effects effects = raft.on(Fact.Signal.TICK, second * 1000);
+      Effects effects = LoadsAll.on(raft, Fact.Signal.TICK, second * 1000);
       while (effects.write() != null) {
-        effects = raft.on(new Fact.Persisted(effects.write().number()), second * 1000);
+        effects = LoadsAll.on(raft, new Fact.Persisted(effects.write().number()), second * 1000);
       }
     }
     assertThat(raft.nextProposalPosition()).isPresent();

@@ -78,8 +78,9 @@ class LeadershipTransferTest {
    */
   private long start(NodeId self, HardState state) {
     Position base = state.isLost() ? Position.START : LAST;
-    PersistentState saved = new PersistentState(state, base, List.of(), base.index(), Map.of());
-    raft = new RaftProtocol(self, MEMBERS, saved, () -> 1L << 33);
+    PersistentState saved =
+        new PersistentState(state, LogOutline.after(base), base.index(), Map.of());
+    raft = LoadsAll.start(self, MEMBERS, saved, () -> 1L << 33);
     long id = ((RecoveryRequest) input(Fact.Signal.TICK).get(0)).id();
     MEMBERS
         .owners()
@@ -102,7 +103,7 @@ class LeadershipTransferTest {
    * immediately.
    */
   private List<Body> input(Fact fact) {
-    Effects effects = raft.on(fact, now);
+    Effects effects = LoadsAll.on(raft, fact, now);
     List<Body> sent = new ArrayList<>();
     effects.messages().forEach(one -> sent.add(one.message().body()));
     if (effects.write() != null) {

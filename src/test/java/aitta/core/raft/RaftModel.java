@@ -147,7 +147,8 @@ final class RaftModel {
     RaftProtocol log = logs[node];
     return switch (step.kind()) {
       case DELIVER, DUPLICATE, DROP -> step.other() < packets.size();
-      case WRITE, CRASH_AFTER_WRITE -> writes[node] != null;
+      case WRITE -> writes[node] != null || hasUnloadedEntries(node);
+      case CRASH_AFTER_WRITE -> writes[node] != null;
       case WAKE -> log != null && log.wakeAt != RaftProtocol.NEVER;
       case PROPOSE -> log != null && log.nextProposalPosition().isPresent();
       case PROPOSE_LATE -> log != null && proposalPositions[node] != null;
@@ -168,6 +169,29 @@ final class RaftModel {
     };
   }
 
+  /** Returns whether the node's disk has committed entries that it has not loaded yet. */
+  private boolean hasUnloadedEntries(int node) {
+    RaftProtocol log = logs[node];
+    return log != null
+        && log.isWhole()
+        && log.lastApplied < Math.min(log.commitIndex, log.disk.durableIndex());
+  }
+
+  /** Returns a node's entries from index {@code after} (exclusive) to {@code upTo} (inclusive). */
+  List<Entry> entries(int node, long after, long upTo) {
+    RaftProtocol log = logs[node];
+    long durable = Math.max(after, log.disk.durableIndex());
+    List<Entry> all =
+        new ArrayList<>(durable > after ? disks[node].between(after, durable) : List.of());
+    all.addAll(log.unwrittenAfter(durable));
+    return all.subList(0, (int) (upTo - after));
+  }
+
+  /** Loads so few entries at once that other steps come between the loads. */
+  private StoredEntries reader(int node) {
+    return StoredLog.reader(() -> disks[node], 1, 2);
+  }
+
   /** Returns whether the node is a former owner that has discarded its state machine. */
   private boolean hasLeft(int node) {
     return !newest.owners().contains(name(node))
@@ -184,10 +208,10 @@ final class RaftModel {
     switch (step.kind()) {
       case DELIVER, DUPLICATE -> deliver(step);
       case DROP -> packets.remove(step.other());
-      case WRITE -> {
-        Write write = written(node);
-        input(node, new Fact.Persisted(write.number()));
-      }
+      case WRITE ->
+          input(
+              node,
+              writes[node] == null ? Fact.Signal.TICK : new Fact.Persisted(written(node).number()));
       case WAKE -> {
         now = Math.max(now, logs[node].wakeAt);
         input(node, Fact.Signal.TICK);
@@ -317,12 +341,15 @@ final class RaftModel {
         () -> random.nextLong() ^ number; // each start draws different numbers
     copying[node] = -1;
     StoredLog disk = flaw.found(this, disks[node]);
-    logs[node] = new RaftProtocol(name(node), flaw.learnt(known[node]), disk.saved(), nodeRandom);
+    logs[node] =
+        new RaftProtocol(
+            name(node), flaw.learnt(known[node]), disk.saved(), reader(node), nodeRandom);
     logs[node].keepAtMost(MOST_BYTES);
     input(node, Fact.Signal.TICK);
   }
 
   private void input(int node, Fact fact) {
+    logs[node].stored = reader(node); // A clone would otherwise read the disk of another model.
     Effects effects = flaw.effects(this, node, fact, logs[node].on(fact, now));
     if (effects.write() != null) {
       if (writes[node] != null) {

@@ -161,7 +161,7 @@ final class RaftRandomWalk {
         play(Step.Kind.DELIVER, 0, 0);
       }
       for (int node = 0; node < world.logs.length; node++) {
-        isDone &= world.writes[node] == null;
+        isDone &= !world.allows(new Step(Step.Kind.WRITE, node, 0));
         isDone &= !world.allows(new Step(Step.Kind.COPY, node, 0));
         play(Step.Kind.WRITE, node, 0);
         play(Step.Kind.COPY, node, 0);

@@ -106,12 +106,12 @@ final class RaftSafetyChecker {
     }
   }
 
-  private static boolean isIn(Position at, Entries entries) {
+  private static boolean isIn(Position at, LogOutline entries) {
     return at.index() < entries.base().index() || entries.has(at);
   }
 
   /** Checks Log Matching: if two logs agree at one index, they agree at all earlier indexes. */
-  private static void checkMatch(Entries one, Entries other) {
+  private static void checkMatch(LogOutline one, LogOutline other) {
     boolean isSame = false;
     long low = Math.max(one.base().index(), other.base().index());
     for (long i = Math.min(one.lastIndex(), other.lastIndex()); i >= low; i--) {

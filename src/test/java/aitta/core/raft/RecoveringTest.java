@@ -26,8 +26,9 @@ class RecoveringTest {
     Position six = new Position(1, 1, 6);
     Members members = new Members(2, List.of(A, B, D), List.of(A, B, C));
     PersistentState saved =
-        new PersistentState(HardState.fresh().epoch(1).vote(1, A), six, List.of(), 6, Map.of());
-    RaftProtocol raft = new RaftProtocol(A, members, saved.lost(), () -> 1L << 33);
+        new PersistentState(
+            HardState.fresh().epoch(1).vote(1, A), LogOutline.after(six), 6, Map.of());
+    RaftProtocol raft = LoadsAll.start(A, members, saved.lost(), () -> 1L << 33);
     Effects started = raft.on(Fact.Signal.TICK, 0);
     raft.on(new Fact.Persisted(started.write().number()), 0);
     long id = ((RecoveryRequest) started.messages().get(0).message().body()).id();
@@ -72,7 +73,7 @@ class RecoveringTest {
   private static RaftProtocol emptyAmongEmptyOwners() {
     Members members = new Members(2, List.of(A, B, D), List.of(A, B, C));
     PersistentState saved = PersistentState.of(HardState.fresh()).lost();
-    RaftProtocol raft = new RaftProtocol(A, members, saved, () -> 1L << 33);
+    RaftProtocol raft = LoadsAll.start(A, members, saved, () -> 1L << 33);
     Effects started = raft.on(Fact.Signal.TICK, 0);
     raft.on(new Fact.Persisted(started.write().number()), 0);
     long id = ((RecoveryRequest) started.messages().get(0).message().body()).id();

@@ -78,10 +78,13 @@ class ReplicatedTest {
 
   private void lead(Members members, Position formerOwnerHas, Entry... open) {
     ofFormerOwner = formerOwnerHas;
+    LogOutline log = LogOutline.after(NINE);
+    for (Entry entry : open) {
+      log = log.with(entry);
+    }
     PersistentState saved =
-        new PersistentState(
-            HardState.fresh().epoch(1).vote(1, A), NINE, List.of(open), 9, Map.of());
-    raft = new RaftProtocol(A, members, saved, () -> 1L << 33);
+        new PersistentState(HardState.fresh().epoch(1).vote(1, A), log, 9, Map.of());
+    raft = LoadsAll.start(A, members, saved, () -> 1L << 33, open);
     for (int ticks = 0; ticks < 5 && raft.leader().isEmpty(); ticks++) {
       input(Fact.Signal.TICK, wakeAt);
     }
@@ -93,7 +96,7 @@ class ReplicatedTest {
    * appends.
    */
   private void input(Fact fact, long now) {
-    Effects effects = raft.on(fact, now);
+    Effects effects = LoadsAll.on(raft, fact, now);
     wakeAt = effects.wakeAtMillis();
     for (Effects.OutgoingMessage sent : effects.messages()) {
       Position has = sent.to().equals(C) ? ofFormerOwner : SIX;

@@ -11,6 +11,7 @@ record Step(Kind kind, int node, int other) {
     DELIVER,
     DUPLICATE,
     DROP,
+    /** The pending write completes. Without one, the node loads further committed entries. */
     WRITE,
     WAKE,
     PROPOSE,

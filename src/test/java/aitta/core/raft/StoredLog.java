@@ -4,6 +4,7 @@ import aitta.core.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** An in-memory model of the Raft state on a replica's disk. */
 record StoredLog(
@@ -40,6 +41,43 @@ record StoredLog(
   }
 
   PersistentState saved() {
-    return new PersistentState(state, base, entries, applied, promises);
+    LogOutline log =
+        LogOutline.sample(base, last().index(), index -> between(index - 1, index).get(0));
+    return new PersistentState(state, log, applied, promises);
+  }
+
+  /** Returns the entries from index {@code after} (exclusive) to {@code upTo} (inclusive). */
+  List<Entry> between(long after, long upTo) {
+    return entries.subList((int) (after - base.index()), (int) (upTo - base.index()));
+  }
+
+  /**
+   * Returns a reader of a disk that changes.
+   *
+   * @param applying the most entries that it loads at once to be applied
+   * @param sending the most entries that it loads for one append
+   */
+  static StoredEntries reader(Supplier<StoredLog> disk, int applying, int sending) {
+    return new StoredEntries() {
+      @Override
+      public List<Entry> loadToApply(Request request) {
+        return load(request, applying);
+      }
+
+      @Override
+      public List<Entry> loadToSend(NodeId follower, Request request) {
+        return load(request, sending);
+      }
+
+      private List<Entry> load(Request request, int most) {
+        return disk.get()
+            .between(request.after(), Math.min(request.upTo(), request.after() + most));
+      }
+
+      @Override
+      public long inTransitUpTo(NodeId follower, long index) {
+        return 0;
+      }
+    };
   }
 }

@@ -41,6 +41,7 @@ import java.util.TreeMap;
  */
 final class TranscriptInterpreter {
   private static final int MAX_LOG_BYTES = 8;
+  private static final int MAX_LOADED = 100;
 
   private final Map<NodeId, RaftProtocol> logs = new TreeMap<>();
   private final Map<NodeId, StoredLog> disks = new HashMap<>();
@@ -156,7 +157,9 @@ final class TranscriptInterpreter {
   }
 
   private List<String> start(NodeId node) {
-    logs.put(node, new RaftProtocol(node, members, disks.get(node).saved(), () -> 1L << 33));
+    StoredEntries stored = StoredLog.reader(() -> disks.get(node), MAX_LOADED, MAX_LOADED);
+    logs.put(
+        node, new RaftProtocol(node, members, disks.get(node).saved(), stored, () -> 1L << 33));
     logs.get(node).keepAtMost(MAX_LOG_BYTES);
     return input(node, Fact.Signal.TICK);
   }

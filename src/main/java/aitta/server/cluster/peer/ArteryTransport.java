@@ -92,6 +92,17 @@ public final class ArteryTransport implements PeerTransport {
     return route.bulkWindow().send(bytes.size(), () -> sendChunks(route.bulk(), bytes));
   }
 
+  @Override
+  public Backlog backlog(NodeId to, long bytes) {
+    Route route = route(to);
+    // The caller's size lacks the envelope, which is smaller than a control message.
+    if (route == null || bytes + MAX_CONTROL_BYTES <= MAX_WHOLE_BYTES) {
+      return Backlog.NONE;
+    }
+    Backlog backlog = route.bulkWindow().backlog();
+    return () -> route(to) != route || backlog.isCleared();
+  }
+
   private boolean sendChunks(ActorRef<Chunk> bulk, Rope bytes) {
     Chunks.cut(self, transfers.incrementAndGet(), bytes).forEach(bulk::tell);
     return true;

@@ -346,6 +346,11 @@ public final class Peers {
     (transport.send(to, envelope) ? sent : unsent).increment();
   }
 
+  /** See {@link PeerTransport#backlog}. */
+  public Backlog backlog(NodeId to, long bytes) {
+    return transport.backlog(to, bytes);
+  }
+
   /** Returns the number of messages passed to the transport since startup. */
   public long sentCount() {
     return sent.sum();

@@ -107,6 +107,15 @@ public final class Relays implements PeerTransport {
         : sendTo(path.relay(), new RelayMessage.Carried(0, to, PeerFormat.encode(envelope)));
   }
 
+  /** Returns the backlog of the first link. The messages on a link that has failed are lost. */
+  @Override
+  public Backlog backlog(NodeId to, long bytes) {
+    Path path = paths.get(to);
+    NodeId neighbour = path == null || links.isDirect(to) ? to : path.relay();
+    Backlog backlog = direct.backlog(neighbour, bytes);
+    return () -> !links.isDirect(neighbour) || backlog.isCleared();
+  }
+
   /**
    * Handles an envelope from the network.
    *

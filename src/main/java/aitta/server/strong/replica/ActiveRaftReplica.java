@@ -42,6 +42,7 @@ import aitta.server.strong.replica.RaftReplica.NotLeader;
 import aitta.server.strong.replica.RaftReplica.OwnersChanged;
 import aitta.server.strong.replica.RaftReplica.RaftMessage;
 import aitta.server.strong.replica.RaftReplica.ReachabilityChanged;
+import aitta.server.strong.replica.RaftReplica.Resume;
 import aitta.server.strong.replica.RaftReplica.SnapshotChunkReceived;
 import aitta.server.strong.replica.RaftReplica.State;
 import aitta.server.strong.replica.RaftReplica.StillWaiting;
@@ -82,9 +83,6 @@ final class ActiveRaftReplica {
    */
   private static final long APPLY_DELAY_MILLIS = 200;
 
-  /** How long an unfinished snapshot stays open for a follower that has stopped fetching it. */
-  private static final long SNAPSHOT_IDLE_MILLIS = 30_000;
-
   private static final long HAND_OVER_MILLIS = 2_000;
 
   /**
@@ -116,7 +114,7 @@ final class ActiveRaftReplica {
   private final LeaderExecution execution;
   private final SnapshotReceiver snapshotReceiver;
   private final SnapshotSender snapshotSender;
-  private final RetransmissionFilter retransmissions = new RetransmissionFilter();
+  private final EntryLoader loader;
   // keyed by the id of the leadership check
   private final Map<Long, Command> awaitingLeadership = new HashMap<>();
   private final Deque<Barrier> barriers = new ArrayDeque<>(); // ordered by index
@@ -164,7 +162,11 @@ final class ActiveRaftReplica {
     } else {
       setup.lost().noted(range);
     }
-    raft = new RaftProtocol(setup.self(), members, isLost ? stored.lost() : stored, setup.random());
+    Runnable wake = () -> self.tell(Resume.INSTANCE);
+    loader = new EntryLoader(rows, setup, wake, cause -> self.tell(new DamageFound(cause)));
+    raft =
+        new RaftProtocol(
+            setup.self(), members, isLost ? stored.lost() : stored, loader, setup.random());
     committed = new CommittedRows(new StoredRows(table, setup.store()), stored.applied());
     clock = new EntryClock(setup.clock(), setup.peers().clusterClock());
     clock.committed(rows.lastMillis());
@@ -184,14 +186,15 @@ final class ActiveRaftReplica {
             pending,
             cleaning,
             new Host());
-    snapshotSender =
-        new SnapshotSender(table, setup.store(), setup.capacity().snapshotChunkBytes());
+    snapshotSender = new SnapshotSender(table, setup, wake);
     snapshotReceiver =
         new SnapshotReceiver(
             range,
             setup.peers(),
+            setup.clock(),
+            setup.transfers(),
             self.narrow(),
-            () -> startTimer(Timeout.SNAPSHOT_CHUNK, SnapshotReceiver.CHUNK_TIMEOUT_MILLIS));
+            millis -> startTimer(Timeout.SNAPSHOT_CHUNK, millis));
   }
 
   /** Starts the Raft protocol, and notifies it of the owners that are currently unreachable. */
@@ -209,8 +212,10 @@ final class ActiveRaftReplica {
     if (command instanceof Execute execute) {
       execution.add(execute.request());
     } else if (command instanceof RaftMessage received) {
-      suspected = received.from().equals(suspected) ? null : suspected;
-      step(new Fact.Received(received.from(), received.message()));
+      receive(received.from(), received.message());
+    } else if (command == Resume.INSTANCE) {
+      snapshotReceiver.resume();
+      step(Fact.Signal.TICK);
     } else if (command instanceof Timeout timeout) {
       onTimeout(timeout);
     } else if (command instanceof FetchChanges fetch) {
@@ -239,7 +244,8 @@ final class ActiveRaftReplica {
     } else if (command == AcceptLoss.INSTANCE) {
       step(Fact.Signal.LOSS_ACCEPTED);
     } else if (command instanceof FetchSnapshotChunk fetch) {
-      snapshotSender.add(fetch);
+      snapshotSender.add(fetch, nowMillis());
+      limitLog();
       events.applyCommitted();
     } else if (command instanceof SnapshotChunkReceived received) {
       snapshotReceiver.take(received.response());
@@ -250,6 +256,18 @@ final class ActiveRaftReplica {
     }
   }
 
+  private void receive(NodeId from, Message message) {
+    suspected = from.equals(suspected) ? null : suspected;
+    if (isLeader()) {
+      loader.received(from, message.body());
+      if (snapshotSender.hasTransfers()) {
+        snapshotSender.received(from, message.body(), committed.commitIndex(), nowMillis());
+        limitLog();
+      }
+    }
+    step(new Fact.Received(from, message));
+  }
+
   private void onTimeout(Timeout timeout) {
     switch (timeout) {
       case RAFT_TICK -> {
@@ -257,8 +275,12 @@ final class ActiveRaftReplica {
         step(Fact.Signal.TICK);
       }
       case APPLY_COMMITTED -> events.applyCommitted();
-      case SNAPSHOT_CHUNK -> snapshotReceiver.retry();
-      case SNAPSHOT_IDLE -> snapshotSender.close();
+      case SNAPSHOT_CHUNK -> snapshotReceiver.onTimeout();
+      case SNAPSHOT_IDLE -> {
+        snapshotSender.endIdle(nowMillis());
+        limitLog();
+        step(Fact.Signal.TICK);
+      }
       case CLEANUP -> execution.clean();
       case RESUME_EXECUTION -> {} // Every command is followed by a call of advance.
       case LIVENESS_CHECK -> execution.onLivenessTimeout();
@@ -346,8 +368,7 @@ final class ActiveRaftReplica {
    */
   private void step(Fact fact) {
     boolean wasWhole = raft.isWhole();
-    long nowMillis = nowMillis();
-    Effects effects = raft.on(fact, nowMillis);
+    Effects effects = raft.on(fact, nowMillis());
     // An outdated confirmation must be withdrawn before any node can learn of a newer term.
     setup.states().noteConfirmation(range, raft.confirmation().orElse(null));
     if (!wasWhole && raft.isWhole()) {
@@ -356,15 +377,27 @@ final class ActiveRaftReplica {
       snapshotReceiver.end();
       events.discardObjects(false);
     }
-    raft.keepAtMost(setup.capacity().allow(range, raft.bytes(), raft.isOwnerAway()));
+    limitLog();
+    events.keepOnly(raft.log());
     if (effects.write() != null) {
       events.add(effects.write());
     }
-    send(effects.messages(), nowMillis);
+    send(effects.messages());
+    loader.endInput(isLeader());
     setup.statistics().committed(effects.committed().size());
     effects.committed().forEach(this::onCommitted);
     effects.notifications().forEach(this::onAnswer);
     setTick(effects.wakeAtMillis());
+  }
+
+  /** Tells the protocol which entries it should keep for followers that are behind. */
+  private void limitLog() {
+    long base = raft.log().base().index();
+    long extra = snapshotSender.extraLogBytes();
+    long counted = Math.max(0, raft.log().bytes() - extra);
+    long allowed = setup.diskBudget().allow(range, counted, raft.isOwnerAway()) + extra;
+    raft.keepAtMost(loader.damagedIndex() > base ? 0 : allowed);
+    raft.keepAfter(snapshotSender.neededAfter(base));
   }
 
   /**
@@ -380,13 +413,11 @@ final class ActiveRaftReplica {
     }
   }
 
-  private void send(List<Effects.OutgoingMessage> messages, long nowMillis) {
+  private void send(List<Effects.OutgoingMessage> messages) {
     Message last = null;
     byte[] encoded = null;
     for (Effects.OutgoingMessage outgoing : messages) {
-      if (!retransmissions.admit(outgoing.to(), outgoing.message(), nowMillis)) {
-        continue;
-      }
+      loader.sent(outgoing.to(), outgoing.message());
       // encode once if several followers get the same message
       if (!outgoing.message().equals(last)) {
         last = outgoing.message();
@@ -480,8 +511,8 @@ final class ActiveRaftReplica {
     if (execution.needsReview() && !timers.isTimerActive(Timeout.RESUME_EXECUTION)) {
       startTimer(Timeout.RESUME_EXECUTION, LeaderExecution.REVIEW_MILLIS);
     }
-    EventBatch batch = nextBatch();
     serveSnapshots();
+    EventBatch batch = nextBatch();
     if (setup.self().equals(leader)) {
       setup.statistics().leads(range, execution.open());
       // While no leader is known, the queued requests still count towards this node's statistics.
@@ -498,7 +529,7 @@ final class ActiveRaftReplica {
    * periodically, because the other owners' disks may be full too.
    */
   private void yieldWhileDiskIsFull() {
-    if (isDiskFull != setup.capacity().isDiskFull()) {
+    if (isDiskFull != setup.diskBudget().isDiskFull()) {
       isDiskFull = !isDiskFull;
       step(isDiskFull ? Fact.Signal.HAND_OVER : Fact.Signal.MAY_LEAD);
     } else if (isDiskFull
@@ -518,18 +549,22 @@ final class ActiveRaftReplica {
   }
 
   /**
-   * Returns the next batch of events to persist, or null. Committed entries are applied with the
-   * next disk write, or by themselves after a delay.
+   * Returns the next batch of events to persist, or null. Committed entries are applied, and the
+   * log is compacted, with the next disk write, or by themselves after a delay.
    */
   private @Nullable EventBatch nextBatch() {
     if (events.isInFlight()) {
       return null;
     }
+    if (loader.isApplyUrgent()) {
+      events.applyCommitted();
+    }
     EventBatch batch =
         events.next(state, committed.commitIndex(), snapshotReceiver.part(), raft.promises());
     if (batch != null) {
+      loader.batchStarted();
       timers.cancel(Timeout.APPLY_COMMITTED);
-    } else if (committed.commitIndex() > state.applied()
+    } else if ((committed.commitIndex() > state.applied() || events.isCompactionDue(state))
         && !timers.isTimerActive(Timeout.APPLY_COMMITTED)) {
       startTimer(Timeout.APPLY_COMMITTED, APPLY_DELAY_MILLIS);
     }
@@ -538,19 +573,21 @@ final class ActiveRaftReplica {
   }
 
   /**
-   * Serves snapshot chunks once the table has every committed entry. An incomplete table is never
-   * served. For example, the new owner D requests a snapshot from the leader A, but A has since
-   * stopped owning the range and is deleting its rows. D would mistake the remaining rows for the
-   * whole range.
+   * Serves snapshot chunks. A snapshot is taken between two writes to the table. An incomplete
+   * table is never served. For example, the new owner D requests a snapshot from the leader A, but
+   * A has since stopped owning the range and is deleting its rows. D would mistake the remaining
+   * rows for the whole range.
    */
   private void serveSnapshots() {
     if (!raft.hasIntactStateMachine()) {
-      snapshotSender.refuse();
-    } else if (snapshotSender.isAsked()
-        && !events.isInFlight()
-        && state.applied() == committed.commitIndex()) {
-      snapshotSender.answer(raft.applied());
-      startTimer(Timeout.SNAPSHOT_IDLE, SNAPSHOT_IDLE_MILLIS);
+      snapshotSender.refuseAll();
+    } else if (snapshotSender.isAsked()) {
+      Position tableAt = events.isInFlight() ? null : raft.snapshotAt(state.applied()).orElse(null);
+      snapshotSender.answer(tableAt, nowMillis());
+      limitLog();
+    }
+    if (snapshotSender.hasTransfers() && !timers.isTimerActive(Timeout.SNAPSHOT_IDLE)) {
+      startTimer(Timeout.SNAPSHOT_IDLE, SnapshotSender.IDLE_MILLIS / 4);
     }
   }
 
@@ -581,6 +618,7 @@ final class ActiveRaftReplica {
       return false;
     }
     committed.stored(state.applied());
+    loader.batchWritten();
     releaseBarriers();
     if (written.part() != null && snapshotReceiver.isCompleteWith(written.part())) {
       Position at = written.part().at();
@@ -606,7 +644,8 @@ final class ActiveRaftReplica {
     awaitingLeadership.values().forEach(RaftReplica::refuse);
     barriers.forEach(barrier -> barrier.replyTo().tell(NotLeader.INSTANCE));
     setup.statistics().stoppedLeading(range);
-    setup.capacity().release(range);
+    setup.diskBudget().release(range);
+    loader.close();
     committed.releaseScan();
     snapshotSender.close();
     snapshotReceiver.end();
@@ -615,7 +654,7 @@ final class ActiveRaftReplica {
   private final class Host implements LeaderExecution.Host {
     @Override
     public boolean isDiskFull() {
-      return setup.capacity().isDiskFull();
+      return setup.diskBudget().isDiskFull();
     }
 
     @Override

@@ -3,6 +3,7 @@ package aitta.server.strong.replica;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Entry;
 import aitta.core.raft.HardState;
+import aitta.core.raft.LogOutline;
 import aitta.core.raft.PersistentState;
 import aitta.core.raft.Position;
 import aitta.core.raft.Promise;
@@ -23,6 +24,7 @@ import aitta.server.strong.replica.RaftReplica.SnapshotChunkInstalled;
 import aitta.server.strong.replica.RaftReplica.SnapshotCompleted;
 import aitta.server.strong.replica.RaftReplica.State;
 import aitta.server.strong.replica.RaftReplica.TermAndVoteRecorded;
+import aitta.server.strong.table.RaftTable;
 import aitta.server.strong.table.SnapshotChunk;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,11 +47,11 @@ final class PendingEvents {
    */
   private static final int COMPACTION_ENTRIES = 32;
 
-  /**
-   * The Raft log is also compacted once this many bytes have been appended since the last
-   * compaction.
-   */
+  /** The Raft log is also compacted once this many bytes can be removed. */
   private static final int COMPACTION_BYTES = 64 << 10;
+
+  /** The most entries that one batch removes. A longer log is compacted in several batches. */
+  static final int MAX_COMPACTED_ENTRIES = 4_096;
 
   /**
    * Describes the batch that is being persisted.
@@ -64,7 +66,8 @@ final class PendingEvents {
 
   private HardState recordedState;
   private Map<NodeId, Promise> recordedPromises;
-  private long bytesSinceCompaction;
+  private LogOutline log; // the entries that the protocol still needs
+  private long storedBytes; // the estimated size of the entries in the table
   private @Nullable Write write;
   private @Nullable LossRecorded loss;
   private @Nullable InFlight inFlight;
@@ -76,6 +79,24 @@ final class PendingEvents {
     this.store = store;
     recordedState = stored.state();
     recordedPromises = stored.promises();
+    log = stored.log();
+    storedBytes = log.bytes();
+  }
+
+  /** Allows the removal of the stored entries that precede this log. */
+  void keepOnly(LogOutline needed) {
+    log = needed;
+  }
+
+  /** Returns whether enough stored entries can be removed to justify an event. */
+  boolean isCompactionDue(State state) {
+    long removable = removableEntries(state);
+    return removable >= COMPACTION_ENTRIES
+        || (removable > 0 && storedBytes - log.bytes() >= COMPACTION_BYTES);
+  }
+
+  private long removableEntries(State state) {
+    return log.base().index() - state.first() + 1;
   }
 
   void add(Write next) {
@@ -93,7 +114,10 @@ final class PendingEvents {
     loss = new LossRecorded(number);
   }
 
-  /** Makes the next batch apply the committed entries, even if there is nothing else to persist. */
+  /**
+   * Makes the next batch apply the committed entries and compact the log, even if there is nothing
+   * else to persist.
+   */
   void applyCommitted() {
     isApplyDue = true;
   }
@@ -115,18 +139,22 @@ final class PendingEvents {
   /**
    * Returns the next batch, or null if none is needed now. No batch may be in flight.
    *
-   * @param committed index of the last committed entry that is stored on this node
-   * @param part a snapshot chunk that waits to be installed
+   * @param committed index of the last entry that the protocol has emitted to be applied
+   * @param chunk a snapshot chunk that waits to be installed
    */
   @Nullable EventBatch next(
       State state,
       long committed,
-      SnapshotReceiver.@Nullable ReceivedChunk part,
+      SnapshotReceiver.@Nullable ReceivedChunk chunk,
       Map<NodeId, Promise> promises) {
+    boolean isLogLong = removableEntries(state) > MAX_COMPACTED_ENTRIES;
+    // Entries that were applied after a chunk would overwrite its rows. The last chunk removes the
+    // whole log in one batch, so a long log must be compacted first.
+    SnapshotReceiver.ReceivedChunk part = committed > state.applied() || isLogLong ? null : chunk;
     List<byte[]> discarded =
-        isDiscarding && part == null && committed == state.applied() ? nextToDiscard() : List.of();
-    boolean isNeeded = write != null || part != null || !discarded.isEmpty();
-    if (!isNeeded && !(isApplyDue && committed > state.applied())) {
+        isDiscarding && chunk == null && committed == state.applied() ? nextToDiscard() : List.of();
+    boolean isNeeded = write != null || chunk != null || !discarded.isEmpty() || isLogLong;
+    if (!isNeeded && !(isApplyDue && (committed > state.applied() || isCompactionDue(state)))) {
       return null;
     }
     List<Event> events = new ArrayList<>();
@@ -137,18 +165,20 @@ final class PendingEvents {
       // If not all differences fit into this batch, the next batch continues with the same chunk.
       completed = differences.areAll() ? part : null;
       boolean isLast = completed != null && part.isLast();
-      addWrite(state, isLast ? part.at().index() : state.applied(), events);
+      addWrite(state, events);
       if (isLast) {
+        storedBytes = 0;
         events.add(new SnapshotCompleted(part.at()));
       }
     } else if (!discarded.isEmpty()) {
       events.add(new ObjectsDiscarded(discarded));
-      addWrite(state, state.applied(), events);
+      addWrite(state, events);
     } else {
       if (committed > state.applied()) {
         events.add(new EntriesApplied(committed));
       }
-      addWrite(state, committed, events);
+      addWrite(state, events);
+      addCompaction(state, committed, events);
       // The log positions that peers have acknowledged (promises) change with every entry under
       // load. To save disk writes, persist them only when the term changes, or when the batch
       // contains no update of the Raft log or hard state.
@@ -174,10 +204,8 @@ final class PendingEvents {
   /**
    * Adds the events that persist the pending update of the Raft log and hard state, if there is
    * such an update.
-   *
-   * @param applied index of the last applied entry after this batch
    */
-  private void addWrite(State state, long applied, List<Event> events) {
+  private void addWrite(State state, List<Event> events) {
     if (write == null) {
       return;
     }
@@ -196,21 +224,28 @@ final class PendingEvents {
     if (!write.entries().isEmpty()) {
       events.add(new EntriesAppended(write.entries()));
       for (Entry entry : write.entries()) {
-        last = entry.at().index();
-        bytesSinceCompaction += entry.content().sizeBytes();
+        storedBytes += entry.content().sizeBytes();
       }
     }
-    long base = write.base().index();
-    boolean isDue =
-        base - state.first() >= COMPACTION_ENTRIES
-            || bytesSinceCompaction >= COMPACTION_BYTES
-            || base > last;
-    // Never compact beyond the applied index. The requested compaction point (base) can be higher
-    // if a snapshot with a lower index was installed after this write was requested.
-    if (isDue && base >= state.first() && base <= applied) {
-      events.add(new LogCompacted(write.base()));
-      bytesSinceCompaction = 0;
+  }
+
+  /**
+   * Adds the event that compacts the log, if that is due.
+   *
+   * @param applied index of the last applied entry after this batch
+   */
+  private void addCompaction(State state, long applied, List<Event> events) {
+    Position base = log.base();
+    // A log that began after the applied index could never be loaded again.
+    if (!isCompactionDue(state) || base.index() > applied) {
+      return;
     }
+    if (removableEntries(state) > MAX_COMPACTED_ENTRIES) {
+      base = new RaftTable(table, store).entry(state.first() + MAX_COMPACTED_ENTRIES - 1).at();
+    } else {
+      storedBytes = log.bytes();
+    }
+    events.add(new LogCompacted(base));
   }
 
   private boolean hasNewTerm(Map<NodeId, Promise> promises) {

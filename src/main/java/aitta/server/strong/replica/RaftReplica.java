@@ -131,6 +131,11 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   /** The sender of a request has confirmed a progress report, so its client is still waiting. */
   record StillWaiting(long confirmationId) implements Command {}
 
+  /** Memory or a transfer slot for which the replica has waited is available. */
+  enum Resume implements Command {
+    INSTANCE
+  }
+
   /** A request has encountered corrupt rows in storage. */
   record DamageFound(CorruptionException cause) implements Command {}
 

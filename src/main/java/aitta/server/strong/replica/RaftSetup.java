@@ -26,7 +26,8 @@ import java.util.random.RandomGenerator;
  * @param execution the memory, threads and time for those requests
  * @param lost the ranges whose Raft logs may have lost votes or entries
  * @param states where each replica publishes its status
- * @param capacity the memory budget for Raft entries, and whether the disk is full
+ * @param diskBudget the disk space for Raft logs, and whether the disk is full
+ * @param transfers the memory and the links for loading entries and transferring snapshots
  * @param grace how long deleted objects are remembered for change feeds
  * @param starts issues an id for each term in which this node leads a range, for the cursors of
  *     change feeds
@@ -43,7 +44,8 @@ public record RaftSetup(
     ExecutionResources execution,
     LostRaftLogs lost,
     RaftStates states,
-    RaftCapacity capacity,
+    RaftDiskBudget diskBudget,
+    RaftTransfers transfers,
     Duration grace,
     LogStarts starts,
     RaftStatistics statistics,

@@ -1,49 +1,48 @@
 package aitta.server.strong.replica;
 
 import aitta.core.model.NodeId;
-import aitta.core.raft.Message;
-import aitta.core.raft.Position;
-import java.util.HashMap;
-import java.util.Map;
+import aitta.server.cluster.peer.Backlog;
+import aitta.server.cluster.peer.Peers;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Drops early retransmissions of large Raft appends. Raft tolerates the loss of any message, and
- * tries again. Confined to the replica's actor.
+ * Decides whether one message may be sent again. Confined to the replica's actor.
  *
- * <p>Large messages travel on a separate channel. If leader A's append waits there for half a
- * second, A's probe overtakes it, and follower B reports that the entry is missing. Sending another
- * copy each time would lengthen the queue that caused the delay, until no append arrives in time.
+ * <p>Large messages travel on a separate channel. While leader A's append waits there, A's probe
+ * overtakes it, and follower B reports that the entry is missing. Sending another copy after any
+ * fixed time would lengthen the queue that caused the delay, until no append arrives in time. The
+ * message is therefore repeated only after it has left the channel.
  */
 final class RetransmissionFilter {
-  /** The size from which an append takes the channel for large messages. */
-  static final int LARGE_BYTES = 128 << 10;
+  private final Peers peers;
+  private final NodeId to;
+  private final long bytes;
+  private @Nullable Backlog backlog; // null until the message is missed
+  private boolean wasQueued;
 
-  static final long MIN_INTERVAL_MILLIS = 2_000;
-
-  /** The last large append to one follower, identified by the position of its first entry. */
-  private record Sent(long term, Position first, long atMillis) {}
-
-  private final Map<NodeId, Sent> last = new HashMap<>();
-
-  /** Returns whether to send the message now, and remembers it if so. */
-  boolean admit(NodeId to, Message message, long nowMillis) {
-    if (!(message.body() instanceof Message.Append append) || !isLarge(append)) {
-      return true;
-    }
-    Sent next = new Sent(message.term(), append.entries().get(0).at(), nowMillis);
-    Sent previous = last.get(to);
-    if (previous != null
-        && previous.term() == next.term()
-        && previous.first().equals(next.first())
-        && nowMillis - previous.atMillis() < MIN_INTERVAL_MILLIS) {
-      return false;
-    }
-    last.put(to, next);
-    return true;
+  /** Creates the filter for a message of this size that has just been sent. */
+  RetransmissionFilter(Peers peers, NodeId to, long bytes) {
+    this.peers = peers;
+    this.to = to;
+    this.bytes = bytes;
   }
 
-  private static boolean isLarge(Message.Append append) {
-    return append.entries().stream().mapToLong(entry -> entry.content().sizeBytes()).sum()
-        >= LARGE_BYTES;
+  /**
+   * Handles a report that the message is missing, and returns whether it may still arrive. The
+   * first report after the message has left the channel does not count, because it may have been
+   * made just before the message arrived.
+   */
+  boolean isInTransit() {
+    boolean mayBeOutdated = wasQueued;
+    wasQueued = isQueued();
+    return wasQueued || mayBeOutdated;
+  }
+
+  /** Returns whether the message may still be in the channel. */
+  boolean isQueued() {
+    if (backlog == null) {
+      backlog = peers.backlog(to, bytes);
+    }
+    return !backlog.isCleared();
   }
 }

@@ -3,18 +3,16 @@ package aitta.server.strong.table;
 import aitta.core.strong.row.EntryEffects;
 import aitta.core.strong.row.Overlay;
 import aitta.core.strong.row.Rows;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /**
  * A view of the rows after all committed entries. It overlays the stored table with the effects of
  * the entries that are committed but not written to the table yet.
  */
 public final class CommittedRows implements Rows {
-  private record Applying(long index, EntryEffects effects) {}
-
   private final StoredRows stored;
-  private final Deque<Applying> applying = new ArrayDeque<>();
+  private final NavigableMap<Long, EntryEffects> applying = new TreeMap<>(); // by index
   private Overlay rows;
   private long commitIndex;
 
@@ -35,7 +33,7 @@ public final class CommittedRows implements Rows {
    */
   public CommittedRows copy() {
     CommittedRows copy = new CommittedRows(stored.copy(), commitIndex);
-    applying.forEach(one -> copy.add(one.index(), one.effects()));
+    applying.forEach(copy::add);
     return copy;
   }
 
@@ -47,7 +45,7 @@ public final class CommittedRows implements Rows {
   public void add(long index, EntryEffects effects) {
     commitIndex = index;
     if (effects != null) {
-      applying.add(new Applying(index, effects));
+      applying.put(index, effects);
       rows.apply(effects);
     }
   }
@@ -57,12 +55,7 @@ public final class CommittedRows implements Rows {
    * other entry, and for a no-op.
    */
   public EntryEffects effects(long index) {
-    for (Applying one : applying) {
-      if (one.index() >= index) {
-        return one.index() == index ? one.effects() : null;
-      }
-    }
-    return null;
+    return applying.get(index);
   }
 
   /** Returns the index of the last committed entry. */
@@ -76,9 +69,9 @@ public final class CommittedRows implements Rows {
    */
   public void stored(long index) {
     stored.close();
-    if (applying.removeIf(one -> one.index() <= index)) {
+    if (applying.keySet().removeIf(one -> one <= index)) {
       rows = new Overlay(stored);
-      applying.forEach(one -> rows.apply(one.effects()));
+      applying.values().forEach(rows::apply);
     }
   }
 

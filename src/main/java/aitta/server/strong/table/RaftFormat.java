@@ -117,7 +117,7 @@ public final class RaftFormat {
     } else if (body instanceof Message.Appended appended) {
       out.putByte(2).putVarint(appended.index());
     } else if (body instanceof Message.Committed decided) {
-      write(decided.last(), out.putByte(3));
+      write(decided.last(), out.putByte(3)).putVarint(decided.minMatchIndex());
     } else if (body instanceof Message.Confirm confirm) {
       out.putByte(4).putVarint(confirm.read());
     } else if (body instanceof Message.Confirmed confirmed) {
@@ -159,7 +159,7 @@ public final class RaftFormat {
       case 2:
         return new Message.Appended(in.getVarint());
       case 3:
-        return new Message.Committed(readPosition(in));
+        return new Message.Committed(readPosition(in), in.optional().getVarint());
       case 4:
         return new Message.Confirm(in.getVarint());
       case 5:

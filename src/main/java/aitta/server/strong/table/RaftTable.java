@@ -1,11 +1,13 @@
 package aitta.server.strong.table;
 
 import aitta.core.codec.Input;
+import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
 import aitta.core.feed.FeedPosition;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Entry;
 import aitta.core.raft.HardState;
+import aitta.core.raft.LogOutline;
 import aitta.core.raft.PersistentState;
 import aitta.core.raft.Position;
 import aitta.core.raft.Promise;
@@ -19,7 +21,6 @@ import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.persistence.state.table.TableRows;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -64,24 +65,25 @@ public final class RaftTable {
   }
 
   /**
-   * Reads the whole log.
+   * Reads the state with which a replica starts. Only a few of the entries are read.
    *
    * @param applied index of the last applied entry; see {@link #appliedAt}
    */
   public PersistentState read(long applied) {
     HardState state = hardState();
-    byte[] base = store.get(table, BASE);
-    List<Entry> entries = new ArrayList<>();
-    try (RowScan scan = store.scan(table, ENTRIES, END_OF_ENTRIES)) {
-      while (scan.next()) {
-        entries.add(RaftFormat.readEntry(new Input(scan.value())));
+    byte[] baseRow = store.get(table, BASE);
+    Position base = baseRow == null ? Position.START : RaftFormat.readPosition(new Input(baseRow));
+    long last = base.index();
+    byte[] first = row(base.index() + 1);
+    try (RowScan scan = store.scan(table, first, END_OF_ENTRIES)) {
+      if (scan.seekLast(first, END_OF_ENTRIES)) {
+        last = ByteBuffer.wrap(scan.row()).getLong(ENTRIES.length);
       }
     }
     byte[] promises = store.get(table, PROMISES);
     return new PersistentState(
         state,
-        base == null ? Position.START : RaftFormat.readPosition(new Input(base)),
-        entries,
+        LogOutline.sample(base, last, this::entry),
         applied,
         promises == null ? Map.of() : RaftFormat.readPromises(new Input(promises)));
   }
@@ -92,11 +94,23 @@ public final class RaftTable {
   }
 
   /**
+   * Reads a stored entry.
+   *
+   * @throws MalformedException if the entry is missing or cannot be decoded
+   */
+  public Entry entry(long index) {
+    byte[] row = store.get(table, row(index));
+    if (row == null) {
+      throw new MalformedException("entry " + index + " is missing from the Raft log in " + table);
+    }
+    return RaftFormat.readEntry(new Input(row));
+  }
+
+  /**
    * Reads the row changes of a stored entry. Returns null for the no-op entry that begins a term.
    */
   public @Nullable EntryEffects effectsOf(long index) {
-    Entry entry = RaftFormat.readEntry(new Input(store.get(table, row(index))));
-    return entry.content() instanceof Change change ? change.takeEffects() : null;
+    return entry(index).content() instanceof Change change ? change.takeEffects() : null;
   }
 
   public boolean hasRecordedLoss(long loss) {

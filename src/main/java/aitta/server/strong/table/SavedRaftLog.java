@@ -1,10 +1,10 @@
 package aitta.server.strong.table;
 
-import aitta.core.raft.Entry;
 import aitta.core.raft.HardState;
 import aitta.core.raft.PersistentState;
 import aitta.core.raft.Position;
 import aitta.core.strong.SavedObjects;
+import aitta.core.strong.row.EntryEffects;
 import aitta.core.strong.row.Overlay;
 import aitta.server.persistence.state.CheckpointReader;
 import aitta.server.persistence.state.table.TableId;
@@ -33,16 +33,9 @@ public final class SavedRaftLog {
     this.state = state;
     this.table = table;
     this.mark = mark;
-    PersistentState saved = read();
+    PersistentState saved = new RaftTable(table, state).read(RaftTable.appliedAt(mark));
     this.isWhole = saved.state().table() == HardState.Table.WHOLE;
-    this.newest =
-        saved.entries().isEmpty()
-            ? saved.base()
-            : saved.entries().get(saved.entries().size() - 1).at();
-  }
-
-  private PersistentState read() {
-    return new RaftTable(table, state).read(RaftTable.appliedAt(mark));
+    this.newest = saved.log().last();
   }
 
   public int range() {
@@ -67,12 +60,13 @@ public final class SavedRaftLog {
    * SavedObjects#visit}.
    */
   public <E extends Exception> void visit(long millis, SavedObjects.Visitor<E> visitor) throws E {
-    PersistentState saved = read();
+    RaftTable log = new RaftTable(table, state);
     try (StoredRows stored = new StoredRows(table, state)) {
       Overlay rows = new Overlay(stored);
-      for (Entry entry : saved.entries()) {
-        if (entry.at().index() > saved.applied() && entry.content() instanceof Change change) {
-          rows.apply(change.takeEffects());
+      for (long index = RaftTable.appliedAt(mark) + 1; index <= newest.index(); index++) {
+        EntryEffects effects = log.effectsOf(index);
+        if (effects != null) {
+          rows.apply(effects);
         }
       }
       SavedObjects.visit(rows, millis, visitor);

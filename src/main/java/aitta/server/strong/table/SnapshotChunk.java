@@ -22,8 +22,14 @@ public record SnapshotChunk(Position at, List<Row> rows, byte[] next) {
   private static final byte[] FIRST = {0, 'S'};
   private static final byte[] END = {0, 'S' + 1};
 
-  /** The size after which a chunk takes no further row. */
-  public static final int MAX_BYTES = 512 << 10;
+  /** The size of a chunk for a follower that asks for no particular size. */
+  public static final int DEFAULT_BYTES = 512 << 10;
+
+  /** The heap that a row takes in addition to its name and value. */
+  private static final int ROW_OVERHEAD_BYTES = 64;
+
+  /** The most that the lengths of two arrays take in the encoded form. */
+  private static final int LENGTHS_BYTES = 10;
 
   /** Limit on the total size of the row names that one event deletes. */
   static final int MAX_DELETED_BYTES = 4 << 20;
@@ -47,22 +53,23 @@ public record SnapshotChunk(Position at, List<Row> rows, byte[] next) {
    * @param from the row at which to start; empty for the first chunk
    */
   public static SnapshotChunk read(RowScan scan, Position at, byte[] from) {
-    return read(scan, at, from, MAX_BYTES);
+    return read(scan, at, from, DEFAULT_BYTES);
   }
 
-  /** Reads one chunk, which takes no further row once it has {@code maxBytes}. */
+  /** Reads one chunk, which exceeds {@code maxBytes} only if it has a single row. */
   public static SnapshotChunk read(RowScan scan, Position at, byte[] from, int maxBytes) {
     List<Row> rows = new ArrayList<>();
     long bytes = 0;
-    if (from.length > 0) {
-      scan.seek(from);
-    }
+    scan.seek(from.length == 0 ? FIRST : from);
     while (scan.next()) {
       if (bytes >= maxBytes) {
         return new SnapshotChunk(at, rows, scan.row());
       }
       Row row = new Row(scan.row(), scan.value());
       bytes += row.name().length + row.value().length;
+      if (bytes > maxBytes && !rows.isEmpty()) {
+        return new SnapshotChunk(at, rows, row.name());
+      }
       rows.add(row);
     }
     return new SnapshotChunk(at, rows, new byte[0]);
@@ -101,8 +108,22 @@ public record SnapshotChunk(Position at, List<Row> rows, byte[] next) {
     return new Differences(changes, true);
   }
 
+  /** Returns the estimated heap that the rows take. */
+  public long heapBytes() {
+    return bytesWith(ROW_OVERHEAD_BYTES);
+  }
+
+  private long bytesWith(int overheadPerRow) {
+    long bytes = 0;
+    for (Row row : rows) {
+      bytes += overheadPerRow + row.name().length + row.value().length;
+    }
+    return bytes;
+  }
+
   public byte[] encode() {
-    Output out = new Output(MAX_BYTES).putBytes(RaftFormat.encode(at)).putBytes(next);
+    int capacity = Math.toIntExact(64 + next.length + bytesWith(LENGTHS_BYTES));
+    Output out = new Output(capacity).putBytes(RaftFormat.encode(at)).putBytes(next);
     out.putVarint(rows.size());
     rows.forEach(row -> out.putBytes(row.name()).putBytes(row.value()));
     return out.toBytes();

@@ -173,11 +173,6 @@ public record MemoryBudget(
     return within(spareHeap(resources) / 6, 8 * MIB, 512 * MIB);
   }
 
-  /** Returns the limit for the Raft entries that some owner has not received yet. */
-  public long raftLogBytes() {
-    return Math.max(4 * MIB, spareHeap(resources) / 4);
-  }
-
   /** Returns the limit for the messages that are in flight on each channel to a peer. */
   public long peerBytes() {
     return within(spareHeap(resources) / 3, 12 * MIB, 128 * MIB);
@@ -204,7 +199,7 @@ public record MemoryBudget(
         Locale.ROOT,
         "Memory budget for %s and %d cores: heap %s, JVM overhead and direct buffers %s, memtables"
             + " %s, block cache %s. Limits within the heap: bodies %s, reads %s, journal queue %s,"
-            + " row cache %s, Raft entries %s, feeds %s, queue per peer %s, siblings of a key %s,"
+            + " row cache %s, feeds %s, queue per peer %s, siblings of a key %s,"
             + " writes in replication %s, writes for slow owners %s, %d connections per port,"
             + " %d open feeds",
         mebibytes(resources.memoryBytes()),
@@ -217,7 +212,6 @@ public record MemoryBudget(
         mebibytes(readBytes()),
         mebibytes(journalQueueBytes),
         mebibytes(rowCacheBytes),
-        mebibytes(raftLogBytes()),
         mebibytes(feedBytes()),
         mebibytes(peerBytes()),
         mebibytes(siblingsBytes),

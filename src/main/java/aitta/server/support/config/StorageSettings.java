@@ -1,6 +1,7 @@
 package aitta.server.support.config;
 
 import java.time.Duration;
+import java.util.OptionalLong;
 
 /**
  * Settings for the storage engine.
@@ -9,15 +10,30 @@ import java.time.Duration;
  * @param blobThresholdBytes values of at least this size are stored in blob files instead of SST
  *     files
  * @param diskReserveBytes the free disk space below which the node rejects new versions
+ * @param raftLogBytes the disk space for Raft entries that some owner lacks; empty for {@code auto}
  */
 public record StorageSettings(
-    Durability durability, Duration syncInterval, int blobThresholdBytes, long diskReserveBytes) {
+    Durability durability,
+    Duration syncInterval,
+    int blobThresholdBytes,
+    long diskReserveBytes,
+    OptionalLong raftLogBytes) {
+  private static final String RAFT_LOG_SIZE = "aitta.storage.raft-log-size";
+  private static final long LARGEST_AUTO_RAFT_LOG = 8L << 30;
 
   static StorageSettings read(SettingReader reader) {
     return new StorageSettings(
         reader.choice("aitta.storage.durability", Durability.class),
         reader.duration("aitta.storage.sync-interval", "10ms", "10s"),
         reader.smallSize("aitta.storage.blob-threshold", "256B", "16MiB"),
-        reader.size("aitta.storage.disk-reserve", "1MiB", "1TiB"));
+        reader.size("aitta.storage.disk-reserve", "1MiB", "1TiB"),
+        reader.isAuto(RAFT_LOG_SIZE)
+            ? OptionalLong.empty()
+            : OptionalLong.of(reader.size(RAFT_LOG_SIZE, "1MiB", "1TiB")));
+  }
+
+  /** Returns the disk space for Raft entries on a volume of this size. */
+  public long raftLogBytesOn(long volumeBytes) {
+    return raftLogBytes.orElse(Math.min(volumeBytes / 10, LARGEST_AUTO_RAFT_LOG));
   }
 }

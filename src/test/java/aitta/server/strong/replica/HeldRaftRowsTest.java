@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.model.Key;
 import aitta.core.raft.Entry;
 import aitta.core.raft.HardState;
+import aitta.core.raft.LogOutline;
 import aitta.core.raft.PersistentState;
 import aitta.core.raft.Position;
 import aitta.core.raft.Write;
@@ -174,8 +175,7 @@ class HeldRaftRowsTest {
 
       assertThat(objects(follower)).isEqualTo(expected).isNotEqualTo(objects(store));
       PersistentState saved = new RaftTableWriter(follower, TABLE).read();
-      assertThat(saved.base()).isEqualTo(at);
-      assertThat(saved.entries()).isEmpty();
+      assertThat(saved.log()).isEqualTo(LogOutline.after(at));
     }
   }
 

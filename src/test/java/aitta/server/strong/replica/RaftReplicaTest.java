@@ -184,7 +184,7 @@ class RaftReplicaTest {
                 replica.router.running().getOrDefault(TABLE.range(), Optional.empty()).isPresent());
     Queue<PeerMessage.PeerResponse> replies = new ConcurrentLinkedQueue<>();
     PeerMessage.FetchObjects fetch =
-        new PeerMessage.FetchObjects(1, RaftReplicaUnderTest.RANGE, new byte[0]);
+        new PeerMessage.FetchObjects(1, RaftReplicaUnderTest.RANGE, new byte[0], 0);
     await()
         .atMost(TIMEOUT)
         .until(
@@ -305,8 +305,9 @@ class RaftReplicaTest {
   }
 
   @Test
-  void idleReplicaReleasesTheMemoryOfCompactedEntries() {
+  void idleReplicaHoldsNeitherMemoryNorDiskBudget() {
     replica.write(KEY, "12", 0);
+    await().atMost(TIMEOUT).until(() -> replica.storing.used() == 0);
     assertThat(replica.room.allow(RaftReplicaUnderTest.RANGE + 1, 0, false))
         .isEqualTo(RaftReplicaUnderTest.MAX_BYTES);
   }

@@ -54,14 +54,15 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 public final class RaftReplicaUnderTest {
   public static final int RANGE = 3;
-  public static final long MAX_BYTES = 1 << 20; // memory budget for the entries of all logs
+  public static final long MAX_BYTES = 1 << 20; // disk budget for the entries of all logs
   public static final NodeId SELF = new NodeId("self");
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   public final RaftStatistics statistics = new RaftStatistics();
   public final RaftStates states = new RaftStates();
   public final AtomicBoolean isDiskFull = new AtomicBoolean();
-  public final RaftCapacity room = new RaftCapacity(MAX_BYTES, 0, isDiskFull::get);
+  public final RaftDiskBudget room = new RaftDiskBudget(() -> MAX_BYTES, 128, isDiskFull::get);
+  public final Account storing = new Account("storing", 64 << 20);
   public final AtomicLong aheadMillis = new AtomicLong();
   public final AtomicLong aheadNanos = new AtomicLong();
   public final Queue<PeerMessage> sent = new ConcurrentLinkedQueue<>();
@@ -183,6 +184,7 @@ public final class RaftReplicaUnderTest {
             lost,
             states,
             room,
+            new RaftTransfers(storing, 16 << 10, 1 << 20),
             Duration.ofDays(1),
             new LogStarts(SELF, Dot.drawWriter(new Random())),
             statistics,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.model.Key;
 import aitta.core.raft.Entry;
 import aitta.core.raft.HardState;
+import aitta.core.raft.LogOutline;
 import aitta.core.raft.Position;
 import aitta.core.raft.Write;
 import aitta.core.strong.ConsumerGroup;
@@ -36,6 +37,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,7 +69,8 @@ class RaftTableTest {
       writer.write(new Write(1, state, Position.START, 0, List.of(entry)), 0);
       assertThat(rows.lastMillis()).isZero();
       writer.write(new Write(2, state, at, 1, List.of()), 1);
-      assertThat(writer.read().entries()).isEmpty();
+      assertThat(writer.read().log()).isEqualTo(LogOutline.after(at));
+      assertThat(store.get(TABLE, RaftTable.row(1))).isNull();
       assertThat(store.get(TABLE, ROW)).isEqualTo(large);
       assertThat(rows.lastMillis()).isEqualTo(5_000);
     }
@@ -85,7 +88,43 @@ class RaftTableTest {
       writer.install(new byte[0], new SnapshotChunk(older, List.of(), new byte[0]));
       Write stale = new Write(1, HardState.fresh(), new Position(1, 1, 100), 100, List.of());
       writer.write(stale, 7);
-      assertThat(writer.read().base()).isEqualTo(older);
+      assertThat(writer.read().log().base()).isEqualTo(older);
+    }
+  }
+
+  @Test
+  void longLogIsCompactedInSeveralBatchesWithoutFurtherWrites() {
+    try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
+      RaftTableWriter writer = new RaftTableWriter(store, TABLE);
+      int count = 2 * PendingEvents.MAX_COMPACTED_ENTRIES + 100;
+      List<Entry> entries = LongStream.rangeClosed(1, count).mapToObj(i -> empty(i, i)).toList();
+      writer.write(new Write(1, HardState.fresh(), Position.START, 0, entries), 0);
+
+      Position last = entries.get(count - 1).at();
+      for (int base : List.of(PendingEvents.MAX_COMPACTED_ENTRIES, count - 100, count)) {
+        writer.compact(last);
+        assertThat(writer.read().log().base()).isEqualTo(entries.get(base - 1).at());
+        assertThat(store.get(TABLE, RaftTable.row(base))).isNull();
+      }
+    }
+  }
+
+  /** If the entry were applied later, it would replace the snapshot's row with an older value. */
+  @Test
+  void committedEntriesAreAppliedBeforeTheFirstChunkIsInstalled() {
+    try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
+      RaftTableWriter writer = new RaftTableWriter(store, TABLE);
+      Change old = new Change(new EntryEffects(1, List.of(new Row(ROW, new byte[] {1}))));
+      Entry entry = new Entry(new Position(1, 1, 1), old);
+      writer.write(new Write(1, HardState.fresh(), Position.START, 0, List.of(entry)), 0);
+      byte[] next = {0, 'S', 'p'};
+      SnapshotChunk chunk =
+          new SnapshotChunk(new Position(1, 1, 7), List.of(new Row(ROW, new byte[] {7})), next);
+
+      assertThat(writer.install(new byte[0], chunk, 1)).isFalse();
+      assertThat(writer.state().applied()).isEqualTo(1);
+      assertThat(writer.install(new byte[0], chunk, 1)).isTrue();
+      assertThat(store.get(TABLE, ROW)).containsExactly(7);
     }
   }
 
@@ -235,7 +274,9 @@ class RaftTableTest {
               new EntriesApplied(1),
               new EntriesTruncated(1),
               new EntriesAppended(List.of(empty(2, 2))));
-      assertThat(writer.read().entries()).containsExactly(empty(1, 1), empty(2, 2));
+      RaftTable rows = new RaftTable(TABLE, store);
+      assertThat(List.of(rows.entry(1), rows.entry(2))).containsExactly(empty(1, 1), empty(2, 2));
+      assertThat(writer.read().log().last()).isEqualTo(empty(2, 2).at());
       assertThat(writer.state()).isEqualTo(new State(1, 1, 2));
     }
   }

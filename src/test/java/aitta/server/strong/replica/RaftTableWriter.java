@@ -1,6 +1,8 @@
 package aitta.server.strong.replica;
 
+import aitta.core.raft.LogOutline;
 import aitta.core.raft.PersistentState;
+import aitta.core.raft.Position;
 import aitta.core.raft.Write;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
@@ -43,6 +45,7 @@ public final class RaftTableWriter {
    */
   public EventBatch write(Write write, long committed) {
     events.add(write);
+    events.keepOnly(LogOutline.after(write.base()));
     EventBatch batch = events.next(state(), committed, null, Map.of());
     replay(batch);
     events.written();
@@ -54,10 +57,22 @@ public final class RaftTableWriter {
    * fully installed.
    */
   boolean install(byte[] from, SnapshotChunk chunk) {
+    return install(from, chunk, state().applied());
+  }
+
+  boolean install(byte[] from, SnapshotChunk chunk, long committed) {
     SnapshotReceiver.ReceivedChunk part =
         new SnapshotReceiver.ReceivedChunk(chunk.at(), from, chunk);
-    replay(events.next(state(), state().applied(), part, Map.of()));
+    replay(events.next(state(), committed, part, Map.of()));
     return events.written().part() == part;
+  }
+
+  /** Persists one batch that applies the entries up to {@code base}, and compacts the log. */
+  void compact(Position base) {
+    events.keepOnly(LogOutline.after(base));
+    events.applyCommitted();
+    replay(events.next(state(), base.index(), null, Map.of()));
+    events.written();
   }
 
   void replay(EventBatch batch) {

@@ -1,48 +1,52 @@
 package aitta.server.strong.replica;
 
-import static aitta.server.strong.replica.RetransmissionFilter.LARGE_BYTES;
-import static aitta.server.strong.replica.RetransmissionFilter.MIN_INTERVAL_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.NodeId;
-import aitta.core.raft.Entry;
-import aitta.core.raft.Message;
-import aitta.core.raft.Position;
-import aitta.server.strong.table.Change;
-import java.util.List;
+import aitta.server.cluster.peer.Backlog;
+import aitta.server.cluster.peer.Envelope;
+import aitta.server.cluster.peer.PeerTransport;
+import aitta.server.cluster.peer.Peers;
+import aitta.server.support.clock.NodeClock;
+import aitta.testing.DirectRef;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class RetransmissionFilterTest {
-  private static final NodeId B = new NodeId("b");
-  private static final NodeId C = new NodeId("c");
+  private static final int LARGE_BYTES = 1 << 20;
 
-  private final RetransmissionFilter filter = new RetransmissionFilter();
+  private boolean isCleared;
+  private final Peers peers =
+      new Peers(
+          new NodeId("a"),
+          new NodeClock(() -> 0, () -> 0, Duration.ofDays(1)),
+          (from, request, deadline, reply) -> {},
+          new PeerTransport() {
+            @Override
+            public boolean send(NodeId to, Envelope envelope) {
+              return true;
+            }
 
-  private static Message append(long leaderTerm, long index, int bytes) {
-    Entry entry = new Entry(new Position(1, 1, index), new Change(new byte[bytes]));
-    Position before = new Position(1, 1, index - 1);
-    return new Message(1, leaderTerm, new Message.Append(before, List.of(entry), 0, 0));
+            @Override
+            public Backlog backlog(NodeId to, long bytes) {
+              return bytes < LARGE_BYTES ? Backlog.NONE : () -> isCleared;
+            }
+          },
+          DirectRef::of);
+
+  @Test
+  void largeMessageIsRepeatedOnlyIfItIsMissedAfterItHasLeftItsChannel() {
+    RetransmissionFilter filter = new RetransmissionFilter(peers, new NodeId("b"), LARGE_BYTES);
+    for (int reports = 0; reports < 100; reports++) {
+      assertThat(filter.isInTransit()).isTrue();
+    }
+    isCleared = true;
+    assertThat(filter.isInTransit()).as("this report may be outdated").isTrue();
+    assertThat(filter.isInTransit()).isFalse();
   }
 
   @Test
-  void largeAppendIsRepeatedOnlyAfterTheInterval() {
-    Message large = append(1, 5, LARGE_BYTES);
-    assertThat(filter.admit(B, large, 0)).isTrue();
-    assertThat(filter.admit(B, large, MIN_INTERVAL_MILLIS - 1)).isFalse();
-    assertThat(filter.admit(B, large, MIN_INTERVAL_MILLIS)).isTrue();
-  }
-
-  @Test
-  void appendForAnotherFollowerEntryOrTermIsNotARetransmission() {
-    filter.admit(B, append(1, 5, LARGE_BYTES), 0);
-    assertThat(filter.admit(C, append(1, 5, LARGE_BYTES), 0)).isTrue();
-    assertThat(filter.admit(B, append(1, 6, LARGE_BYTES), 0)).isTrue();
-    assertThat(filter.admit(B, append(2, 6, LARGE_BYTES), 0)).isTrue();
-  }
-
-  @Test
-  void smallAppendIsRepeatedAtOnce() {
-    filter.admit(B, append(1, 5, LARGE_BYTES - 1), 0);
-    assertThat(filter.admit(B, append(1, 5, LARGE_BYTES - 1), 0)).isTrue();
+  void smallMessageIsRepeatedAtOnce() {
+    assertThat(new RetransmissionFilter(peers, new NodeId("b"), 100).isInTransit()).isFalse();
   }
 }

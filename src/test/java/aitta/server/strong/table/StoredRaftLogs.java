@@ -1,12 +1,10 @@
 package aitta.server.strong.table;
 
-import aitta.core.raft.Entry;
+import aitta.core.raft.LogOutline;
 import aitta.core.raft.PersistentState;
-import aitta.core.raft.Position;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
-import java.util.List;
 
 /** Lets tests in other packages inspect stored Raft logs. */
 public final class StoredRaftLogs {
@@ -17,11 +15,18 @@ public final class StoredRaftLogs {
    * acknowledged.
    */
   public static boolean hasReachedItsFloor(RowStore store, TableId table) {
-    PersistentState saved =
-        new RaftTable(table, store)
-            .read(RaftTable.appliedAt(store.mark(table).orElse(TableMark.NONE)));
-    List<Entry> entries = saved.entries();
-    Position last = entries.isEmpty() ? saved.base() : entries.get(entries.size() - 1).at();
-    return last.compareTo(saved.state().floor()) >= 0;
+    PersistentState saved = read(store, table);
+    return saved.log().last().compareTo(saved.state().floor()) >= 0;
+  }
+
+  /** Returns the number of stored entries. */
+  public static long length(RowStore store, TableId table) {
+    LogOutline log = read(store, table).log();
+    return log.last().index() - log.base().index();
+  }
+
+  private static PersistentState read(RowStore store, TableId table) {
+    return new RaftTable(table, store)
+        .read(RaftTable.appliedAt(store.mark(table).orElse(TableMark.NONE)));
   }
 }

@@ -257,7 +257,8 @@ public sealed interface PeerMessage {
 
   /**
    * An interim response: the owner is coordinating a forwarded write, or the leader needs more time
-   * for a request. The final response is {@link Forwarded}.
+   * for a request. The final response is {@link Forwarded}. As the response to a repeated {@link
+   * FetchObjects}, it means that the page is on its way.
    *
    * @param proceedId the id to which the requester must send {@link Proceed} before the write is
    *     executed; 0 if no confirmation is needed. A leader asks for it to renew the deadline of a
@@ -314,8 +315,9 @@ public sealed interface PeerMessage {
    * Requests one page of a range's objects from its Raft leader.
    *
    * @param from the first row of the page; empty for the first page
+   * @param maxBytes the preferred size of the page, or 0 for the default. Release 1.0.0 ignores it
    */
-  record FetchObjects(long id, int range, byte[] from) implements PeerRequest {}
+  record FetchObjects(long id, int range, byte[] from, int maxBytes) implements PeerRequest {}
 
   /**
    * The response to {@link FetchObjects}.

@@ -1,0 +1,68 @@
+package aitta.server.strong.replica;
+
+import aitta.core.model.NodeId;
+import aitta.server.support.memory.Account;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The memory and the links that the Raft replicas of a node share while replicas catch up. This
+ * class is thread-safe.
+ */
+public final class RaftTransfers {
+  /** With two transfers, one can use the link while the other waits for a disk. */
+  static final int AT_ONCE = 2;
+
+  private final Account memory;
+  private final int minBatchBytes;
+  private final int maxBatchBytes;
+  private final TransferSlots snapshots = new TransferSlots(AT_ONCE);
+  private final Map<NodeId, BatchSize> chunkSizes = new ConcurrentHashMap<>();
+  private final Map<NodeId, TransferSlots> appends = new ConcurrentHashMap<>();
+  private final Map<NodeId, BatchSize> appendSizes = new ConcurrentHashMap<>();
+
+  /**
+   * Creates the shared state.
+   *
+   * @param memory the account for loaded entries and snapshot chunks
+   * @param minBatchBytes the size of snapshot chunks and of batches of entries on the slowest links
+   * @param maxBatchBytes their size on the fastest links, and the limit for the entries that a
+   *     replica applies at once. A batch exceeds a size only if it has a single row or entry
+   */
+  public RaftTransfers(Account memory, int minBatchBytes, int maxBatchBytes) {
+    this.memory = memory;
+    this.minBatchBytes = minBatchBytes;
+    this.maxBatchBytes = maxBatchBytes;
+  }
+
+  Account memory() {
+    return memory;
+  }
+
+  int minBatchBytes() {
+    return minBatchBytes;
+  }
+
+  int maxBatchBytes() {
+    return maxBatchBytes;
+  }
+
+  /** Returns the slots for the snapshots that this node receives. */
+  TransferSlots snapshots() {
+    return snapshots;
+  }
+
+  BatchSize chunksFrom(NodeId leader) {
+    return chunkSizes.computeIfAbsent(leader, any -> new BatchSize(minBatchBytes, maxBatchBytes));
+  }
+
+  /** Returns the slots for the batches of old entries that this node sends to a follower. */
+  TransferSlots appendsTo(NodeId follower) {
+    return appends.computeIfAbsent(follower, any -> new TransferSlots(AT_ONCE));
+  }
+
+  BatchSize appendSizeFor(NodeId follower) {
+    return appendSizes.computeIfAbsent(
+        follower, any -> new BatchSize(minBatchBytes, maxBatchBytes));
+  }
+}
