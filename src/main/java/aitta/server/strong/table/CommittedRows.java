@@ -1,8 +1,10 @@
 package aitta.server.strong.table;
 
 import aitta.core.strong.row.EntryEffects;
+import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Overlay;
 import aitta.core.strong.row.Rows;
+import java.util.Arrays;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
@@ -15,6 +17,8 @@ public final class CommittedRows implements Rows {
   private final NavigableMap<Long, EntryEffects> applying = new TreeMap<>(); // by index
   private Overlay rows;
   private long commitIndex;
+  // Every batch of requests reads this row, which usually does not exist and rarely changes.
+  private Row logTime; // null until it has been read
 
   /**
    * Creates a view without pending entries.
@@ -47,6 +51,11 @@ public final class CommittedRows implements Rows {
     if (effects != null) {
       applying.put(index, effects);
       rows.apply(effects);
+      for (Row row : effects.rows()) {
+        if (Arrays.equals(row.name(), Layout.LOG_TIME)) {
+          logTime = row;
+        }
+      }
     }
   }
 
@@ -82,7 +91,13 @@ public final class CommittedRows implements Rows {
 
   @Override
   public byte[] get(byte[] row) {
-    return rows.get(row);
+    if (!Arrays.equals(row, Layout.LOG_TIME)) {
+      return rows.get(row);
+    }
+    if (logTime == null) {
+      logTime = new Row(row, rows.get(row));
+    }
+    return logTime.value();
   }
 
   @Override
