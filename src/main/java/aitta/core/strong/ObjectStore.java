@@ -241,14 +241,8 @@ public final class ObjectStore {
    * @throws WrongTypeException if the object is not a plain value
    */
   public byte[] value(Key key) {
-    long mark = meter().mark();
     StoredObject found = find(key, ObjectType.VALUE);
-    if (found == null) {
-      return null;
-    }
-    byte[] bytes = found.value().bytes();
-    meter().discardSince(mark + bytes.length + Meter.ARRAY_BYTES);
-    return bytes;
+    return found == null ? null : found.value().bytes();
   }
 
   /**

@@ -51,7 +51,7 @@ public final class Meter {
   public static final int SMALL_BYTES = 64 << 10;
 
   /** The memory of an array beyond its content, including padding and a reference to it. */
-  public static final int ARRAY_BYTES = 28;
+  private static final int ARRAY_BYTES = 28;
 
   private static final Gauge STILL =
       new Gauge() {

@@ -120,7 +120,9 @@ class MeteredCommandsTest {
   void noCommandAllocatesMuchMoreThanItsBudgetBetweenTwoChecks() {
     Map<String, Integer> runs = new HashMap<>();
     SoftAssertions all = new SoftAssertions();
-    for (String line : Transcript.lines("grammar")) {
+    List<String> grammar = new ArrayList<>(Transcript.lines("grammar"));
+    grammar.add("(DELEX string [IFEQ value]|DELIFEQ string value)"); // Redis 7.0 lacks these.
+    for (String line : grammar) {
       List<String> tokens = TOKEN.matcher(line).results().map(MatchResult::group).toList();
       Map<String, Integer> ofLine = new HashMap<>();
       for (int i = 0; i < 200 && !tokens.isEmpty() && !line.startsWith("#"); i++) {

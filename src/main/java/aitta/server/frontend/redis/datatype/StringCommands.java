@@ -84,7 +84,9 @@ final class StringCommands {
             .map(
                 key -> {
                   StoredObject found = call.objects().find(key);
-                  return found == null || found.kind() != ObjectType.VALUE ? null : call.value(key);
+                  return found == null || found.kind() != ObjectType.VALUE
+                      ? null
+                      : found.value().bytes();
                 })
             .toList());
   }
