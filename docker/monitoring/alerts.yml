@@ -84,7 +84,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Redis commands on {{ $labels.instance }} are failing because their range is {{ $labels.cause }}"
-          description: "If the range is unavailable, run 'aitta leaders' and look for ranges without a leader. If it is busy, a script is blocking it, and 'aitta slow' names the script and its client."
+          description: "If the range is unavailable, run 'aitta leaders' and look for ranges without a leader. If it is busy, a script or another long request is blocking it, and 'aitta slow' names that request and its client."
 
       - alert: AittaRedisInternalErrors
         expr: sum by (instance) (increase(aitta_redis_errors_total{cause="internal"}[10m])) > 0
@@ -209,7 +209,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "One key receives {{ $value | humanizePercentage }} of the requests to {{ $labels.instance }}"
-          description: "The node's log names the key. Adding nodes does not help, because the same replicas serve it. Cache the value or split it across several keys."
+          description: "Run 'aitta top' to find the key and its clients. Adding nodes does not help, because the same replicas serve it. Cache the value or split it across several keys."
 
       - alert: AittaBackupOld
         expr: aitta_backup_age_seconds > 900

@@ -4,6 +4,7 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.cluster.ConsoleBrowser.Viewport;
+import aitta.server.frontend.redis.RespClient;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.LocatorAssertions;
@@ -176,6 +177,50 @@ class WebConsoleIT {
         .hasAttribute("d", Pattern.compile("M.*L.*L.*"));
     page.getByLabel("Plots of").selectOption("all nodes together");
     assertThat(reads).hasText(Pattern.compile(".*/s"));
+  }
+
+  @Order(3)
+  @Test
+  void namesBusyKeysSlowScriptsAndLeadersWithoutTrustingTheirNames() {
+    String hostile = "<img/src=x/onerror=alert(1)>" + "w".repeat(300);
+    open("#/traffic", Viewport.DESKTOP_LIGHT);
+    try (RespClient redis = cluster.node(1).redis()) {
+      redis.ask("CLIENT", "SETNAME", hostile);
+      Awaitility.await()
+          .atMost(Duration.ofSeconds(60))
+          .until(
+              () ->
+                  redis
+                      .ask("EVAL", "for i = 1, 10000000 do end return 1", "1", hostile)
+                      .equals("1"));
+      Awaitility.await()
+          .atMost(Duration.ofSeconds(30))
+          .until(
+              () -> {
+                redis.ask("GET", hostile);
+                return page.locator(".busiest")
+                    .allTextContents()
+                    .toString()
+                    .contains("redis-0 / <img");
+              });
+    }
+    assertThat(page.locator(".slow").first()).containsText("redis-0 / <img");
+    browser.check(page, "activity");
+    page.setViewportSize(360, 740);
+    browser.check(page, "activity-phone");
+    page.waitForResponse(
+        "**/top?by=bytes*", () -> page.getByLabel("Sort by").selectOption("bytes"));
+
+    open("", Viewport.DESKTOP_LIGHT);
+    assertThat(page.locator(".leaders tbody tr")).hasCount(3);
+    assertThat(
+            page.locator("[data-label='Leads the Redis databases']")
+                .filter(new Locator.FilterOptions().setHasText(Pattern.compile("^0"))))
+        .hasCount(1);
+    browser.check(page, "leaders");
+    button("Safe to stop? Check n2").click();
+    assertThat(page.getByRole(AriaRole.DIALOG)).containsText(Pattern.compile("caught.up"));
+    browser.check(page, "ok-to-stop");
   }
 
   @Order(4)
@@ -409,7 +454,11 @@ class WebConsoleIT {
     awaitText("for n3");
     assertThat(page.locator("tr.away")).containsText("unreachable");
     assertThat(page.locator(".segment.away").first()).isVisible();
+    awaitText("This report is incomplete: n3 is unreachable.");
     browser.check(page, "killed");
+    button("Safe to stop? Check n1").click();
+    assertThat(page.getByRole(AriaRole.DIALOG)).containsText("n3 is unreachable");
+    browser.check(page, "not-ok-to-stop");
     String key =
         IntStream.range(0, 20)
             .mapToObj(i -> "hinted-" + i)

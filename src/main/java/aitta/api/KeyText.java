@@ -3,10 +3,34 @@ package aitta.api;
 import aitta.core.model.Key;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HexFormat;
 
 /** Percent-encoding of keys in JSON, paths and queries. */
 public final class KeyText {
+  private static final int MAX_LABEL_BYTES = 100;
+
   private KeyText() {}
+
+  /**
+   * Returns a name that a client has chosen in a form that is short and safe to display. Spaces,
+   * percent signs and all bytes outside printable ASCII are percent-encoded. A name of more than
+   * 100 bytes is cut off, and ends with {@code …} and a hash of the whole name.
+   */
+  public static String label(byte[] name) {
+    StringBuilder text = new StringBuilder(Math.min(name.length, MAX_LABEL_BYTES));
+    for (int i = 0; i < name.length && i < MAX_LABEL_BYTES; i++) {
+      if (name[i] > ' ' && name[i] <= '~' && name[i] != '%') {
+        text.append((char) name[i]);
+      } else {
+        text.append('%').append(HexFormat.of().withUpperCase().toHexDigits(name[i]));
+      }
+    }
+    if (name.length > MAX_LABEL_BYTES) {
+      text.append('…').append(Integer.toHexString(Arrays.hashCode(name)));
+    }
+    return text.toString();
+  }
 
   /** Encodes every byte except {@code A-Za-z0-9-._~} as upper-case {@code %XX}. */
   public static String encode(byte[] key) {

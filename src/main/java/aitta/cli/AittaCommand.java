@@ -86,6 +86,8 @@ public final class AittaCommand implements Runnable {
           TaskGroup.of(
               "Inspect a cluster",
               StatusCommand.class,
+              TopCommand.class,
+              SlowCommand.class,
               RingCommand.class,
               LeadersCommand.class,
               LocateCommand.class,

@@ -12,7 +12,9 @@ import aitta.api.MovePlan;
 import aitta.api.RepairReport;
 import aitta.api.RestoreReport;
 import aitta.api.RingReport;
+import aitta.api.SlowReport;
 import aitta.api.StopReport;
+import aitta.api.TopReport;
 import aitta.client.transport.CompletionStages;
 import aitta.client.transport.Dispatcher;
 import aitta.client.transport.HttpCall;
@@ -22,6 +24,7 @@ import aitta.core.model.Key;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
@@ -59,6 +62,24 @@ public final class Cluster {
     TargetBuilder target =
         TargetBuilder.at("/v1/cluster/locate").with("bucket", key.bucket()).with("key", key.name());
     return report(target, LocateReport.class);
+  }
+
+  /**
+   * Returns the busiest keys, buckets, ranges and clients. This needs the role {@code admin}.
+   *
+   * @param limit the maximum length of each list, 1 to 100
+   */
+  public TopReport top(TopReport.Order order, int limit) {
+    TargetBuilder target =
+        TargetBuilder.at("/v1/cluster/top")
+            .with("by", order.name().toLowerCase(Locale.ROOT))
+            .with("limit", limit);
+    return report(target, TopReport.class);
+  }
+
+  /** Returns the recent slow requests of all nodes. This needs the role {@code admin}. */
+  public SlowReport slowRequests() {
+    return report(TargetBuilder.at("/v1/cluster/slow"), SlowReport.class);
   }
 
   /** Returns the Raft leader of each range and Redis database, and the lag of its followers. */

@@ -1,5 +1,6 @@
 // The Traffic page. It plots request rates, latencies and resource usage for one node or the whole cluster.
 
+import { busiest, slowRequests } from './activity.js';
 import { explain } from './api.js';
 import { field, h, put, say } from './dom.js';
 import { bytes, figure, latency } from './format.js';
@@ -75,7 +76,8 @@ export function view(root) {
   const all = plots(ALL, 'h2');
   const summaryText = h('p', { class: 'lead' });
   const choice = h('select', { onchange: () => plot(choice.value || null) });
-  put(root, h('h1', { tabindex: -1 }, 'Traffic'), summaryText, field('Plots of', choice), h('div', { class: 'plots' }, all.elements));
+  put(root, h('h1', { tabindex: -1 }, 'Traffic'), busiest(), slowRequests(),
+    summaryText, field('Plots of', choice), h('div', { class: 'plots' }, all.elements));
   let seen = -1;
   const show = () => {
     const error = state.error.metrics;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.api.LeaderReport;
+import aitta.api.SlowReport;
+import aitta.api.TopReport;
 import aitta.cli.CommandLineRun;
 import aitta.client.AittaClient;
 import aitta.server.frontend.redis.RespClient;
@@ -46,6 +48,71 @@ class DiagnosisIT {
     assertThat(aitta.out()).contains("REDIS-DATABASE");
     assertThat(cluster.client(0).get("/v1/cluster/leaders").expect(200).json().has("missing"))
         .isTrue();
+  }
+
+  @Test
+  @ExtendWith(SharedCluster.class)
+  void topNamesTheKeyAndTheClientWithTheMostBytes(TestCluster cluster) {
+    byte[] large = new byte[900_000];
+    CommandLineRun aitta = new CommandLineRun(cluster.node(2).url());
+    await()
+        .atMost(LIMIT)
+        .untilAsserted(
+            () -> {
+              cluster.client(0).put(Paths.key("barn", fresh), large, "User-Agent", "bulk/1.0");
+              assertThat(aitta.run("top --by bytes --limit 100 --once")).isZero();
+              assertThat(aitta.out()).contains("barn/" + fresh, "name=bulk/1.0");
+            });
+    cluster.client(0).get("/v1/cluster/top?by=size&limit=1").expectProblem(400, "invalid-request");
+    assertThat(aitta.run("top --limit 0")).isEqualTo(2);
+  }
+
+  @Test
+  @ExtendWith(SharedCluster.class)
+  void topSeesEveryKeyOfABatch(TestCluster cluster) {
+    String batch =
+        "{'operations':[{'op':'get','bucket':'barn','key':'K-1'},{'op':'get','bucket':'barn','key':'K-2'}]}"
+            .replace('\'', '"')
+            .replace("K", fresh);
+    try (AittaClient client = AittaClient.builder().node(cluster.node(1).url()).build()) {
+      await()
+          .atMost(LIMIT)
+          .pollInterval(Duration.ofMillis(10))
+          .untilAsserted(
+              () -> {
+                cluster
+                    .client(0)
+                    .post("/v1/batch", batch, "Content-Type", "application/json")
+                    .expect(200);
+                assertThat(client.cluster().top(TopReport.Order.REQUESTS, 100).keys())
+                    .extracting(TopReport.Entry::key)
+                    .contains(fresh + "-1", fresh + "-2");
+              });
+    }
+  }
+
+  /** Only one of the three nodes leads, so the leader's times must also cross the network. */
+  @Test
+  @ExtendWith(SharedCluster.class)
+  void slowScriptIsListedWithItsClientAndKeyButWithoutValues(TestCluster cluster) {
+    String script = "for i = 1, 10000000 do end return redis.call('SET', KEYS[1], ARGV[1])";
+    for (TestNode node : cluster.nodes()) {
+      try (RespClient redis = node.redis()) {
+        assertThat(redis.ask("CLIENT", "SETNAME", "reporter")).isEqualTo("+OK");
+        assertThat(redis.ask("EVAL", script, "1", fresh, "confidential")).isEqualTo("+OK");
+      }
+    }
+    try (AittaClient client = AittaClient.builder().node(cluster.node(1).url()).build()) {
+      assertThat(client.cluster().slowRequests().requests())
+          .filteredOn(request -> fresh.equals(request.key()))
+          .allMatch(request -> request.executingMicros() > 0 && request.replicatingMicros() > 0)
+          .extracting(SlowReport.Request::node)
+          .containsExactlyInAnyOrder("n1", "n2", "n3");
+    }
+    assertThat(cluster.client(0).get("/v1/cluster/slow").text()).doesNotContain("confidential");
+    CommandLineRun aitta = new CommandLineRun(cluster.node(2).url());
+    assertThat(aitta.run("slow --limit 100")).isZero();
+    assertThat(aitta.out()).contains("EVAL ", "redis-0/" + fresh, "name=reporter");
   }
 
   @Test

@@ -121,7 +121,7 @@ final class UnauthorizedAccessProbe {
    * more, because each of its operations is authorized separately.
    */
   private static boolean isRefusedToReaders(String head) {
-    return head.matches(".* /v1/cluster/(settings|repair|backup|backup/.*)")
+    return head.matches(".* /v1/cluster/(top|slow|settings|repair|backup|backup/.*)")
         || !head.startsWith("GET ") && !head.startsWith("HEAD ") && !head.endsWith("/v1/batch");
   }
 

@@ -13,6 +13,7 @@ import aitta.server.persistence.Checkpointer;
 import aitta.server.persistence.journal.JournalMonitor;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.store.ClusterStore;
+import aitta.server.store.activity.Activity;
 import aitta.server.store.admin.ClusterAdministration;
 import aitta.server.store.admin.NodeReports;
 import aitta.server.support.clock.NodeClock;
@@ -49,6 +50,7 @@ public final class DataPlane implements Part {
   private final Settings settings;
   private final NodeStorage storage;
   private final NodeClock clock;
+  private final Activity activity;
   private final IntFunction<MetricsReport> metrics;
   private final AtomicReference<ClusterStore.Services> storeServices = new AtomicReference<>();
   private final AtomicReference<ClusterAdministration.Services> adminServices =
@@ -65,6 +67,7 @@ public final class DataPlane implements Part {
   public DataPlane(Settings settings, DataDirectory directory, IntFunction<MetricsReport> metrics) {
     this.settings = settings;
     this.metrics = metrics;
+    this.activity = Activity.of(settings.node().id().value(), settings.log().slowRequest());
     this.storage = new NodeStorage(settings, directory);
     this.clock = NodeClock.system(settings.clock().maxSkew());
   }
@@ -83,7 +86,7 @@ public final class DataPlane implements Part {
   public CompletionStage<Done> start(ActorContext<?> guardian, NodeContext context) {
     ActorSystem<?> system = guardian.getSystem();
     storage.disk().checkFreeSpace();
-    DataWiring started = new DataWiring(guardian, context, storage, clock, metrics);
+    DataWiring started = new DataWiring(guardian, context, storage, clock, activity, metrics);
     actors = started;
     storeServices.set(started.storeServices());
     adminServices.set(started.adminServices());
@@ -96,6 +99,7 @@ public final class DataPlane implements Part {
         List.of(
             every(system, CHECK_INTERVAL, () -> checkStorageHealth(context, journal)),
             every(system, CHECK_INTERVAL, decommission::check),
+            every(system, CHECK_INTERVAL, activity.traffic()::tick),
             every(system, CHECK_INTERVAL, started.consistency()::finishAbandoned),
             every(system, CHECKPOINT_INTERVAL, checkpointer::checkpointIfNeeded),
             every(system, POSITIONS_INTERVAL, storage::savePeerPositions),
@@ -149,6 +153,10 @@ public final class DataPlane implements Part {
 
   Supplier<Channels> channels() {
     return channels::get;
+  }
+
+  Activity activity() {
+    return activity;
   }
 
   NodeClock clock() {

@@ -43,6 +43,8 @@ import aitta.server.store.Engines;
 import aitta.server.store.KeyExplainer;
 import aitta.server.store.PeerRequests;
 import aitta.server.store.ServiceRequests;
+import aitta.server.store.activity.Activity;
+import aitta.server.store.activity.ActivityReports;
 import aitta.server.store.admin.ClusterAdministration;
 import aitta.server.store.admin.ConsistencyChange;
 import aitta.server.store.admin.MetricsExchange;
@@ -121,6 +123,7 @@ final class DataWiring {
   private final KeyExplainer explainer;
   private final MetricsExchange metricsExchange;
   private final ReplicaReports replicaReports;
+  private final ActivityReports activityReports;
   private final Backups backups;
   private final Reimporter reimporter;
 
@@ -134,6 +137,7 @@ final class DataWiring {
       NodeContext node,
       NodeStorage storage,
       NodeClock clock,
+      Activity activity,
       IntFunction<MetricsReport> metrics) {
     settings = node.settings();
     buckets = node.buckets();
@@ -201,6 +205,8 @@ final class DataWiring {
             new ReplicaReports.Sources(
                 node.readiness(), storage::isFull, local.router(), local.hintStatistics(), logs),
             blocking);
+    activityReports =
+        new ActivityReports(control, activity, key -> routes.of(key).range(), blocking);
     deletions = startSharding(guardian, node);
     backups = createBackups(node, storage);
     reimporter = Reimporter.start(shared, reimportSetup(system, node, storage.stateSettings()));
@@ -430,7 +436,7 @@ final class DataWiring {
 
   ClusterAdministration.Services adminServices() {
     return new ClusterAdministration.Services(
-        routes, reports, repairs, replicaReports, backups, metricsExchange);
+        routes, reports, repairs, replicaReports, activityReports, backups, metricsExchange);
   }
 
   SharedContext shared() {

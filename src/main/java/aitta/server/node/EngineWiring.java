@@ -89,7 +89,7 @@ public final class EngineWiring {
             new PeerHealth(instrumentation.random(RandomUse.ROUTING, ofThread)),
             limits.hedgeAfter(),
             limits.fallbackAfter(),
-            new CoordinatorStatistics(shared.clock()),
+            new CoordinatorStatistics(),
             ReadMemory.Budgets.of(limits.readBytes()),
             new ByteBudget(limits.lingeringBytes())),
         new LeaderCache(shared.owners().ranges(), logs.states()::confirmation));

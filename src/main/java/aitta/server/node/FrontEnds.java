@@ -86,6 +86,7 @@ public final class FrontEnds implements Part {
             node,
             data.storeServices(),
             new ClusterAdministration(system, node, data.adminServices(), metrics::history),
+            data.activity(),
             metrics::ended);
     AdmissionQueue admission =
         new AdmissionQueue(

@@ -50,6 +50,10 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
     gauge("aitta_http_open_requests", "Requests in progress", edge.open());
     gauge(
         "aitta_http_body_bytes", "Request and response bodies in memory, bytes", edge.bodyBytes());
+    gauge(
+        "aitta_coordinator_hottest_key_share",
+        "Share of all requests that go to the most requested key; 0 if none stands out",
+        data.activity().traffic().hottestKeyShare());
     redis(redis);
     cluster(view);
     JournalMonitor.get(system).statistics().ifPresent(this::journal);
@@ -156,10 +160,6 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
         "aitta_coordinator_forwards",
         "Writes forwarded to an owner that coordinates them",
         coordinators.forwards());
-    gauge(
-        "aitta_coordinator_hottest_key_share",
-        "Share of all requests that go to the most requested key; 0 if none stands out",
-        coordinators.hottestKeyShare());
   }
 
   private void logs(RaftStatistics logs) {

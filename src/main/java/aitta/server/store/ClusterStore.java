@@ -1,6 +1,7 @@
 package aitta.server.store;
 
 import aitta.api.BucketProperty;
+import aitta.api.ClientName;
 import aitta.api.DeletionReport;
 import aitta.api.ExplainReport;
 import aitta.core.feed.FeedCursors;
@@ -18,6 +19,7 @@ import aitta.server.cluster.request.NodeReply;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.cluster.settings.BucketUpdate;
 import aitta.server.cluster.settings.TransferRates;
+import aitta.server.store.activity.Activity;
 import aitta.server.store.admin.Administration;
 import aitta.server.store.admin.ConsistencyChange;
 import aitta.server.store.feed.FeedOutcome;
@@ -56,6 +58,7 @@ public final class ClusterStore implements Store {
   private final NodeContext node;
   private final Supplier<Services> services;
   private final Administration administration;
+  private final Activity activity;
   private final BiConsumer<Request, Outcome> onOutcome;
   private volatile Codecs codecs;
 
@@ -69,10 +72,12 @@ public final class ClusterStore implements Store {
       NodeContext node,
       Supplier<Services> services,
       Administration administration,
+      Activity activity,
       BiConsumer<Request, Outcome> onOutcome) {
     this.node = node;
     this.services = services;
     this.administration = administration;
+    this.activity = activity;
     this.onOutcome = onOutcome;
   }
 
@@ -89,8 +94,40 @@ public final class ClusterStore implements Store {
     return outcome.thenApply(
         result -> {
           onOutcome.accept(request, result);
+          if (caller.client() != null) {
+            sample(request, result, caller.client());
+          }
           return result;
         });
+  }
+
+  private void sample(Request request, Outcome outcome, Supplier<ClientName> client) {
+    if (request instanceof Request.Batch batch) {
+      for (int i = 0; i < batch.requests().size(); i++) {
+        Outcome own = outcome instanceof Outcome.BatchDone done ? done.outcomes().get(i) : outcome;
+        sample(batch.requests().get(i), own, client);
+      }
+      return;
+    }
+    long bytes = request.key().name().length + request.writtenBytes() + bytesRead(outcome);
+    double weight = activity.traffic().draw(bytes);
+    if (weight > 0) {
+      activity.traffic().add(weight, client.get(), List.of(request.key()), bytes);
+    }
+  }
+
+  private static long bytesRead(Outcome outcome) {
+    if (outcome instanceof Outcome.FieldsRead read) {
+      return read.page().fields().stream()
+          .mapToLong(field -> field.key().part().length + field.siblings().valueBytes())
+          .sum();
+    }
+    return outcome instanceof Outcome.ReadDone read ? read.siblings().valueBytes() : 0;
+  }
+
+  @Override
+  public Activity activity() {
+    return activity;
   }
 
   @Override

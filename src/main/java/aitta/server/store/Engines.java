@@ -106,7 +106,6 @@ public final class Engines {
     return new RequestActor.Setup(
         eventual.peers(),
         eventual.clock(),
-        eventual.statistics(),
         admission,
         new WriteWindow(setup.windowBytes()),
         bucket -> !setup.isClosed().test(bucket) && setup.isStrong().test(bucket) == strong);

@@ -14,6 +14,7 @@ import aitta.server.cluster.request.NodeReply;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.cluster.settings.BucketUpdate;
 import aitta.server.cluster.settings.TooManySettingsException;
+import aitta.server.store.activity.Activity;
 import aitta.server.store.admin.Administration;
 import aitta.server.store.feed.FeedOutcome;
 import aitta.server.store.feed.FeedRequest;
@@ -27,8 +28,8 @@ import java.util.concurrent.CompletionStage;
  * <p>All methods are thread-safe and non-blocking. Expected failures are returned as outcome
  * values; a stage that completes exceptionally indicates a bug, unless the method documents the
  * exception. While the node is not ready (see {@link #notReadyBecause}), only {@link #submit},
- * {@link #release}, {@link #properties}, {@link #ranges}, {@link #clusterMillis} and {@link
- * #administration} may be called.
+ * {@link #release}, {@link #properties}, {@link #ranges}, {@link #activity}, {@link #clusterMillis}
+ * and {@link #administration} may be called.
  */
 public interface Store {
   /**
@@ -100,6 +101,12 @@ public interface Store {
 
   /** Returns the wall-clock time on which most nodes agree, in epoch milliseconds. */
   long clusterMillis();
+
+  /**
+   * Returns this node's records of client requests. {@link #submit} samples its requests itself,
+   * except for Redis commands, whose keys only the Redis front end can find.
+   */
+  Activity activity();
 
   /** Returns the interface for administrative requests. */
   Administration administration();

@@ -164,6 +164,11 @@ public final class PeerFormat {
     } else {
       start(out, 74, forwarded).putBytes(((Outcome.CommandsDone) forwarded.outcome()).reply());
     }
+    out.putVarint(forwarded.executingMicros()).putVarint(forwarded.replicatingMicros());
+  }
+
+  private static PeerMessage.Forwarded readForwarded(long id, Input in, Outcome outcome) {
+    return new PeerMessage.Forwarded(id, outcome, in.optional().getVarint(), in.getVarint());
   }
 
   private static Output writeContext(ClientContext context, Output out) {
@@ -272,14 +277,16 @@ public final class PeerFormat {
       case 72:
         return new PeerMessage.InProgress(id, in.getVarint(), readContext(in));
       case 74:
-        return new PeerMessage.Forwarded(id, new Outcome.CommandsDone(in.getBytes()));
+        return readForwarded(id, in, new Outcome.CommandsDone(in.getBytes()));
       case 75:
-        return new PeerMessage.Forwarded(
+        return readForwarded(
             id,
+            in,
             new Outcome.ReadDone(SiblingsFormat.read(in), intOf(in), intOf(in), in.getByte() == 1));
       case 76:
-        return new PeerMessage.Forwarded(
+        return readForwarded(
             id,
+            in,
             new Outcome.WriteDone(
                 SiblingsFormat.read(in), Dot.readFrom(in), readContext(in), intOf(in), intOf(in)));
       default:

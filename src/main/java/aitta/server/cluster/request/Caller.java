@@ -1,9 +1,12 @@
 package aitta.server.cluster.request;
 
+import aitta.api.ClientName;
 import aitta.core.model.NodeId;
 import java.util.Arrays;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The client that sent a request.
@@ -13,23 +16,39 @@ import java.util.function.BooleanSupplier;
  *     write replaces, so that a write that the client has abandoned never replaces newer data.
  * @param deadlineNanos when the request's timeout ends, on the node's monotonic clock. If it is
  *     empty, the timeout starts when an actor receives the request
+ * @param client describes the client for reports; null if the request is not to be reported
  */
-public record Caller(RequestTrace trace, BooleanSupplier isWaiting, OptionalLong deadlineNanos) {
+public record Caller(
+    RequestTrace trace,
+    BooleanSupplier isWaiting,
+    OptionalLong deadlineNanos,
+    @Nullable Supplier<ClientName> client) {
   /** The caller of requests that this node issues itself. It always waits for the outcome. */
   public static final Caller THIS_NODE = new Caller(RequestTrace.NONE, () -> true);
 
   public Caller(RequestTrace trace, BooleanSupplier isWaiting) {
-    this(trace, isWaiting, OptionalLong.empty());
+    this(trace, isWaiting, null);
+  }
+
+  public Caller(
+      RequestTrace trace, BooleanSupplier isWaiting, @Nullable Supplier<ClientName> client) {
+    this(trace, isWaiting, OptionalLong.empty(), client);
+  }
+
+  /** Returns a copy with the given trace. */
+  public Caller with(RequestTrace other) {
+    return new Caller(other, isWaiting, deadlineNanos, client);
   }
 
   /** Returns a copy with the given deadline. */
   public Caller until(long nanos) {
-    return new Caller(trace, isWaiting, OptionalLong.of(nanos));
+    return new Caller(trace, isWaiting, OptionalLong.of(nanos), client);
   }
 
   /**
-   * Records the steps of one request with timestamps, for the slow request log. Only the first
-   * {@value #MAX_STEPS} steps are kept. This class is thread-safe.
+   * Records the steps of one request with timestamps, and where it spent its time, in case the
+   * request turns out to be slow. Only the first {@value #MAX_STEPS} steps are kept. This class is
+   * thread-safe.
    */
   public static final class RequestTrace {
     private static final int MAX_STEPS = 48;
@@ -38,23 +57,99 @@ public record Caller(RequestTrace trace, BooleanSupplier isWaiting, OptionalLong
     /** A trace that records nothing. */
     public static final RequestTrace NONE = new RequestTrace(0);
 
+    /** The latency of a request, divided by what the request was doing. */
+    public record Times(long waitingNanos, long executingNanos, long replicatingNanos) {}
+
+    private static final long NOT_YET = -1;
+
+    private final boolean hasSteps;
     private final long startNanos;
     private String[] what;
     private NodeId[] who;
     private long[] when;
     private int steps;
     private int leftOut;
+    // For an eventual bucket: when each phase began, counted from startNanos.
+    private long executionBegan = NOT_YET;
+    private long replicationBegan = NOT_YET;
+    // For a strong bucket: the durations that the leader has reported.
+    private long leaderNanos;
+    private long leaderReplicatingNanos;
 
     private RequestTrace(int room) {
-      startNanos = System.nanoTime();
-      what = new String[room];
-      who = new NodeId[room];
-      when = new long[room];
+      hasSteps = room > 0;
+      if (hasSteps) {
+        what = new String[room];
+        who = new NodeId[room];
+        when = new long[room];
+      }
+      startNanos = hasSteps ? System.nanoTime() : 0;
     }
 
     /** Starts a trace now. */
     public static RequestTrace begin() {
       return new RequestTrace(FIRST_ROOM);
+    }
+
+    /** Starts a cheaper trace for a strong bucket, which records only {@link #leaderSpent}. */
+    public static RequestTrace withoutSteps() {
+      return new RequestTrace(0);
+    }
+
+    /** Records that a coordinator of an eventual bucket has started to work on the request. */
+    public void beginExecuting() {
+      if (hasSteps) {
+        markPhase(false);
+      }
+    }
+
+    /** Records that a write to an eventual bucket is now on its way to the other owners. */
+    public void beginReplicating() {
+      if (hasSteps) {
+        markPhase(true);
+      }
+    }
+
+    private synchronized void markPhase(boolean isReplicating) {
+      if (!isReplicating) {
+        executionBegan = System.nanoTime() - startNanos;
+      } else if (replicationBegan == NOT_YET) {
+        replicationBegan = System.nanoTime() - startNanos;
+      }
+    }
+
+    /** Adds the times that the leader of a strong bucket has reported. */
+    public void leaderSpent(long executingNanos, long replicatingNanos) {
+      if (this != NONE) {
+        synchronized (this) {
+          leaderNanos += executingNanos;
+          leaderReplicatingNanos += replicatingNanos;
+        }
+      }
+    }
+
+    /** Returns for how long leaders have executed the request. */
+    public synchronized long leaderNanos() {
+      return leaderNanos;
+    }
+
+    /**
+     * Divides the latency of a request that has just ended. A request without a trace, such as a
+     * listing, counts as executing from its admission on.
+     *
+     * @param queuedNanos the time until such a request was admitted; all of it if it was refused
+     */
+    public synchronized Times times(long nanos, long queuedNanos) {
+      long executing = this == NONE ? nanos - queuedNanos : leaderNanos;
+      long replicating = leaderReplicatingNanos;
+      if (executionBegan != NOT_YET) {
+        long end = System.nanoTime() - startNanos;
+        replicating = replicationBegan == NOT_YET ? 0 : end - replicationBegan;
+        executing = end - executionBegan - replicating;
+      }
+      executing = Math.max(0, Math.min(executing, nanos));
+      replicating = Math.max(0, Math.min(replicating, nanos - executing));
+      return new Times(nanos - executing - replicating, executing, replicating);
     }
 
     /**
@@ -65,7 +160,7 @@ public record Caller(RequestTrace trace, BooleanSupplier isWaiting, OptionalLong
      * @param who the node that the step concerns, or null
      */
     public void add(String what, NodeId who) {
-      if (this != NONE) {
+      if (hasSteps) {
         append(what, who, System.nanoTime());
       }
     }

@@ -1,8 +1,5 @@
 package aitta.server.cluster.request;
 
-import aitta.core.model.Key;
-import aitta.server.support.clock.NodeClock;
-import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Collects the metrics of all request coordinators on a node. This class is thread-safe. */
@@ -11,17 +8,6 @@ public final class CoordinatorStatistics {
   private final LongAdder fallbacks = new LongAdder();
   private final LongAdder readRepairs = new LongAdder();
   private final LongAdder forwards = new LongAdder();
-  private final NodeClock clock;
-  private final HotKeys hotKeys;
-
-  public CoordinatorStatistics(NodeClock clock) {
-    this.clock = clock;
-    this.hotKeys = new HotKeys(clock.nanos());
-  }
-
-  public Optional<HotKeys.Hot> recordRequest(Key key) {
-    return hotKeys.recordRequest(key, clock.nanos());
-  }
 
   public void hedged() {
     hedges.increment();
@@ -57,13 +43,5 @@ public final class CoordinatorStatistics {
   /** Returns the number of writes forwarded to an owner. */
   public long forwards() {
     return forwards.sum();
-  }
-
-  /**
-   * Returns the fraction of this node's recent requests that went to its hottest key, or 0 if no
-   * key was hot in the last 30 seconds.
-   */
-  public double hottestKeyShare() {
-    return hotKeys.share(clock.nanos());
   }
 }

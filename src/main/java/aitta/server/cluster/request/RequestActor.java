@@ -74,7 +74,6 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
   public record Setup(
       Peers peers,
       NodeClock clock,
-      CoordinatorStatistics statistics,
       Admission admission,
       WriteWindow window,
       Predicate<String> serves) {}
@@ -150,7 +149,6 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
   private Behavior<Command> onSubmit(Submit message) {
     Request request = message.request();
     ActorRef<Outcome> replyTo = message.replyTo();
-    setup.statistics().recordRequest(request.key()).ifPresent(this::logHotKey);
     if (!setup.serves().test(request.key().bucket())) {
       replyTo.tell(BUCKET_IS_MOVING);
     } else if (!start(
@@ -168,14 +166,6 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
     return request.writtenBytes() <= WriteWindow.SMALL_WRITE_BYTES
         ? begin(request, running)
         : new QueuedWrite(setup.window(), request, running, () -> begin(request, running));
-  }
-
-  private void logHotKey(HotKeys.Hot hot) {
-    getContext()
-        .getLog()
-        .warn(
-            "{} is hot: {} requests per second, {} % of all requests to this node",
-            hot.key(), hot.perSecond(), Math.round(100 * hot.share()));
   }
 
   /**

@@ -56,6 +56,7 @@ public final class CoordinatorActor extends RequestActor {
 
   @Override
   protected Coordinator begin(Request request, RunningRequest running) {
+    running.caller().trace().beginExecuting();
     if (request.needsStrongBucket()) {
       running.answer(new Outcome.StrongBucketRequired(request.key().bucket()));
       return Coordinator.ENDED;

@@ -318,6 +318,7 @@ class WriteCoordinator implements Coordinator {
       return onStoredHere(stored);
     }
     trace("version assigned by", shared.self());
+    running.caller().trace().beginReplicating();
     if (response instanceof VersionRequester.Refused refused) {
       return refused(refused);
     }

@@ -142,6 +142,7 @@ final class WriteForwarder implements Coordinator {
             workTimeout - firstResponseTimeout,
             task.earlierAttempts());
     trace.add("forwarded to", next);
+    trace.beginReplicating();
     shared.statistics().forwarded();
     running.send(next, forward, firstResponseTimeout);
     wakeBy(until);

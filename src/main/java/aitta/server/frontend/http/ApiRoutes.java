@@ -223,6 +223,8 @@ final class ApiRoutes extends ApiDirectives {
         pathEnd(() -> getOrHead(() -> withToken(CLUSTER, cluster::cluster))),
         path("ring", () -> getOrHead(() -> withToken(CLUSTER, cluster::ring))),
         path("locate", () -> getOrHead(() -> withToken(CLUSTER, cluster::locate))),
+        path("top", () -> getOrHead(() -> asAdmin(cluster::top))),
+        path("slow", () -> getOrHead(() -> asAdmin(cluster::slowRequests))),
         path("leaders", () -> getOrHead(() -> withToken(CLUSTER, cluster::leaders))),
         path("metrics", () -> getOrHead(() -> withToken(CLUSTER, cluster::metrics))),
         path(

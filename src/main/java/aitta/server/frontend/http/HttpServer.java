@@ -120,6 +120,7 @@ public final class HttpServer {
             bodies,
             new LargeResponses(inFlight),
             telemetry,
+            store.activity(),
             admission,
             settings);
     BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> layers =

@@ -17,7 +17,9 @@ import aitta.server.frontend.http.request.Telemetry;
 import aitta.server.frontend.http.response.Problems;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.settings.HttpServerSettings;
+import aitta.server.store.activity.Activity;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -69,6 +71,7 @@ final class RequestHandler implements ConnectionAdmission.Heads {
   private final LargeResponses large;
   private final Telemetry telemetry;
   private final SlowRequests slow;
+  private final Activity activity;
   private final AdmissionQueue admission;
   private final Duration defaultTimeout;
   private final int maxHeadBytes;
@@ -81,6 +84,7 @@ final class RequestHandler implements ConnectionAdmission.Heads {
       BodyReader bodies,
       LargeResponses large,
       Telemetry telemetry,
+      Activity activity,
       AdmissionQueue admission,
       HttpServerSettings settings) {
     this.routes = routes;
@@ -89,6 +93,7 @@ final class RequestHandler implements ConnectionAdmission.Heads {
     this.bodies = bodies;
     this.large = large;
     this.telemetry = telemetry;
+    this.activity = activity;
     this.admission = admission;
     this.defaultTimeout = settings.defaultTimeout();
     this.maxHeadBytes = settings.maxUriLength() + settings.maxContextLength() + OTHER_HEADERS;
@@ -118,7 +123,8 @@ final class RequestHandler implements ConnectionAdmission.Heads {
           open.remove(routed);
           client.answered();
           call.releasePermit();
-          return leave(call, response, begunNanos);
+          // A connection that already held the permit has waited before the head was parsed.
+          return leave(call, response, begunNanos, permit == null ? 0 : call.waited().toNanos());
         });
   }
 
@@ -218,7 +224,8 @@ final class RequestHandler implements ConnectionAdmission.Heads {
     }
   }
 
-  private HttpResponse leave(ApiCall call, HttpResponse routed, long begunNanos) {
+  private HttpResponse leave(
+      ApiCall call, HttpResponse routed, long begunNanos, long earlierNanos) {
     HttpResponse counted = large.counted(call, routed);
     // Remember the original status for logs and metrics. For a client of server-sent events, the
     // next statement replaces a 429 or 503 with a 200.
@@ -232,7 +239,29 @@ final class RequestHandler implements ConnectionAdmission.Heads {
     long nanos = System.nanoTime() - begunNanos;
     telemetry.answered(call.kind(), status, nanos);
     slow.answered(call, status, nanos);
+    recordActivity(call, status, earlierNanos + nanos);
     return closing ? answer.addHeader(CLOSE) : answer;
+  }
+
+  /** Records a request for data. The store itself samples the requests that name keys. */
+  private void recordActivity(ApiCall call, int status, long nanos) {
+    if (call.kind() == RequestKind.CLUSTER) {
+      return;
+    }
+    double weight = call.kind() == RequestKind.LIST ? activity.traffic().draw(0) : 0;
+    if (weight > 0) {
+      activity.traffic().add(weight, call.clientName(), List.of(), 0);
+    }
+    if (activity.slow().isSlow(nanos, call.trace())) {
+      activity
+          .slow()
+          .add(
+              call.method() + " " + call.kind().label(),
+              call.key(),
+              call.clientName(),
+              call.address().getPort(),
+              call.trace().times(nanos, status >= 400 ? nanos : call.waited().toNanos()));
+    }
   }
 
   /** Adds {@code Connection: close} to all later responses. */

@@ -115,6 +115,7 @@ record CommandRunner(
             reply -> {
               long nanos = call.hasWaited() ? -1 : System.nanoTime() - begunNanos;
               session.traffic().ended(command, reply, nanos);
+              CommandActivity.ended(table, call, command, reply, nanos);
               if (reply instanceof Reply.Error error
                   && error.isFailure()
                   && call.isOnDeposedMaster()) {
@@ -333,7 +334,7 @@ record CommandRunner(
           "REPLICAOF SLAVEOF REPLCONF PSYNC SYNC FAILOVER");
       add(
           "it administers a Redis server; use the 'aitta' command to manage nodes and tokens",
-          "ACL DEBUG LATENCY LOLWUT MODULE SHUTDOWN SLOWLOG");
+          "ACL DEBUG LATENCY LOLWUT MODULE SHUTDOWN");
     }
 
     private RefusedCommands() {}

@@ -22,7 +22,7 @@ public final class CommandStatistics {
     OVERLOADED,
     /** The range had no leader or majority, or the node was not ready. */
     UNAVAILABLE,
-    /** A script blocked the range for the whole timeout. */
+    /** A long-running request blocked the range for the whole timeout. */
     BUSY,
     /** The node encountered a bug or damaged data. */
     INTERNAL,

@@ -24,6 +24,7 @@ final class CommandTable {
     ClientCommands.addTo(table);
     ServerCommands.addTo(table);
     InfoCommand.addTo(table);
+    CommandActivity.addTo(table);
     ClusterCommands.addTo(table);
     DataRequests.addTo(table);
     KeyspaceRequests.addTo(table);

@@ -4,6 +4,8 @@ import aitta.core.model.Key;
 import aitta.core.model.Spread;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
+import aitta.server.cluster.request.Caller;
+import aitta.server.cluster.request.Caller.RequestTrace;
 import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.redis.channel.Channels;
 import aitta.server.frontend.redis.command.Arguments;
@@ -38,6 +40,9 @@ final class Invocation extends Arguments {
       new AtomicReference<>(); // null unless admitted
   private volatile boolean hasWaited;
   private volatile Duration timeout;
+  private volatile RequestTrace trace = RequestTrace.NONE; // until the first request to a leader
+  private volatile long replyBytes;
+  private int batchSize = 1;
   private Pipeline pipeline; // null unless the command is batched in a pipeline
 
   /**
@@ -173,6 +178,34 @@ final class Invocation extends Arguments {
   /** Makes {@link #forward} add the command to a pipeline. */
   void join(Pipeline joined) {
     pipeline = joined;
+    batchSize = 0;
+  }
+
+  /** Records that this is the first of {@code size} pipelined commands that are sent together. */
+  void startsBatch(int size) {
+    batchSize = size;
+  }
+
+  /** Returns the number of commands for which this one stands, or 0 if it follows in a batch. */
+  int batchSize() {
+    return batchSize;
+  }
+
+  /** Returns the caller for the requests that this command sends to the store. */
+  Caller caller() {
+    if (trace == RequestTrace.NONE) {
+      trace = RequestTrace.withoutSteps();
+    }
+    return session.caller().with(trace);
+  }
+
+  RequestTrace trace() {
+    return trace;
+  }
+
+  /** Returns the size of the last reply that this command received from a leader. */
+  long replyBytes() {
+    return replyBytes;
   }
 
   /**
@@ -196,6 +229,7 @@ final class Invocation extends Arguments {
    * the only copy of the popped element.
    */
   private byte[] hold(byte[] reply, boolean isRead) {
+    replyBytes = reply.length;
     if (isRead) {
       loan.take(reply.length);
     } else {
@@ -292,7 +326,7 @@ final class Invocation extends Arguments {
   private CompletionStage<byte[]> ask(Request request) {
     boolean isRead = request.isRead();
     return store()
-        .submit(request, session.caller())
+        .submit(request, caller())
         .thenApply(
             outcome -> {
               if (!isRead

@@ -127,6 +127,7 @@ final class Pipeline {
     }
     List<Step> batch = steps.stream().limit(window).toList();
     Step first = batch.get(0);
+    first.call().startsBatch(batch.size());
     hasBegun = true;
     sent = batch.size();
     request =
@@ -148,7 +149,7 @@ final class Pipeline {
     Request request = new Request.RunCommands(batch.get(0).key(), commands, isRead, call.timeout());
     List<Step> others = batch.subList(1, batch.size());
     return call.store()
-        .submit(request, call.session().caller())
+        .submit(request, call.caller())
         .whenComplete((outcome, failure) -> fail(others, failure))
         .thenAccept(
             outcome -> {

@@ -1,5 +1,6 @@
 package aitta.server.frontend.redis;
 
+import aitta.api.ClientName;
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.Caller.RequestTrace;
 import aitta.server.cluster.settings.BucketProperties;
@@ -138,6 +139,16 @@ final class Session {
 
   private static String textOf(InetSocketAddress address) {
     return address.getAddress().getHostAddress() + ":" + address.getPort();
+  }
+
+  /** Describes the client for reports. */
+  ClientName clientName() {
+    Principal known = principal;
+    return ClientName.of("redis", address, known == null ? null : known.id(), name);
+  }
+
+  int clientPort() {
+    return address.getPort();
   }
 
   int port() {

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
  * queued in the session until {@code EXEC} sends them to the range leader as one atomic request.
  */
 final class Transactions {
-  private static final Reply QUEUED = Reply.simple("QUEUED");
+  static final Reply QUEUED = Reply.simple("QUEUED");
 
   /**
    * The commands that are allowed in a transaction although they access no stored data. They run on
@@ -78,6 +78,15 @@ final class Transactions {
     /** Releases the memory reserved for the queued commands. */
     void giveBack() {
       loan.release();
+    }
+
+    List<List<byte[]>> commands() {
+      return commands;
+    }
+
+    /** Returns the bucket of the keys, or null if the transaction names none. */
+    String bucket() {
+      return bucket;
     }
 
     int size() {

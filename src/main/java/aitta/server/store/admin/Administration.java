@@ -10,7 +10,9 @@ import aitta.api.LossReport;
 import aitta.api.MetricsReport;
 import aitta.api.RepairReport;
 import aitta.api.RingReport;
+import aitta.api.SlowReport;
 import aitta.api.StopReport;
+import aitta.api.TopReport;
 import aitta.core.model.Key;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.cluster.settings.TooManySettingsException;
@@ -40,6 +42,12 @@ public interface Administration {
    * @return a reply whose value is null if the node is unknown
    */
   CompletionStage<NodeReply<MetricsReport>> metrics(String node, int count);
+
+  /** Asks all nodes for their busiest keys, buckets, ranges and clients. */
+  CompletionStage<NodeReply<TopReport>> top(TopReport.Order order, int limit);
+
+  /** Asks all nodes for their recent slow requests. */
+  CompletionStage<NodeReply<SlowReport>> slowRequests();
 
   /** Asks all nodes which Raft groups they lead, and how far their followers lag. */
   CompletionStage<NodeReply<LeaderReport>> leaders();

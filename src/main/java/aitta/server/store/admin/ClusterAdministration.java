@@ -10,7 +10,9 @@ import aitta.api.LossReport;
 import aitta.api.MetricsReport;
 import aitta.api.RepairReport;
 import aitta.api.RingReport;
+import aitta.api.SlowReport;
 import aitta.api.StopReport;
+import aitta.api.TopReport;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Route;
@@ -19,6 +21,7 @@ import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.Readiness;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.cluster.settings.SettingsClient;
+import aitta.server.store.activity.ActivityReports;
 import aitta.server.store.backup.Backups;
 import aitta.server.store.backup.full.BackupCoordinator;
 import aitta.server.store.backup.restore.RestoreBatch;
@@ -41,6 +44,7 @@ public final class ClusterAdministration implements Administration {
       NodeReports reports,
       RepairReports repairs,
       ReplicaReports replicas,
+      ActivityReports activity,
       Backups backups,
       MetricsExchange metrics) {}
 
@@ -97,6 +101,16 @@ public final class ClusterAdministration implements Administration {
     return peer.isEmpty()
         ? report(any -> null)
         : unlessNotReady(() -> services.get().metrics().of(peer.get(), count));
+  }
+
+  @Override
+  public CompletionStage<NodeReply<TopReport>> top(TopReport.Order order, int limit) {
+    return whenReady(() -> services.get().activity().top(order, limit));
+  }
+
+  @Override
+  public CompletionStage<NodeReply<SlowReport>> slowRequests() {
+    return whenReady(() -> services.get().activity().slow());
   }
 
   @Override

@@ -92,7 +92,7 @@ record ReplicaSurvey(List<ReplicaSet> ranges, NodeResponses<NodeReplicas> nodes)
   }
 
   private Optional<String> obstacle(String stopped, ReplicaSet set, ReplicaSurvey earlier) {
-    List<String> others = owners(set).stream().filter(id -> !id.equals(stopped)).sorted().toList();
+    List<String> others = owners(set).stream().filter(id -> !id.equals(stopped)).toList();
     List<String> problems =
         others.stream().flatMap(owner -> problem(owner, set, earlier).stream()).toList();
     int left = others.size() - problems.size();
@@ -174,6 +174,6 @@ record ReplicaSurvey(List<ReplicaSet> ranges, NodeResponses<NodeReplicas> nodes)
   }
 
   private static List<String> owners(ReplicaSet set) {
-    return set.owners().stream().map(NodeId::value).toList();
+    return set.owners().stream().map(NodeId::value).sorted().toList();
   }
 }

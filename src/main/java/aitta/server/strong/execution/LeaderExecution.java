@@ -140,6 +140,7 @@ public final class LeaderExecution {
   // The requests that wait to run on a worker thread. Only the first one queues for resources.
   private final Deque<LongRunningRequest> slow = new ArrayDeque<>();
   private LongRunningRequest longRunning; // the request running on its own thread, or null
+  private long longRunNanos; // when that request began
   private int turns; // the queued requests that go before the next long-running one
   private boolean isBatchCut; // whether the last batch ended because its time was up
   private long reviewedAtNanos;
@@ -470,6 +471,7 @@ public final class LeaderExecution {
       return;
     }
     longRunning = slow.remove();
+    longRunNanos = clock.nanos();
     longRunning.begin(
         position,
         rows.copy(),
@@ -502,7 +504,9 @@ public final class LeaderExecution {
           blocking == null
               ? ended.outcome()
               : blockedClients.executed(request, blocking, ended.outcome());
-      List<PendingResponse> answers = List.of(answer(request, outcome, ended.objects()));
+      List<PendingResponse> answers =
+          List.of(
+              answer(request, outcome, ended.objects()).executedIn(clock.nanos() - longRunNanos));
       // Serve blocked clients only in the next entry. This entry's timestamp dates from the start
       // of
       // the long-running request, so a lock acquired in this entry would expire too early.
@@ -583,12 +587,13 @@ public final class LeaderExecution {
         hold(takeTurn());
         continue;
       }
+      long requestNanos = clock.nanos();
       try {
         Outcome outcome =
             blocking != null
                 ? blockedClients.run(request, blocking, objects)
                 : once.run(request.request(), objects, betweenCommands);
-        answers.add(answer(takeTurn(), outcome, objects));
+        answers.add(answer(takeTurn(), outcome, objects).executedIn(clock.nanos() - requestNanos));
       } catch (RerunError e) {
         slow.add(new LongRunningRequest(takeTurn(), e, resources, host::wake));
       }

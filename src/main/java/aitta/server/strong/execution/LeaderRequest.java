@@ -108,13 +108,19 @@ public final class LeaderRequest {
 
   /** Sends the outcome. A failure is sent as a refusal, which nodes of every release can decode. */
   public void respond(Outcome outcome) {
+    respond(outcome, 0, 0);
+  }
+
+  /** Sends the outcome, and where the leader spent its time on the request. */
+  void respond(Outcome outcome, long executingNanos, long replicatingNanos) {
     if (outcome instanceof Outcome.CommandsDone done && done.reply().length >= LARGE_BYTES) {
       announceTransfer();
     }
     replyTo.tell(
         outcome instanceof Outcome.Failed failed
             ? new PeerMessage.Refused(id, PeerMessage.Reason.INTERNAL_ERROR, failed.detail())
-            : new PeerMessage.Forwarded(id, outcome));
+            : new PeerMessage.Forwarded(
+                id, outcome, executingNanos / 1000, replicatingNanos / 1000));
   }
 
   /**

@@ -5,6 +5,7 @@ import aitta.core.quorum.Outcome;
 import aitta.core.raft.Position;
 import aitta.core.strong.request.RequestExecutor;
 import aitta.core.strong.row.Notice;
+import aitta.server.support.clock.NodeClock;
 import aitta.server.support.memory.Permit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -26,8 +27,18 @@ public final class PendingResponses {
    * A response that waits to be sent.
    *
    * @param notices notifications, such as published messages, to deliver before the response
+   * @param executingNanos for how long the request was executed; 0 if that was not measured
    */
-  record PendingResponse(LeaderRequest request, Outcome outcome, List<Notice> notices) {}
+  record PendingResponse(
+      LeaderRequest request, Outcome outcome, List<Notice> notices, long executingNanos) {
+    PendingResponse(LeaderRequest request, Outcome outcome, List<Notice> notices) {
+      this(request, outcome, notices, 0);
+    }
+
+    PendingResponse executedIn(long nanos) {
+      return new PendingResponse(request, outcome, notices, nanos);
+    }
+  }
 
   /**
    * The responses to read-only requests that wait for one leadership confirmation.
@@ -35,15 +46,18 @@ public final class PendingResponses {
    * @param read the sequence number of that confirmation
    * @param memory covers the responses
    */
-  private record Reading(long read, List<PendingResponse> answers, Permit memory) {}
+  private record Reading(
+      long read, List<PendingResponse> answers, Permit memory, long sinceNanos) {}
 
   private final RequestExecutor executor;
   private final IntSupplier n;
+  private final NodeClock clock;
   private final Deque<Reading> reading = new ArrayDeque<>();
   private Position proposedAt; // position of the proposed entry, or null
   private List<PendingResponse> decided = List.of(); // responses to send when that entry commits
   private List<Notice> ended = List.of(); // notifications for objects that expire in that entry
   private @Nullable Permit proposedMemory; // covers that entry and its responses
+  private long proposedNanos;
   private long lastRead;
   private long completed;
 
@@ -52,7 +66,8 @@ public final class PendingResponses {
    *
    * @param n returns the current number of owners of the range
    */
-  public PendingResponses(RequestExecutor executor, IntSupplier n) {
+  public PendingResponses(RequestExecutor executor, IntSupplier n, NodeClock clock) {
+    this.clock = clock;
     this.executor = executor;
     this.n = n;
   }
@@ -84,7 +99,7 @@ public final class PendingResponses {
    * leadership. Returns the sequence number under which the caller must request that confirmation.
    */
   long holdUntilConfirmed(List<PendingResponse> answers, Permit memory) {
-    reading.add(new Reading(++lastRead, answers, memory));
+    reading.add(new Reading(++lastRead, answers, memory, clock.nanos()));
     return lastRead;
   }
 
@@ -94,7 +109,7 @@ public final class PendingResponses {
     List<PendingResponse> others = new ArrayList<>();
     for (PendingResponse answer : answers) {
       if (isConfirmed.test(answer.request())) {
-        send(answer);
+        send(answer, 0);
       } else {
         others.add(answer);
       }
@@ -112,6 +127,7 @@ public final class PendingResponses {
       Position at, List<PendingResponse> answers, List<Notice> notices, Permit memory) {
     proposedAt = at;
     proposedMemory = memory;
+    proposedNanos = clock.nanos();
     decided = answers;
     ended = notices;
   }
@@ -120,7 +136,7 @@ public final class PendingResponses {
   public void decided(Position at) {
     if (at.equals(proposedAt)) {
       proposedAt = null;
-      decided.forEach(this::send);
+      sendAll(decided, proposedNanos);
       executor.publish(ended, () -> {});
       completed++;
       forgetProposal();
@@ -140,14 +156,22 @@ public final class PendingResponses {
   public void confirmed(long read) {
     while (!reading.isEmpty() && reading.peek().read() <= read) {
       Reading one = reading.remove();
-      one.answers().forEach(this::send);
+      sendAll(one.answers(), one.sinceNanos());
       one.memory().release();
       completed++;
     }
   }
 
-  private void send(PendingResponse answer) {
-    executor.publish(answer.notices(), () -> answer.request().respond(answer.outcome()));
+  private void sendAll(List<PendingResponse> answers, long heldSinceNanos) {
+    long replicatingNanos = clock.nanos() - heldSinceNanos;
+    answers.forEach(answer -> send(answer, replicatingNanos));
+  }
+
+  private void send(PendingResponse answer, long replicatingNanos) {
+    executor.publish(
+        answer.notices(),
+        () ->
+            answer.request().respond(answer.outcome(), answer.executingNanos(), replicatingNanos));
   }
 
   /**

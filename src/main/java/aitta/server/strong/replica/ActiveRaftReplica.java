@@ -172,7 +172,7 @@ final class ActiveRaftReplica {
     clock.committed(rows.lastMillis());
     owners = members.owners().size();
     voters = members.all();
-    pending = new PendingResponses(setup.executor(), () -> owners);
+    pending = new PendingResponses(setup.executor(), () -> owners, setup.clock());
     CleanupScheduler cleaning =
         new CleanupScheduler(
             setup.grace().toMillis(), millis -> startTimer(Timeout.CLEANUP, millis));

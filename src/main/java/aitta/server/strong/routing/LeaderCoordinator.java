@@ -212,6 +212,9 @@ final class LeaderCoordinator implements Coordinator {
     trace.add("answer of", from);
     shared.health().answeredAsLeader(from, shared.clock().nanos());
     Outcome outcome = outcomeOf(reply);
+    if (reply instanceof PeerMessage.Forwarded timed) {
+      trace.leaderSpent(1000 * timed.executingMicros(), 1000 * timed.replicatingMicros());
+    }
     if (outcome != null) {
       shared.leaders().learn(phase.route.range(), from);
       end(isRepeated && isChange ? unlessRefused(outcome) : outcome);

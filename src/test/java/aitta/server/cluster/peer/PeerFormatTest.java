@@ -35,6 +35,19 @@ class PeerFormatTest {
   }
 
   @Test
+  void timesOfTheLeaderAccompanyEveryKindOfOutcome() {
+    for (Envelope sample : samples.values()) {
+      if (sample.message() instanceof PeerMessage.Forwarded plain) {
+        PeerMessage timed = new PeerMessage.Forwarded(plain.id(), plain.outcome(), 300_000, 7);
+        Envelope sent = new Envelope(sample.from(), 9, 1, 0, timed);
+        assertThat(PeerFormat.decode(PeerFormat.encode(sent)))
+            .usingRecursiveComparison()
+            .isEqualTo(sent);
+      }
+    }
+  }
+
+  @Test
   void forwardedWriteRequestSurvivesEncodingAndDecoding() {
     Request.Write write = MessageSamples.writeWithContent();
     Envelope envelope =

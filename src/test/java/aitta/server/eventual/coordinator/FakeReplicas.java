@@ -161,19 +161,14 @@ final class FakeReplicas implements AutoCloseable {
               health,
               Duration.ofMillis(20),
               fallbackAfter,
-              new CoordinatorStatistics(clock),
+              new CoordinatorStatistics(),
               reads,
               lingering);
       leaders = new LeaderCache(1, range -> null);
       admission = new Admission(maxRunning);
       RequestActor.Setup setup =
           new RequestActor.Setup(
-              peers,
-              clock,
-              shared.statistics(),
-              admission,
-              new WriteWindow(WINDOW_BYTES),
-              bucket -> isOpen);
+              peers, clock, admission, new WriteWindow(WINDOW_BYTES), bucket -> isOpen);
       coordinators = kit.spawn(CoordinatorActor.create(setup, shared));
       leaderRouter =
           kit.spawn(

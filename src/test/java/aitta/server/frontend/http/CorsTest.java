@@ -186,6 +186,7 @@ class CorsTest {
             null,
             TestHttpServer.NO_TELEMETRY,
             null,
+            null,
             TestHttpServer.withAllowedOrigins(SHOP));
     String request = TestHttpServer.request(head, "", headers);
     return handler.refusal(request, Duration.ZERO, true).utf8String().lines().toList();

@@ -84,7 +84,8 @@ class EveryEndpointIsGuardedTest {
         boolean ofBucket = template.equals("/v1/buckets/{bucket}");
         return reads ? Role.READER : ofBucket ? Role.ADMIN : Role.WRITER;
       }
-      boolean isOfAdmins = template.matches("/v1/cluster/(settings|repair|backup|backup/.*)");
+      boolean isOfAdmins =
+          template.matches("/v1/cluster/(top|slow|settings|repair|backup|backup/.*)");
       return reads && !isOfAdmins || template.equals("/v1/batch") ? null : Role.ADMIN;
     }
 

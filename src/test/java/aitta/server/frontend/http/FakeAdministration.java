@@ -13,7 +13,9 @@ import aitta.api.MetricsReport;
 import aitta.api.MovePlan;
 import aitta.api.RepairReport;
 import aitta.api.RingReport;
+import aitta.api.SlowReport;
 import aitta.api.StopReport;
+import aitta.api.TopReport;
 import aitta.core.model.Key;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.store.admin.Administration;
@@ -98,6 +100,16 @@ public final class FakeAdministration implements Administration {
         node == null || node.equals("n2")
             ? new MetricsReport(9, List.of("x"), List.of(List.of(7.0, (double) count)))
             : null);
+  }
+
+  @Override
+  public CompletionStage<NodeReply<TopReport>> top(TopReport.Order order, int limit) {
+    return given(store.activity().traffic().top(order, key -> key.range(store.ranges)));
+  }
+
+  @Override
+  public CompletionStage<NodeReply<SlowReport>> slowRequests() {
+    return given(new SlowReport(store.activity().slow().entries(), List.of()));
   }
 
   @Override

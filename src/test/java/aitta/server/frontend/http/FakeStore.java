@@ -27,6 +27,7 @@ import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.cluster.settings.BucketSamples;
 import aitta.server.cluster.settings.BucketUpdate;
 import aitta.server.store.Store;
+import aitta.server.store.activity.Activity;
 import aitta.server.store.admin.Administration;
 import aitta.server.store.feed.FeedOutcome;
 import aitta.server.store.feed.FeedRequest;
@@ -72,6 +73,7 @@ public final class FakeStore implements Store {
   public volatile Function<ListRequest, CompletionStage<ListOutcome>> listScript;
   public volatile Function<FeedRequest, FeedOutcome> feeds;
   public final FakeAdministration administration = new FakeAdministration(this);
+  private final Activity activity = Activity.of("n1", Duration.ofSeconds(1));
   volatile int ranges = 128;
   public volatile String notReady;
   public volatile String pausedReason;
@@ -84,6 +86,7 @@ public final class FakeStore implements Store {
 
   /** Clears all data, recorded requests and injected faults. */
   public synchronized void reset() {
+    activity.slow().clear();
     state.clear();
     strongRows = new DecidedRows();
     properties.clear();
@@ -118,6 +121,11 @@ public final class FakeStore implements Store {
     Version version =
         new Version(new Dot(WRITER, 1), 1, false, false, 0, Version.DEFAULT_TYPE, "", value);
     return new Outcome.ReadDone(Siblings.EMPTY.write(Context.EMPTY, version), 2, 3, false);
+  }
+
+  @Override
+  public Activity activity() {
+    return activity;
   }
 
   @Override

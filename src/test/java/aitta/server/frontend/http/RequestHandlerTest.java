@@ -42,7 +42,15 @@ class RequestHandlerTest {
             settings);
     AdmissionQueue queue = stalledQueue();
     RequestHandler handler =
-        new RequestHandler(null, null, bodies, null, TestHttpServer.NO_TELEMETRY, queue, settings);
+        new RequestHandler(
+            null,
+            null,
+            bodies,
+            null,
+            TestHttpServer.NO_TELEMETRY,
+            new FakeStore().activity(),
+            queue,
+            settings);
     HttpRequest tooLong =
         HttpRequest.PUT("/v1/a")
             .addHeader(RawRequestURI.create("/v1/" + "a".repeat(1 << 20)))

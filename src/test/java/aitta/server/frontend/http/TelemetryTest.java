@@ -1,6 +1,7 @@
 package aitta.server.frontend.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import aitta.server.cluster.request.Caller.RequestTrace;
 import aitta.server.frontend.http.request.RequestKind;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -99,6 +101,24 @@ class TelemetryTest {
         .startsWith(
             "request order-7 (traceparent " + TRACE + ") GET /v1/buckets/b/keys/k returned 404")
         .containsPattern("[0-9.]+ ms asked n2, [0-9.]+ ms answer of n2$");
+  }
+
+  @Test
+  void slowRequestIsListedWithItsKeyAndClient() throws IOException {
+    start();
+    running.backend.script =
+        request -> {
+          running.backend.caller.trace().leaderSpent(20_000_000, 0);
+          return CompletableFuture.supplyAsync(
+              () -> FakeStore.valueOf(new byte[1]),
+              CompletableFuture.delayedExecutor(21, TimeUnit.MILLISECONDS));
+        };
+
+    running.send(KEY, "User-Agent: shop/2 (test)");
+
+    assertThat(running.backend.activity().slow().entries())
+        .extracting("operation", "bucket", "key", "client.name", "executingMicros")
+        .containsExactly(tuple("GET read", "b", "k", "shop/2%20(test)", 20_000L));
   }
 
   @Test

@@ -80,6 +80,18 @@ class AccessTest {
   }
 
   @Test
+  void slowLogRequiresTheAdminRole() {
+    try (RespClient client = REDIS.connect()) {
+      for (String token : List.of(READER, WRITER)) {
+        client.ask("AUTH", token);
+        for (String subcommand : List.of("GET", "LEN", "RESET")) {
+          assertThat(client.ask("SLOWLOG", subcommand)).startsWith("-NOPERM");
+        }
+      }
+    }
+  }
+
+  @Test
   void readOnlyUserCanInspectButNotChangeConsumerGroupsAndHyperLogLogs() {
     try (RespClient client = REDIS.connect()) {
       client.ask("AUTH", READER);

@@ -283,8 +283,19 @@ public sealed interface PeerMessage {
    */
   record Greeted(long id, int level, long wallMillis) implements PeerResponse {}
 
-  /** The outcome of a request that was forwarded to an owner or a leader. */
-  record Forwarded(long id, Outcome outcome) implements PeerResponse {}
+  /**
+   * The outcome of a request that was forwarded to an owner or a leader. The durations are 0 from
+   * an owner of an eventual bucket, and from release 1.0.0.
+   *
+   * @param executingMicros for how long the leader executed the request
+   * @param replicatingMicros for how long the leader then waited for a majority
+   */
+  record Forwarded(long id, Outcome outcome, long executingMicros, long replicatingMicros)
+      implements PeerResponse {
+    public Forwarded(long id, Outcome outcome) {
+      this(id, outcome, 0, 0);
+    }
+  }
 
   /**
    * Carries a Raft message between two replicas of a range. There is no response.

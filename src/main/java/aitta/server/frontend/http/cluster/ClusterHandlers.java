@@ -2,6 +2,7 @@ package aitta.server.frontend.http.cluster;
 
 import aitta.api.MetricsReport;
 import aitta.api.ProblemType;
+import aitta.api.TopReport;
 import aitta.core.model.Key;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.frontend.http.limit.StoreCall;
@@ -26,6 +27,8 @@ public record ClusterHandlers(Administration admin, IntSupplier ranges, StoreCal
   private static final List<String> OF_REPAIR = List.of("range", "accept-loss", "dry-run");
   private static final List<String> OF_METRICS = List.of("node", "last");
   private static final List<String> OF_LOCATE = List.of("bucket", "key");
+  private static final List<String> OF_TOP = List.of("by", "limit");
+  private static final int DEFAULT_TOP_ENTRIES = 10;
   private static final int ALL_RANGES = -1;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -42,6 +45,19 @@ public record ClusterHandlers(Administration admin, IntSupplier ranges, StoreCal
   public CompletionStage<HttpResponse> leaders(ApiCall call) throws Refusal {
     call.query(List.of());
     return report(admin::leaders);
+  }
+
+  public CompletionStage<HttpResponse> top(ApiCall call) throws Refusal {
+    Query query = call.query(OF_TOP);
+    boolean byBytes = "bytes".equals(query.choice("by", List.of("requests", "bytes")));
+    int limit = query.number("limit", 1, TopReport.MAX_ENTRIES, DEFAULT_TOP_ENTRIES);
+    return report(
+        () -> admin.top(byBytes ? TopReport.Order.BYTES : TopReport.Order.REQUESTS, limit));
+  }
+
+  public CompletionStage<HttpResponse> slowRequests(ApiCall call) throws Refusal {
+    call.query(List.of());
+    return report(admin::slowRequests);
   }
 
   public CompletionStage<HttpResponse> locate(ApiCall call) throws Refusal {

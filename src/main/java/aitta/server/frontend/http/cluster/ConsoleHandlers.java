@@ -44,6 +44,7 @@ public final class ConsoleHandlers {
    */
   static final List<String> FILES =
       List.of(
+          "activity.js",
           "api.js",
           "backups.js",
           "base.css",

@@ -47,7 +47,7 @@ record AtomicBatch(ApiCall call, BatchRequests requests, StoreCall storeCall) {
     Store store = requests.store();
     return storeCall.run(
         timeout,
-        () -> store.submit(new Request.Batch(all, timeout), call.caller()),
+        () -> store.submit(new Request.Batch(all, timeout), call.beginTrace(all.get(0).key())),
         outcome -> answer(operations, all, outcome));
   }
 

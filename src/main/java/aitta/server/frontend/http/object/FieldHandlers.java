@@ -53,7 +53,7 @@ public record FieldHandlers(Store store, HttpServerSettings settings, StoreCall 
     StrongBuckets.check(read, properties);
     return storeCall.run(
         read.timeout(),
-        () -> store.submit(read, call.beginTrace()),
+        () -> store.submit(read, call.beginTrace(read.key())),
         outcome ->
             outcome instanceof Outcome.FieldsRead fields
                 ? FieldResponses.page(fields, kind)

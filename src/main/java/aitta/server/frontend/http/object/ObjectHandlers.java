@@ -98,7 +98,7 @@ public record ObjectHandlers(
     ObjectResponses responses = new ObjectResponses(key, bucket, store.tokens(), clock);
     return storeCall.run(
         timeout,
-        () -> store.submit(write, call.beginTrace()),
+        () -> store.submit(write, call.beginTrace(write.key())),
         outcome -> responses.toWrite(outcome, true, call.accept()));
   }
 
@@ -124,7 +124,8 @@ public record ObjectHandlers(
         RequestOptions.of(query, settings.replicas())
             .write(key, bucket, WriteConditions.TOUCH, content, call.idempotencyKey(), timeout);
     ObjectResponses responses = new ObjectResponses(key, bucket, store.tokens(), clock);
-    return storeCall.run(timeout, () -> store.submit(write, call.beginTrace()), responses::toTouch);
+    return storeCall.run(
+        timeout, () -> store.submit(write, call.beginTrace(write.key())), responses::toTouch);
   }
 
   public CompletionStage<HttpResponse> read(ApiCall call, Key key) throws Refusal {
@@ -141,7 +142,7 @@ public record ObjectHandlers(
     String sibling = query.etag("sibling");
     return storeCall.run(
         read.timeout(),
-        () -> fields.readObject(read, call.beginTrace()),
+        () -> fields.readObject(read, call.beginTrace(read.key())),
         outcome ->
             outcome instanceof Outcome.FieldsRead fields
                 ? FieldResponses.ofObject(fields, responses.token(fields.object()), conditions)
@@ -167,7 +168,7 @@ public record ObjectHandlers(
             .write(key, bucket, conditions, null, call.idempotencyKey(), timeout);
     ObjectResponses responses = new ObjectResponses(key, bucket, store.tokens(), clock);
     return storeCall.run(
-        timeout, () -> store.submit(write, call.beginTrace()), responses::toDelete);
+        timeout, () -> store.submit(write, call.beginTrace(write.key())), responses::toDelete);
   }
 
   public CompletionStage<HttpResponse> write(ApiCall call, Key key) throws Refusal {
@@ -198,7 +199,7 @@ public record ObjectHandlers(
               options.write(key, bucket, conditions, content, call.idempotencyKey(), timeout);
           return storeCall.run(
               timeout,
-              () -> store.submit(write, call.beginTrace()),
+              () -> store.submit(write, call.beginTrace(write.key())),
               outcome -> responses.toWrite(outcome, wantsBody, call.accept()));
         });
   }

@@ -1,5 +1,7 @@
 package aitta.server.frontend.http.request;
 
+import aitta.api.ClientName;
+import aitta.core.model.Key;
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.Caller.RequestTrace;
 import aitta.server.frontend.connection.AdmissionQueue;
@@ -63,6 +65,7 @@ public final class ApiCall {
   private RequestId id;
   private RequestKind kind = RequestKind.OTHER;
   private RequestTrace trace = RequestTrace.NONE;
+  private Key key;
   private volatile AdmissionQueue.Permit permit; // null unless the request has been admitted
   private Supplier<AdmissionQueue.Permit> reenter;
   private Duration waited = Duration.ZERO;
@@ -164,8 +167,13 @@ public final class ApiCall {
     return refusedBuckets == null ? List.of() : List.copyOf(refusedBuckets);
   }
 
-  /** Starts tracing this request and returns the {@link Caller} to pass to the store. */
-  public Caller beginTrace() {
+  /**
+   * Starts tracing this request and returns the {@link Caller} to pass to the store.
+   *
+   * @param first the request's first key
+   */
+  public Caller beginTrace(Key first) {
+    key = first;
     trace = RequestTrace.begin();
     return caller();
   }
@@ -203,7 +211,26 @@ public final class ApiCall {
    * connected.
    */
   public Caller caller() {
-    return new Caller(trace, client::isWaiting);
+    return new Caller(trace, client::isWaiting, this::clientName);
+  }
+
+  /** Describes the client for reports. */
+  public ClientName clientName() {
+    return ClientName.of(
+        "http",
+        client.address(),
+        principal == null || principal.equals(Principal.ANYONE) ? null : principal.id(),
+        request.getHeader("User-Agent").map(HttpHeader::value).orElse(null));
+  }
+
+  /** Returns the key that was passed to {@link #beginTrace}, or null. */
+  public Key key() {
+    return key;
+  }
+
+  /** Returns the time spent in the admission queue, unless that time was negligible. */
+  public Duration waited() {
+    return waited;
   }
 
   public RequestTrace trace() {
@@ -215,7 +242,7 @@ public final class ApiCall {
   }
 
   /** Returns the remote address of the connection, which may be that of a proxy. */
-  InetSocketAddress address() {
+  public InetSocketAddress address() {
     return client.address();
   }
 

@@ -1,0 +1,88 @@
+package aitta.server.store.activity;
+
+import aitta.api.Json;
+import aitta.api.SlowReport;
+import aitta.api.TopReport;
+import aitta.core.model.Key;
+import aitta.server.cluster.control.ControlPlane;
+import aitta.server.cluster.control.NodeResponses;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
+
+/** Combines the {@link Activity} of all nodes into reports. This class is thread-safe. */
+public final class ActivityReports {
+  private static final String TOP = "top";
+  private static final String SLOW = "slow";
+  private static final int TIMEOUT_MILLIS = 3_000;
+
+  private final ControlPlane control;
+  private final Executor executor;
+
+  /**
+   * Starts serving this node's activity to the other nodes.
+   *
+   * @param rangeOf returns the range of a key
+   * @param executor builds the reports, which takes a few milliseconds
+   */
+  public ActivityReports(
+      ControlPlane control, Activity own, ToIntFunction<Key> rangeOf, Executor executor) {
+    this.control = control;
+    this.executor = executor;
+    control.on(
+        TOP,
+        order ->
+            CompletableFuture.supplyAsync(
+                () -> Json.text(own.traffic().top(TopReport.Order.valueOf(order), rangeOf)),
+                executor));
+    control.on(
+        SLOW,
+        none ->
+            CompletableFuture.supplyAsync(
+                () -> Json.text(new SlowReport(own.slow().entries(), List.of())), executor));
+  }
+
+  /** Returns the traffic of the whole cluster, with at most {@code limit} entries per list. */
+  public CompletionStage<TopReport> top(TopReport.Order order, int limit) {
+    return control
+        .askAll(TOP, order.name(), TopReport.class, TIMEOUT_MILLIS, executor)
+        .thenApply(nodes -> merge(nodes, order, limit));
+  }
+
+  static TopReport merge(NodeResponses<TopReport> nodes, TopReport.Order order, int limit) {
+    Collection<TopReport> all = nodes.byNode().values();
+    Function<Function<TopReport, List<TopReport.Entry>>, List<TopReport.Entry>> merged =
+        list ->
+            TrafficSampler.busiest(
+                all.stream().map(list).flatMap(List::stream), one -> one.at(0, 0), order, limit);
+    return new TopReport(
+        all.stream().mapToDouble(TopReport::requestsPerSecond).sum(),
+        all.stream().mapToDouble(TopReport::bytesPerSecond).sum(),
+        merged.apply(TopReport::keys),
+        merged.apply(TopReport::buckets),
+        merged.apply(TopReport::ranges),
+        merged.apply(TopReport::clients),
+        nodes.missing());
+  }
+
+  /** Returns the slow requests of all nodes. */
+  public CompletionStage<SlowReport> slow() {
+    Comparator<SlowReport.Request> byTime = Comparator.comparing(one -> Instant.parse(one.time()));
+    return control
+        .askAll(SLOW, "", SlowReport.class, TIMEOUT_MILLIS, executor)
+        .thenApply(
+            nodes ->
+                new SlowReport(
+                    nodes.byNode().values().stream()
+                        .flatMap(node -> node.requests().stream())
+                        .sorted(byTime.reversed())
+                        .toList(),
+                    nodes.missing()));
+  }
+}
