@@ -35,6 +35,8 @@
     <rocksdb.version>11.14.0</rocksdb.version>
     <!-- Compresses continuous backups. -->
     <zstd.version>1.6.0-3</zstd.version>
+    <!-- Stores backups in S3-compatible object stores. -->
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <picocli.version>4.7.7</picocli.version>
     <!-- Reads and writes tar archives for import and export. -->
     <commons-compress.version>1.28.0</commons-compress.version>
@@ -163,6 +165,52 @@
       <groupId>com.github.luben</groupId>
       <artifactId>zstd-jni</artifactId>
       <version>${zstd.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>s3</artifactId>
+      <version>${aws-sdk.version}</version>
+      <exclusions>
+        <!-- The SDK uses the JDK's URL connections, so it needs no other HTTP client. -->
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>apache-client</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>apache5-client</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>netty-nio-client</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- The SDK needs this module to assume an IAM role, as the service accounts of Kubernetes do. -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>sts</artifactId>
+      <version>${aws-sdk.version}</version>
+      <exclusions>
+        <!-- The SDK uses the JDK's URL connections, so it needs no other HTTP client. -->
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>apache-client</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>apache5-client</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>netty-nio-client</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>url-connection-client</artifactId>
+      <version>${aws-sdk.version}</version>
     </dependency>
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>
@@ -415,6 +463,19 @@
                     <exclude>librocksdbjni-linux-ppc64le*</exclude>
                     <exclude>librocksdbjni-linux-s390x*</exclude>
                     <exclude>librocksdbjni-linux-riscv64*</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <!--
+                    Omit the SDK's build inputs, and some thirty copies of the Apache licence. The module with its copy of Jackson
+                    has further licences, which stay.
+                  -->
+                  <artifact>software.amazon.awssdk:*</artifact>
+                  <excludes>
+                    <exclude>META-INF/LICENSE.txt</exclude>
+                    <exclude>META-INF/native-image/**</exclude>
+                    <exclude>VersionInfo.java</exclude>
+                    <exclude>codegen-resources/**</exclude>
                   </excludes>
                 </filter>
                 <filter>

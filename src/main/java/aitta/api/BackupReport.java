@@ -42,7 +42,7 @@ public record BackupReport(String name, State state, String started, long bytes,
    *
    * @param bytes the size of the node's backup files; for a continuous backup, the size of the
    *     latest incremental backup
-   * @param path the backup directory on that node
+   * @param path the backup directory on that node, or its URL in an object store
    * @param detail the reason for a failure, or the reason why a continuous backup has started a new
    *     base backup; otherwise null
    * @param saved the time (RFC 3339) up to which a continuous backup contains this node's writes;

@@ -24,8 +24,8 @@ import picocli.CommandLine.Parameters;
     name = "backup",
     description = {
       "Back up the whole cluster, once or continuously.",
-      "Each node writes the data that it stores to its AITTA_BACKUP_DIR. The command"
-          + " waits for all nodes and prints the paths. The backup contains every write"
+      "Each node writes the data that it stores to its AITTA_BACKUP_DIR, which is a"
+          + " directory or s3://BUCKET/PREFIX. The command waits for all nodes and prints the paths. The backup contains every write"
           + " acknowledged before it started.",
       "With --every, the nodes keep writing incremental backups, which 'aitta restore"
           + " --at' uses for point-in-time recovery. Without NAME, the command shows the age"

@@ -16,6 +16,8 @@ import aitta.client.error.AittaException;
 import aitta.client.error.RefusedException;
 import aitta.server.store.backup.format.TimeSpan;
 import aitta.server.store.backup.restore.SavedCluster;
+import aitta.server.store.backup.storage.BackupStorage;
+import aitta.server.support.config.BackupLocation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,8 +63,12 @@ final class RestoreCommand extends ClientSubcommand {
       paramLabel = "FOLDER",
       description =
           "Backup directories of all nodes, or directories that contain them, such as"
-              + " AITTA_BACKUP_DIR/NAME.")
-  private List<Path> folders;
+              + " AITTA_BACKUP_DIR/NAME. For a backup in object storage, give"
+              + " s3://BUCKET/PREFIX/NAME, and set AWS_ENDPOINT_URL, AWS_REGION and the"
+              + " credentials as on the nodes.")
+  private List<String> locations;
+
+  private List<BackupStorage> folders;
 
   @Option(
       names = "--merge",
@@ -137,6 +143,7 @@ final class RestoreCommand extends ClientSubcommand {
     if (verifyOnly && noVerify) {
       throw usageError("--verify-only and --no-verify contradict each other; give only one");
     }
+    folders = locations.stream().map(this::storageAt).toList();
     byte[] start = keys.parse(prefix, this);
     Selection selection = new Selection(bucket, start == null ? new byte[0] : start, as);
     try (SavedCluster backup = SavedCluster.open(folders, at)) {
@@ -152,6 +159,16 @@ final class RestoreCommand extends ClientSubcommand {
         verify(backup);
       }
       return verifyOnly ? describe(backup) : restore(client, backup, selection);
+    }
+  }
+
+  private BackupStorage storageAt(String location) {
+    try {
+      // A restore uploads nothing, so it never uses the directory for temporary files.
+      return BackupStorage.at(
+          BackupLocation.parse(location), Path.of(System.getProperty("java.io.tmpdir")));
+    } catch (IllegalArgumentException e) {
+      throw usageError("'" + BackupLocation.withoutCredentials(location) + "' " + e.getMessage());
     }
   }
 

@@ -160,7 +160,7 @@ final class TestCluster implements AutoCloseable {
         Files.write(file, embedded ? SHARED_MEMORY : List.of(), StandardOpenOption.APPEND);
         Files.write(file, config, StandardOpenOption.APPEND);
         arguments = List.of("--config", file.toString());
-        settings.put("AITTA_BACKUP_DIR", home.resolve("backups").toString());
+        settings.putIfAbsent("AITTA_BACKUP_DIR", home.resolve("backups").toString());
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

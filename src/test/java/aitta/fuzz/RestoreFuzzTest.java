@@ -7,6 +7,7 @@ import aitta.core.codec.Output;
 import aitta.server.store.backup.format.ChecksummedBytes;
 import aitta.server.store.backup.restore.RestoreBatch;
 import aitta.server.store.backup.restore.SavedCluster;
+import aitta.server.store.backup.storage.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ class RestoreFuzzTest extends FuzzTest {
     assertThat(new CommandLineRun(node.node.url()).run("backup seeds")).isZero();
     List<String> seeds = new ArrayList<>();
     try (SavedCluster backup =
-        SavedCluster.open(List.of(node.node.backups.resolve("seeds")), null)) {
+        SavedCluster.open(Directories.of(node.node.backups.resolve("seeds")), null)) {
       for (int range = 0; range < backup.ranges(); range++) {
         backup.visit(
             range,

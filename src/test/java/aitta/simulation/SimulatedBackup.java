@@ -12,8 +12,10 @@ import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.store.backup.continuous.ContinuousBackup;
 import aitta.server.store.backup.format.ClusterSecrets;
-import aitta.server.store.backup.full.NodeBackup;
+import aitta.server.store.backup.format.NodeIdentity;
 import aitta.server.store.backup.restore.SavedCluster;
+import aitta.server.store.backup.storage.Directories;
+import aitta.server.store.backup.storage.DirectoryStorage;
 import aitta.server.support.io.Folders;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -143,9 +145,10 @@ final class SimulatedBackup implements AutoCloseable {
   private ContinuousBackup begin(SimulatedNode node) {
     Clock clock =
         ((InstantSource) () -> Instant.ofEpochMilli(node.clock.millis())).withZone(ZoneOffset.UTC);
-    NodeBackup.Identity identity =
-        new NodeBackup.Identity("barn", "ring", node.id.value(), SimulatedCluster.RANGES, 3);
-    return new ContinuousBackup(folder, identity, () -> SCHEDULE, new Data(node), clock);
+    NodeIdentity identity =
+        new NodeIdentity("barn", "ring", node.id.value(), SimulatedCluster.RANGES, 3);
+    return new ContinuousBackup(
+        new DirectoryStorage(folder), identity, () -> SCHEDULE, new Data(node), clock);
   }
 
   /**
@@ -198,7 +201,8 @@ final class SimulatedBackup implements AutoCloseable {
 
   private Map<Key, Siblings> restore() throws IOException {
     Map<Key, Siblings> restored = new TreeMap<>();
-    try (SavedCluster backup = SavedCluster.open(List.of(folder.resolve(SCHEDULE.name())), null)) {
+    try (SavedCluster backup =
+        SavedCluster.open(Directories.of(folder.resolve(SCHEDULE.name())), null)) {
       for (int range = 0; range < SimulatedCluster.RANGES; range++) {
         int each = range;
         backup.visit(
@@ -334,16 +338,6 @@ final class SimulatedBackup implements AutoCloseable {
     @Override
     public FeatureLevel level() {
       return FeatureLevel.FIRST;
-    }
-
-    @Override
-    public boolean holdsHints() {
-      return false;
-    }
-
-    @Override
-    public void checkpoint(Path target, Runnable meanwhile) {
-      throw new UnsupportedOperationException("a continuous backup never takes a checkpoint");
     }
   }
 }

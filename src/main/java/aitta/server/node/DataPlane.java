@@ -174,7 +174,7 @@ public final class DataPlane implements Part {
       return CompletableFuture.completedFuture(Done.getInstance());
     }
     actors.reimporter().stop();
-    actors.backups().continuous().close();
+    actors.backups().close();
     return actors.leadership().handOver();
   }
 

@@ -53,8 +53,9 @@ import aitta.server.store.admin.RepairReports;
 import aitta.server.store.admin.ReplicaReports;
 import aitta.server.store.backup.BackupSource;
 import aitta.server.store.backup.Backups;
-import aitta.server.store.backup.full.NodeBackup;
+import aitta.server.store.backup.format.NodeIdentity;
 import aitta.server.store.backup.restore.RestoreIntake;
+import aitta.server.store.backup.storage.BackupStorage;
 import aitta.server.store.feed.FeedService;
 import aitta.server.store.listing.ListingService;
 import aitta.server.store.listing.Listings;
@@ -318,8 +319,8 @@ final class DataWiring {
     Ring ring = shared.owners().ring();
     return new Backups(
         system,
-        settings.backup().dir(),
-        new NodeBackup.Identity(
+        BackupStorage.at(settings.backup().dir().absolute(), node.directory().path()),
+        new NodeIdentity(
             settings.cluster().name(),
             ring.id(),
             shared.self().value(),

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
 
 /** Reads hints from a RocksDB checkpoint. */
 public final class SavedHints {
@@ -18,44 +17,101 @@ public final class SavedHints {
     void visit(Key key, Siblings siblings) throws E;
   }
 
+  /** The most memory that the index may use, in bytes. */
+  private static final long MAX_INDEX_BYTES = 8 << 20;
+
+  /** The estimated memory of an index entry without its row name, in bytes. */
+  private static final int ENTRY_BYTES = 56;
+
   private record Location(CheckpointReader state, TableId table, byte[] row) {}
 
-  private final Map<Integer, List<Location>> byRange = new HashMap<>();
+  private interface RowVisitor<E extends Exception> {
+    void visit(int range, Location hint) throws E;
+  }
+
+  private final List<CheckpointReader> states;
+  private final long maxIndexBytes;
+  private final long[] indexBytes; // The memory that each range needs in the index.
+  private final Map<Integer, List<Location>> index = new HashMap<>();
 
   /**
-   * Prepares to read hints range by range. Hints are stored by target node, so this reads all of
-   * them once and keeps an index of their row names in memory.
+   * Prepares to read hints range by range. Hints are stored by target node, so each search for the
+   * hints of a range reads the names of all hints. One search indexes as many consecutive ranges as
+   * fit in a bounded index.
    *
    * @param ranges number of ranges in the ring
-   * @throws aitta.core.codec.MalformedException if a hint is malformed
    */
   public SavedHints(List<CheckpointReader> states, int ranges) {
+    this(states, ranges, MAX_INDEX_BYTES);
+  }
+
+  SavedHints(List<CheckpointReader> states, int ranges, long maxIndexBytes) {
+    this.states = states;
+    this.maxIndexBytes = maxIndexBytes;
+    indexBytes = new long[ranges];
+    search((range, hint) -> indexBytes[range] += ENTRY_BYTES + hint.row().length);
+  }
+
+  private <E extends Exception> void search(RowVisitor<E> visitor) throws E {
     for (CheckpointReader state : states) {
-      for (TableId table : state.marks().keySet()) {
-        if (isOfHints(table)) {
-          index(state, table, ranges);
+      for (TableId table : state.marks().keySet().stream().filter(SavedHints::isOfHints).toList()) {
+        try (TableScan scan = state.scan(table, new byte[0], null)) {
+          while (scan.next()) {
+            int range = HintId.ofRow(scan.row()).key().range(indexBytes.length);
+            visitor.visit(range, new Location(state, table, scan.row()));
+          }
         }
       }
     }
   }
 
-  private void index(CheckpointReader state, TableId table, int ranges) {
-    try (TableScan scan = state.scan(table, new byte[0], null)) {
-      while (scan.next()) {
-        if (!Hint.decode(scan.value()).isDeleted()) {
-          byRange
-              .computeIfAbsent(HintId.ofRow(scan.row()).key().range(ranges), r -> new ArrayList<>())
-              .add(new Location(state, table, scan.row()));
-        }
+  /**
+   * Visits the hints for the keys of a range, in no particular order. Visiting the ranges in
+   * ascending order needs the fewest searches.
+   *
+   * @throws aitta.core.codec.MalformedException if a hint is malformed
+   */
+  public <E extends Exception> void visit(int range, Visitor<E> visitor) throws E {
+    if (indexBytes[range] > maxIndexBytes) {
+      this.<E>search(
+          (found, hint) -> {
+            if (found == range) {
+              visit(hint, visitor);
+            }
+          });
+    } else if (indexBytes[range] > 0) {
+      if (!index.containsKey(range)) {
+        indexFrom(range);
+      }
+      for (Location hint : index.getOrDefault(range, List.of())) {
+        visit(hint, visitor);
       }
     }
   }
 
-  /** Visits the hints for the keys of a range, in no particular order. */
-  public void visit(int range, BiConsumer<Key, Siblings> visitor) {
-    for (Location hint : byRange.getOrDefault(range, List.of())) {
-      byte[] value = hint.state().get(hint.table(), hint.row());
-      visitor.accept(HintId.ofRow(hint.row()).key(), Hint.decode(value).siblings());
+  private void indexFrom(int first) {
+    index.clear();
+    long bytes = 0;
+    for (int range = first; range < indexBytes.length; range++) {
+      bytes += indexBytes[range];
+      if (bytes > maxIndexBytes) {
+        break;
+      }
+      index.put(range, new ArrayList<>());
+    }
+    search(
+        (range, hint) -> {
+          List<Location> hints = index.get(range);
+          if (hints != null) {
+            hints.add(hint);
+          }
+        });
+  }
+
+  private static <E extends Exception> void visit(Location at, Visitor<E> visitor) throws E {
+    Hint hint = Hint.decode(at.state().get(at.table(), at.row()));
+    if (!hint.isDeleted()) {
+      visitor.visit(HintId.ofRow(at.row()).key(), hint.siblings());
     }
   }
 

@@ -22,6 +22,7 @@ import org.rocksdb.RocksDBException;
  */
 public final class CheckpointReader implements TableRows, AutoCloseable {
   private static final long CACHE_BYTES = 8L << 20;
+  private static final int MAX_OPEN_FILES = 64;
 
   private final RocksOptions rocksOptions;
   private final RocksDB rocks;
@@ -68,14 +69,14 @@ public final class CheckpointReader implements TableRows, AutoCloseable {
     }
   }
 
-  /** Returns settings with a small block cache, because each row is read only once. */
+  /** Returns settings with small caches, because each row is read only once. */
   private static StateSettings settings() {
     StateSettings usual = StateSettings.defaults();
     return new StateSettings(
         usual.memtableBytes(),
         CACHE_BYTES,
         usual.maxBackgroundJobs(),
-        usual.maxOpenFiles(),
+        MAX_OPEN_FILES,
         usual.blobThresholdBytes(),
         usual.reserveBytes(),
         usual.filesPerTable());
@@ -86,6 +87,20 @@ public final class CheckpointReader implements TableRows, AutoCloseable {
     long stamp = guard.enter();
     try {
       return MarkLoader.load(rocks);
+    } finally {
+      guard.leave(stamp);
+    }
+  }
+
+  /** Throws if {@link #marks} omits a table because it is corrupt. */
+  public void verifyMarks() {
+    long stamp = guard.enter();
+    try {
+      MarkLoader.load(
+          rocks,
+          (from, e) -> {
+            throw RocksErrors.of(e, "looking for the tables from " + from, Set.of());
+          });
     } finally {
       guard.leave(stamp);
     }

@@ -6,6 +6,7 @@ import aitta.server.persistence.state.table.TableMark;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -25,6 +26,15 @@ final class MarkLoader {
    * later call to {@link StateStore#mark} for that table throws an exception.
    */
   static NavigableMap<TableId, TableMark> load(RocksDB rocks) {
+    return load(
+        rocks,
+        (from, e) ->
+            LOG.warn("Skipping unreadable tables, starting at {}: {}", from, e.getMessage()));
+  }
+
+  /** Like {@link #load(RocksDB)}, but passes each failure to a handler, which may throw. */
+  static NavigableMap<TableId, TableMark> load(
+      RocksDB rocks, BiConsumer<TableId, RocksDBException> onFailure) {
     NavigableMap<TableId, TableMark> marks = new TreeMap<>();
     try (ReadOptions options = new ReadOptions().setFillCache(false);
         RocksIterator keys = rocks.newIterator(options)) {
@@ -34,7 +44,7 @@ final class MarkLoader {
         try {
           from = next(keys, marks);
         } catch (RocksDBException e) {
-          LOG.warn("Skipping unreadable tables, starting at {}: {}", from, e.getMessage());
+          onFailure.accept(from, e);
           from = skipCorruption(keys, from);
         }
       }

@@ -289,38 +289,19 @@ public final class StateStore implements RowStore, AutoCloseable {
   }
 
   /**
-   * Flushes the store and copies it to the new directory {@code target}. On the same disk, the copy
-   * consists of hard links. On another disk, the files are copied, and closing the store aborts the
-   * copy. A failure may leave a partial directory.
+   * Flushes the store and creates a checkpoint of it, which consists of hard links. The caller must
+   * pass the result to {@link TemporaryCheckpoints#delete}; after a crash, the next start does.
    *
-   * @param beforeEachChunk called before each chunk is copied; it may throw to abort the copy
+   * @return the directory of the checkpoint
    * @throws aitta.server.persistence.state.table.DiskFullException if the disk is full
    */
-  public void checkpoint(Path target, Runnable beforeEachChunk) {
-    if (CopiedCheckpoint.isNeeded(directory, target)) {
-      copy(target, beforeEachChunk);
-    } else {
-      link(target);
-    }
-  }
-
-  /** Copies the store to another disk. */
-  void copy(Path target, Runnable beforeEachChunk) {
-    CopiedCheckpoint.make(
-        directory,
-        target,
-        this::link,
-        () -> {
-          beforeEachChunk.run();
-          guard.leave(guard.enter());
-        });
-  }
-
-  private void link(Path target) {
+  public Path checkpoint() {
+    Path target = TemporaryCheckpoints.newPath(directory);
     flush();
     long stamp = guard.enter();
     try {
       CheckpointReader.createCheckpoint(rocks, target);
+      return target;
     } finally {
       guard.leave(stamp);
     }
@@ -384,7 +365,7 @@ public final class StateStore implements RowStore, AutoCloseable {
   }
 
   private void initialize(Set<TableId> without) throws RocksDBException {
-    CopiedCheckpoint.deleteLeftoverLinks(directory);
+    TemporaryCheckpoints.deleteLeftovers(directory);
     if (!without.isEmpty()) {
       without.forEach(this::drop);
       flushUnguarded();

@@ -10,15 +10,16 @@ import aitta.core.model.ExplainedFailure;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.control.ControlRequests;
 import aitta.server.store.backup.continuous.ContinuousBackup;
-import aitta.server.store.backup.format.Manifest;
+import aitta.server.store.backup.continuous.StoredShare;
 import aitta.server.store.backup.format.TimeSpan;
 import aitta.server.store.backup.full.BackupCoordinator;
 import aitta.server.store.backup.full.NodeBackup;
+import aitta.server.store.backup.storage.BackupStorage;
+import aitta.server.store.backup.storage.StorageFailedException;
 import aitta.server.support.concurrent.Stages;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.nio.file.FileSystemException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,8 +35,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Lists the cluster's most recent backups. No index of backups is stored, because operators copy
@@ -43,16 +45,21 @@ import org.jspecify.annotations.Nullable;
  * the requesting node merges the results. This class is thread-safe.
  */
 final class BackupCatalog {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupCatalog.class);
+
   /** The control-plane topic of the request for one node's backups. */
   static final String TOPIC = "backup-list";
 
   static final int MAX_BACKUPS = 50;
   static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+  /** How long a listing that finished too late for its request is used for later requests. */
+  static final Duration LATE_RESULT_LIFETIME = Duration.ofMinutes(1);
+
   /**
    * One node's share of one backup.
    *
-   * @param modifiedMillis when the backup's folder was last modified, which orders the backups
+   * @param modifiedMillis when the share was last written to, which orders the backups
    * @param members the nodes that belong in the backup; empty unless the share has a manifest
    * @param missing the members that are known to have written no share
    */
@@ -66,7 +73,7 @@ final class BackupCatalog {
   /** A node's response, which has either its shares or the reason why it cannot list them. */
   record Listing(@Nullable List<Share> shares, @Nullable String failure) {}
 
-  private final Path root;
+  private final BackupStorage root;
   private final String node;
   private final NodeBackup full;
   private final ContinuousBackup continuous;
@@ -76,6 +83,7 @@ final class BackupCatalog {
   // The latest listing of this node's folder, and its deadline. This object's monitor guards both.
   private CompletableFuture<String> listing = CompletableFuture.completedFuture("");
   private Instant deadline = Instant.MIN;
+  private volatile Instant reusableUntil = Instant.MIN;
 
   /**
    * Creates the catalog of one node.
@@ -84,7 +92,7 @@ final class BackupCatalog {
    * @param threads runs a task that may block
    */
   BackupCatalog(
-      Path root,
+      BackupStorage root,
       String node,
       NodeBackup full,
       ContinuousBackup continuous,
@@ -102,70 +110,96 @@ final class BackupCatalog {
 
   /**
    * Responds to a request for this node's shares. Concurrent requests use the same listing, so a
-   * console that polls a hanging folder blocks only one of the threads that backups need.
+   * console that polls a hanging folder blocks only one of the threads that backups need. A storage
+   * that is too slow for every request is still listed, but with a delay.
    */
   synchronized CompletionStage<String> respond() {
-    if (listing.isDone()) {
-      deadline = clock.instant().plus(TIMEOUT);
-      listing = threads.apply(() -> Json.text(readFolder())).toCompletableFuture();
-    } else if (clock.instant().isAfter(deadline)) {
-      String failure = root.toAbsolutePath() + " is not responding; check its disk or mount";
-      return CompletableFuture.completedStage(Json.text(new Listing(null, failure)));
+    Instant now = clock.instant();
+    if (listing.isDone() && now.isAfter(reusableUntil)) {
+      Instant due = now.plus(TIMEOUT);
+      deadline = due;
+      listing = threads.apply(() -> readFolder(due)).toCompletableFuture();
+    } else if (!listing.isDone() && now.isAfter(deadline)) {
+      return CompletableFuture.completedStage(
+          Json.text(new Listing(null, NodeBackup.notResponding(root))));
     }
     return listing;
   }
 
-  private Listing readFolder() {
-    Map<String, Instant> modified = new HashMap<>(full.attempts());
-    if (Files.isDirectory(root)) {
-      try (Stream<Path> folders = Files.list(root)) {
-        folders.forEach(
-            folder ->
-                modified.put(
-                    folder.getFileName().toString(),
-                    Instant.ofEpochMilli(folder.toFile().lastModified())));
-      } catch (IOException | UncheckedIOException e) {
-        return new Listing(
-            null, "the backup directory cannot be read: " + ExplainedFailure.explain(e));
-      }
+  private String readFolder(Instant due) {
+    Listing found;
+    try {
+      found = new Listing(shares(), null);
+    } catch (IOException | UncheckedIOException e) {
+      found = new Listing(null, "the backups cannot be listed: " + ExplainedFailure.explain(e));
     }
+    Instant now = clock.instant();
+    reusableUntil = now.isAfter(due) ? now.plus(LATE_RESULT_LIFETIME) : Instant.MIN;
+    return Json.text(found);
+  }
+
+  private List<Share> shares() throws IOException {
+    Map<String, Instant> modified = new HashMap<>(full.attempts());
     BackupSchedule schedule = schedules.get();
     if (schedule != null) {
       modified.put(schedule.name(), clock.instant());
     }
-    List<Share> shares =
+    Map<String, StoredShare> stored = new HashMap<>();
+    for (String name : root.list().folders().stream().filter(BackupName::isLegal).toList()) {
+      try {
+        StoredShare share = StoredShare.list(root.folder(name).folder(node));
+        if (!share.isEmpty()) {
+          stored.put(name, share);
+          modified.putIfAbsent(name, share.modified());
+        }
+      } catch (FileSystemException e) {
+        LOG.debug("the folder '{}' is not a readable backup: {}", name, e.toString());
+      }
+    }
+    List<Share> shares = new ArrayList<>();
+    for (Map.Entry<String, Instant> backup :
         modified.entrySet().stream()
-            .filter(entry -> BackupName.isLegal(entry.getKey()))
             .sorted(Map.Entry.<String, Instant>comparingByValue().reversed())
-            .flatMap(entry -> Stream.ofNullable(share(entry.getKey(), entry.getValue())))
             .limit(MAX_BACKUPS)
-            .toList();
-    return new Listing(shares, null);
+            .toList()) {
+      String name = backup.getKey();
+      NodeBackup.Status status = status(name, stored.get(name));
+      if (status != null) {
+        long millis = backup.getValue().toEpochMilli();
+        shares.add(new Share(name, millis, status.report(), status.members(), status.missing()));
+      }
+    }
+    return shares;
   }
 
-  /** Returns this node's share of a backup, or null if it has none. */
-  private @Nullable Share share(String name, Instant modified) {
-    long millis = modified.toEpochMilli();
-    BackupReport.Node report;
+  /**
+   * Returns the status of this node's share of a backup, or null if it has none.
+   *
+   * @param share null if the node has no files of the backup
+   * @throws StorageFailedException if the object store has failed, so that no share can be read
+   */
+  private NodeBackup.@Nullable Status status(String name, @Nullable StoredShare share)
+      throws StorageFailedException {
     try {
-      report = continuous.report(name);
-      if (report != null) {
-        TimeSpan span = continuous.restorable(name);
-        if (span != null) {
-          report =
-              report.with(new BackupReport.Span(span.from().toString(), span.until().toString()));
-        }
-      } else {
-        report = full.report(name);
-        if (report != null && report.state() == State.DONE) {
-          Manifest manifest = Manifest.read(Path.of(report.path()));
-          return new Share(name, millis, report, manifest.members(), manifest.missing());
-        }
+      BackupReport.Node report = continuous.report(name);
+      if (share == null) {
+        return report == null ? full.status(name) : new NodeBackup.Status(report);
       }
+      NodeBackup.Status status =
+          report == null ? full.status(name, share) : new NodeBackup.Status(report);
+      if (share.kind() instanceof StoredShare.Continuous files && files.span() != null) {
+        TimeSpan span = files.span();
+        return new NodeBackup.Status(
+            status
+                .report()
+                .with(new BackupReport.Span(span.from().toString(), span.until().toString())));
+      }
+      return status;
+    } catch (StorageFailedException e) {
+      throw e;
     } catch (IOException | UncheckedIOException e) {
-      report = withoutFiles(node, State.FAILED, ExplainedFailure.explain(e));
+      return new NodeBackup.Status(withoutFiles(node, State.FAILED, ExplainedFailure.explain(e)));
     }
-    return report == null ? null : new Share(name, millis, report, List.of(), List.of());
   }
 
   /** Asks all reachable nodes for their shares, and merges them. Never blocks. */

@@ -12,6 +12,7 @@ import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.store.backup.continuous.ContinuousBackup;
 import aitta.server.store.backup.format.ClusterSecrets;
+import aitta.server.store.backup.full.NodeBackup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -28,11 +29,11 @@ import java.util.function.Supplier;
  */
 public record BackupSource(
     StateStore store, DataDirectory directory, Supplier<ClusterView> views, Runnable checkReplayed)
-    implements ContinuousBackup.Source {
+    implements ContinuousBackup.Source, NodeBackup.Source {
   @Override
-  public void checkpoint(Path target, Runnable meanwhile) {
+  public Path checkpoint() {
     checkReplayed.run();
-    store.checkpoint(target, meanwhile);
+    return store.checkpoint();
   }
 
   @Override

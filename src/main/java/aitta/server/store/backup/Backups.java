@@ -10,14 +10,15 @@ import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.settings.RuntimeSetting;
 import aitta.server.cluster.settings.SettingsClient;
 import aitta.server.store.backup.continuous.ContinuousBackup;
+import aitta.server.store.backup.format.NodeIdentity;
 import aitta.server.store.backup.full.BackupCoordinator;
 import aitta.server.store.backup.full.BackupSteps;
 import aitta.server.store.backup.full.BackupThreads;
 import aitta.server.store.backup.full.NodeBackup;
 import aitta.server.store.backup.restore.RestoreBatch;
 import aitta.server.store.backup.restore.RestoreIntake;
+import aitta.server.store.backup.storage.BackupStorage;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,14 +43,15 @@ public final class Backups {
   private final ControlPlane control;
   private final NodeBackup backup;
   private final ContinuousBackup continuous;
+  private final BackupCleanup cleanup;
   private final BackupCoordinator coordinator;
   private final RestoreIntake intake;
   private volatile boolean isStarted;
 
   public Backups(
       ActorSystem<?> system,
-      Path root,
-      NodeBackup.Identity identity,
+      BackupStorage root,
+      NodeIdentity identity,
       BackupSource source,
       SettingsClient settings,
       ActorRef<RingKeeper.Command> keeper,
@@ -63,6 +65,7 @@ public final class Backups {
     backup = new NodeBackup(root, identity, source, clock);
     continuous =
         new ContinuousBackup(root, identity, settings.current()::backupSchedule, source, clock);
+    cleanup = new BackupCleanup(root, identity.node(), backup);
     coordinator =
         new BackupCoordinator(
             control,
@@ -73,7 +76,12 @@ public final class Backups {
           topic,
           document ->
               isStarted || topic.equals(BackupSteps.REPORT)
-                  ? threads.submit(() -> BackupSteps.execute(backup, this::report, topic, document))
+                  ? BackupSteps.inTime(
+                      threads.submit(
+                          () -> BackupSteps.execute(backup, this::status, topic, document)),
+                      backup,
+                      topic,
+                      document)
                   : CompletableFuture.completedStage(BackupSteps.starting()));
     }
     BackupCatalog catalog =
@@ -97,6 +105,14 @@ public final class Backups {
   public void start() {
     isStarted = true;
     continuous.start();
+    cleanup.start();
+  }
+
+  /** Stops all backup work of this node, without waiting for the storage. */
+  public void close() {
+    continuous.close();
+    cleanup.close();
+    backup.close();
   }
 
   /**
@@ -123,9 +139,9 @@ public final class Backups {
         .exceptionally(Throwable::toString);
   }
 
-  private BackupReport.Node report(String name) throws IOException {
+  private NodeBackup.Status status(String name) throws IOException {
     BackupReport.Node share = continuous.report(name);
-    return share != null ? share : backup.report(name);
+    return share != null ? new NodeBackup.Status(share) : backup.status(name);
   }
 
   /**
@@ -146,7 +162,10 @@ public final class Backups {
   }
 
   public CompletionStage<BackupCoordinator.Started> startBackup(String name) {
-    return coordinator.begin(name);
+    BackupSchedule schedule = settings.current().backupSchedule();
+    return schedule != null && schedule.name().equals(name)
+        ? conflict("continuous backup '" + name + "' already has this name; choose another")
+        : coordinator.begin(name);
   }
 
   public CompletionStage<BackupCoordinator.Started> schedule(String name, BackupSchedule schedule) {
@@ -157,9 +176,29 @@ public final class Backups {
               + now.name()
               + "' already runs every "
               + DurationText.format(now.every());
-      return CompletableFuture.completedStage(
-          new BackupCoordinator.Started(null, other + "; stop it first"));
+      return conflict(other + "; stop it first");
     }
+    if (now != null || schedule == null) {
+      return changeSchedule(name, schedule);
+    }
+    // Both backups would write into the same folders. Only a one-time backup has a start time.
+    return coordinator
+        .report(name)
+        .thenCompose(
+            report ->
+                report != null
+                        && report.state() == BackupReport.State.RUNNING
+                        && report.started() != null
+                    ? conflict("one-time backup '" + name + "' is running; choose another name")
+                    : changeSchedule(name, schedule));
+  }
+
+  private static CompletionStage<BackupCoordinator.Started> conflict(String reason) {
+    return CompletableFuture.completedStage(new BackupCoordinator.Started(null, reason));
+  }
+
+  private CompletionStage<BackupCoordinator.Started> changeSchedule(
+      String name, BackupSchedule schedule) {
     String value = schedule == null ? "" : schedule.toString();
     return settings
         .change(Map.of(RuntimeSetting.BACKUP_SCHEDULE.key(), value))

@@ -3,17 +3,21 @@
  * paper has no counterpart. The files that one node contributes to a backup are called its
  * <em>share</em>.
  *
- * <p>A full backup is coordinated by the node that receives the request. Each node prepares and
- * takes a checkpoint of its state. Once all nodes have done so, each takes a second checkpoint.
- * {@link aitta.server.store.backup.full.NodeBackup} writes a node's share, and {@link
- * aitta.server.store.backup.full.BackupCoordinator} drives the steps. Checkpoints are hard links
- * and cost little more than a flush. If the backup is on another disk, the files are copied, which
- * may take hours. A node drops out of the backup if its copy stalls.
+ * <p>A one-time backup is coordinated by the node that receives the request. Each node prepares and
+ * takes a checkpoint of its state. Once all nodes have done so, each takes a second checkpoint, and
+ * writes the data of both to one file. {@link aitta.server.store.backup.full.NodeBackup} writes a
+ * node's share, and {@link aitta.server.store.backup.full.BackupCoordinator} drives the steps.
+ * Checkpoints are hard links and cost little more than a flush, but writing the file may take
+ * hours. A node drops out of the backup if it stalls.
  *
  * <p>A continuous backup needs no coordinator. At each interval, {@link
  * aitta.server.store.backup.continuous.ContinuousBackup} writes the keys that changed on the node
  * to an immutable file, an incremental backup. Compaction and restore use the same code to merge
  * the files of one node, in which the latest state of each key wins.
+ *
+ * <p>Both kinds write the same file format to a {@link
+ * aitta.server.store.backup.storage.BackupStorage}, which is a directory or a bucket. Release 1.0.0
+ * stored the checkpoints themselves, and a restore still reads those.
  *
  * <p>Invariants:
  *
@@ -22,15 +26,16 @@
  *       moves between nodes during the backup is in the old node's first checkpoint or in the new
  *       node's second checkpoint. A node deletes its first checkpoint if no data can have left the
  *       node.
- *   <li>No tombstones are garbage-collected during a full backup, so the saved replicas differ by
- *       at most one collection. During a continuous backup, a range starts its next collection only
- *       after all owners have backed up the previous one. The list of collected keys is backed up
- *       too, and removes those keys from a replica that missed the collection. A restore skips a
+ *   <li>No tombstones are garbage-collected during a one-time backup, so the saved replicas differ
+ *       by at most one collection. During a continuous backup, a range starts its next collection
+ *       only after all owners have backed up the previous one. The list of collected keys is backed
+ *       up too, and removes those keys from a replica that missed the collection. A restore skips a
  *       replica that missed two collections. A collection never removes what a replica stored after
  *       it.
  *   <li>A restore merges all nodes' replicas of a range before it sends any key, so a tombstone on
  *       one node supersedes the value on another.
- *   <li>A share gets its final name only once it is complete and on disk.
+ *   <li>A file counts only once it is complete, which its trailer shows. A failure of the storage
+ *       is never taken for damage.
  *   <li>A restored key keeps its versions if it is new to the cluster. Otherwise its values become
  *       new versions, unless the operator asks for a merge; see {@link
  *       aitta.server.store.backup.restore.KeyRestorer}. Restoring is idempotent.

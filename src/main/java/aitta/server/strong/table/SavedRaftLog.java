@@ -50,9 +50,9 @@ public final class SavedRaftLog {
     return isWhole;
   }
 
-  /** Returns whether this log is more up to date than another log of the same range. */
-  public boolean isNewerThan(SavedRaftLog other) {
-    return newest.compareTo(other.newest) > 0;
+  /** Returns the position of the last entry, which shows how up to date the log is. */
+  public Position last() {
+    return newest;
   }
 
   /**
@@ -60,16 +60,27 @@ public final class SavedRaftLog {
    * SavedObjects#visit}.
    */
   public <E extends Exception> void visit(long millis, SavedObjects.Visitor<E> visitor) throws E {
-    RaftTable log = new RaftTable(table, state);
     try (StoredRows stored = new StoredRows(table, state)) {
-      Overlay rows = new Overlay(stored);
-      for (long index = RaftTable.appliedAt(mark) + 1; index <= newest.index(); index++) {
-        EntryEffects effects = log.effectsOf(index);
-        if (effects != null) {
-          rows.apply(effects);
-        }
-      }
-      SavedObjects.visit(rows, millis, visitor);
+      SavedObjects.visit(withAllEntries(stored), millis, visitor);
     }
+  }
+
+  /** Like {@link #visit}, but in the form of {@link SavedObjects#visitForJoin}. */
+  public <E extends Exception> void visitForJoin(SavedObjects.Visitor<E> visitor) throws E {
+    try (StoredRows stored = new StoredRows(table, state)) {
+      SavedObjects.visitAllForJoin(withAllEntries(stored), visitor);
+    }
+  }
+
+  private Overlay withAllEntries(StoredRows stored) {
+    RaftTable log = new RaftTable(table, state);
+    Overlay rows = new Overlay(stored);
+    for (long index = RaftTable.appliedAt(mark) + 1; index <= newest.index(); index++) {
+      EntryEffects effects = log.effectsOf(index);
+      if (effects != null) {
+        rows.apply(effects);
+      }
+    }
+    return rows;
   }
 }

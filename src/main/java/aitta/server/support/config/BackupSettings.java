@@ -1,14 +1,20 @@
 package aitta.server.support.config;
 
-import java.nio.file.Path;
-
 /**
  * Settings for the backups that this node writes.
  *
- * @param dir the directory for backups; it may be relative and need not exist yet
+ * @param dir the directory or bucket for backups
  */
-public record BackupSettings(Path dir) {
+public record BackupSettings(BackupLocation dir) {
+  private static final String DIR = "aitta.backup.dir";
+
   static BackupSettings read(SettingReader reader) {
-    return new BackupSettings(reader.folder("aitta.backup.dir"));
+    String text = reader.text(DIR);
+    try {
+      return new BackupSettings(BackupLocation.parse(text));
+    } catch (IllegalArgumentException e) {
+      throw new InvalidSettingException(
+          DIR, BackupLocation.withoutCredentials(text), e.getMessage());
+    }
   }
 }

@@ -97,8 +97,7 @@ class HintTableReplacementTest {
   }
 
   private Set<Key> inACheckpointOf(TestSystem system) {
-    Path copy = dir.resolve("copy");
-    system.store().checkpoint(copy, () -> {});
+    Path copy = system.store().checkpoint();
     Set<Key> found = new HashSet<>();
     try (CheckpointReader saved = CheckpointReader.open(copy)) {
       SavedHints.read(saved, (key, siblings) -> found.add(key));

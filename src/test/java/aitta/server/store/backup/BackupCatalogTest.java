@@ -13,13 +13,13 @@ import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import aitta.server.cluster.control.ControlRequests;
+import aitta.server.store.backup.continuous.BaseFile;
 import aitta.server.store.backup.continuous.ContinuousBackup;
-import aitta.server.store.backup.format.Manifest;
-import aitta.server.store.backup.full.NodeBackup;
+import aitta.server.store.backup.format.NodeIdentity;
+import aitta.server.store.backup.storage.DirectoryStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -87,12 +87,12 @@ class BackupCatalogTest {
 
   private Member join(String id) {
     SavedNode data = new SavedNode(home, root, id, clock);
-    NodeBackup.Identity identity =
-        new NodeBackup.Identity("barn", "ring-1", id, SavedNode.RANGES, 3);
-    ContinuousBackup continuous = new ContinuousBackup(root, identity, () -> schedule, data, clock);
+    NodeIdentity identity = new NodeIdentity("barn", "ring-1", id, SavedNode.RANGES, 3);
+    ContinuousBackup continuous =
+        new ContinuousBackup(new DirectoryStorage(root), identity, () -> schedule, data, clock);
     BackupCatalog catalog =
         new BackupCatalog(
-            root,
+            new DirectoryStorage(root),
             id,
             data.backup,
             continuous,
@@ -122,9 +122,8 @@ class BackupCatalogTest {
   void listsOnlyTheNewestBackupsAndIgnoresOtherFiles() throws IOException {
     assertThat(list()).isEqualTo(new BackupList(List.of(), List.of()));
     for (int i = 0; i <= BackupCatalog.MAX_BACKUPS; i++) {
-      Files.createDirectories(
-          root.resolve("b" + i).resolve(i % 2 == 0 ? "n1.unfinished" : "n2.unfinished"));
-      Files.setLastModifiedTime(root.resolve("b" + i), FileTime.from(now.plusSeconds(i)));
+      Path share = root.resolve("b" + i).resolve(i % 2 == 0 ? "n1" : "n2");
+      Files.createFile(Files.createDirectories(share).resolve(BaseFile.name(now.plusSeconds(i))));
     }
     Files.createDirectories(root.resolve("lost+found/n1"));
     Files.createFile(root.resolve("notes.txt"));
@@ -166,7 +165,10 @@ class BackupCatalogTest {
   void damagedManifestFailsOnlyItsOwnShare() throws IOException {
     n1.data().save("monday", "n1", "n2");
     n2.data().save("monday", "n1", "n2");
-    Files.writeString(root.resolve("monday/n2").resolve(Manifest.FILE), "torn");
+    Path file = root.resolve("monday/n2").resolve(BaseFile.name(now));
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[0] ^= 1;
+    Files.write(file, bytes);
     assertThat(states(only())).containsExactly(State.DONE, State.FAILED);
     assertThat(only().nodes().get(1).detail()).contains("is damaged");
   }
@@ -199,7 +201,11 @@ class BackupCatalogTest {
     assertThat(list().unlisted().get(0).detail()).contains(root + " is not responding");
     assertThat(blocked).hasSize(1);
     blocked.get(0).run();
-    threads = Runnable::run;
+    // The late result is used, because a new listing would be too slow again.
     assertThat(list().unlisted()).extracting(BackupReport.Node::node).containsExactly("n2");
+    assertThat(blocked).hasSize(1);
+    now = now.plus(BackupCatalog.LATE_RESULT_LIFETIME).plusMillis(1);
+    assertThat(list()).isNull();
+    assertThat(blocked).hasSize(2);
   }
 }

@@ -18,21 +18,21 @@ import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.TableId;
+import aitta.server.store.backup.continuous.BaseFile;
 import aitta.server.store.backup.format.BackupDamagedException;
-import aitta.server.store.backup.format.ClusterSecrets;
 import aitta.server.store.backup.format.Manifest;
 import aitta.server.store.backup.full.BackupSteps;
 import aitta.server.store.backup.full.BackupThreads;
 import aitta.server.store.backup.restore.SavedCluster;
+import aitta.server.store.backup.storage.Directories;
+import aitta.server.store.backup.storage.UnreliableStorage;
 import aitta.server.strong.table.WrittenRaftLog;
-import aitta.server.support.io.Folders;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,14 +44,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Writes and reads full backups of two nodes that have real state stores. */
+/** Writes and reads one-time backups of two nodes that have real state stores. */
 class BackupTest {
   private static final Key KEY = Key.of("barn", "rye");
   private static final Dot ONE = new Dot(-5, 1);
@@ -105,7 +105,7 @@ class BackupTest {
   }
 
   private Map<Key, Siblings> read(String name) throws IOException {
-    try (SavedCluster cluster = SavedCluster.open(List.of(backups.resolve(name)), null)) {
+    try (SavedCluster cluster = SavedCluster.open(Directories.of(backups.resolve(name)), null)) {
       List<String> warnings = new ArrayList<>();
       Map<Key, Siblings> found = read(cluster, warnings);
       assertThat(warnings).isEmpty();
@@ -122,6 +122,14 @@ class BackupTest {
     List<String> before = listing();
     assertThat(read("monday")).containsOnlyKeys(KEY);
     assertThat(listing()).isEqualTo(before);
+  }
+
+  private Path fileOfN1() {
+    return backups.resolve("monday/n1").resolve(BaseFile.name(now));
+  }
+
+  private void assertNoCheckpointsLeft() {
+    assertThat(home.resolve("n1")).isDirectoryNotContaining("glob:**/copying-*");
   }
 
   private List<String> listing() throws IOException {
@@ -167,9 +175,10 @@ class BackupTest {
                 siblings(ONE, new byte[100_000]),
                 odd,
                 siblings(ONE)));
-    assertThat(backups.resolve("monday/n1/first")).doesNotExist();
+    assertThat(backups.resolve("monday/n1").toFile().list()).containsExactly(BaseFile.name(now));
+    assertNoCheckpointsLeft();
     assertThat(n1.backup.report("monday").state()).isEqualTo(State.DONE);
-    assertThat(n1.backup.report("monday").bytes()).isPositive();
+    assertThat(n1.backup.report("monday").bytes()).isEqualTo(Files.size(fileOfN1()));
   }
 
   @Test
@@ -203,7 +212,8 @@ class BackupTest {
     copying.appendWhileCopying(objects -> {});
     save("monday");
     assertThat(read("monday")).containsOnlyKeys(KEY);
-    try (SavedCluster cluster = SavedCluster.open(List.of(backups.resolve("monday/n2")), null)) {
+    try (SavedCluster cluster =
+        SavedCluster.open(Directories.of(backups.resolve("monday/n2")), null)) {
       List<String> warnings = new ArrayList<>();
       assertThat(read(cluster, warnings)).isEmpty();
       assertThat(warnings).hasSize(1).first().asString().contains("range 5", "missing");
@@ -231,29 +241,29 @@ class BackupTest {
     n1.backup.abort("tuesday", "no more");
     assertThat(n1.backup.isRunning()).isFalse();
     assertThat(n1.backup.report("tuesday").state()).isEqualTo(State.FAILED);
-    assertThat(backups.resolve("tuesday")).isEmptyDirectory();
+    assertThat(backups.resolve("tuesday")).doesNotExist();
     n1.save("tuesday", "n1");
     assertThat(n1.backup.report("tuesday").state()).isEqualTo(State.DONE);
     assertThat(n1.backup.report("never")).isNull();
   }
 
   @Test
-  void backupCanBeAbortedWhileItsCheckpointHangs() throws IOException {
-    n1.duringCheckpoint =
-        meanwhile -> {
-          meanwhile.run();
+  void backupCanBeAbortedWhileItsStorageHangs() throws IOException {
+    n1.backup.prepare("monday");
+    n1.backup.firstCheckpoint("monday");
+    n1.onDiskCheck =
+        () -> {
+          n1.onDiskCheck = () -> {};
           n1.backup.abort("monday", "no more");
           assertThat(n1.backup.isRunning()).isFalse();
           prepareUnchecked("monday", "earlier attempt");
           prepareUnchecked("tuesday", null);
-          assertThatThrownBy(meanwhile::run).hasMessageContaining("not running");
         };
-    n1.backup.prepare("monday");
-    assertThatThrownBy(() -> n1.backup.firstCheckpoint("monday"))
+    assertThatThrownBy(() -> n1.backup.secondCheckpoint("monday", List.of("n1"), List.of()))
         .hasMessageContaining("not running");
-    assertThat(backups.resolve("monday")).isEmptyDirectory();
+    assertThat(backups.resolve("monday/n1")).isEmptyDirectory();
+    assertNoCheckpointsLeft();
     assertThat(n1.backup.report("monday").detail()).isEqualTo("no more");
-    n1.duringCheckpoint = meanwhile -> {};
     n1.backup.firstCheckpoint("tuesday");
     n1.backup.secondCheckpoint("tuesday", List.of("n1"), List.of());
     n1.save("monday", "n1");
@@ -271,36 +281,57 @@ class BackupTest {
   }
 
   @Test
-  void hangingReadOfOneBackupDoesNotBlockAnotherBackup() throws Exception {
-    n1.save("monday", "n1");
-    Path manifest = backups.resolve("monday/n1").resolve(Manifest.FILE);
-    byte[] content = Files.readAllBytes(manifest);
-    Files.delete(manifest);
-    assertThat(new ProcessBuilder("mkfifo", manifest.toString()).start().waitFor()).isZero();
-    CompletableFuture<String> hanging = ask(BackupSteps.REPORT, "monday");
-    // Opening the pipe blocks until the report step opens it for reading.
-    try (OutputStream pipe = Files.newOutputStream(manifest)) {
-      assertThat(ask(BackupSteps.PREPARE, "tuesday").join()).isEqualTo("{}");
-      assertThat(ask(BackupSteps.REPORT, "tuesday").join()).contains("\"running\"");
-      assertThat(hanging).isNotDone();
-      pipe.write(content);
+  void hangingStorageBlocksNeitherTheStartOfABackupNorAReport() throws Exception {
+    UnreliableStorage store = new UnreliableStorage(backups);
+    CompletableFuture<Void> recovery = new CompletableFuture<>();
+    try (SavedNode node = new SavedNode(home, store, "n3", clock)) {
+      node.save("monday", "n3");
+      store.faults().beforeRequest = recovery::join;
+      CompletableFuture<String> finished = ask(node, BackupSteps.REPORT, "monday");
+      CompletableFuture<String> unknown = ask(node, BackupSteps.REPORT, "sunday");
+      CompletableFuture<String> prepared = ask(node, BackupSteps.PREPARE, "tuesday");
+
+      assertThat(finished.join()).contains("\"done\"");
+      assertThat(unknown.join()).contains("is not responding");
+      assertThat(prepared.join()).isEqualTo("{}");
+      assertThat(node.backup.report("tuesday").state()).isEqualTo(State.RUNNING);
+      recovery.complete(null);
+      node.backup.firstCheckpoint("tuesday");
+      node.backup.secondCheckpoint("tuesday", List.of("n3"), List.of());
+    } finally {
+      recovery.complete(null);
     }
-    assertThat(hanging.join()).contains("\"done\"");
   }
 
-  private CompletableFuture<String> ask(String topic, String name) {
+  private static CompletableFuture<String> ask(SavedNode node, String topic, String name) {
     String step = Json.text(Map.of("name", name));
-    return new BackupThreads()
-        .submit(() -> BackupSteps.execute(n1.backup, n1.backup::report, topic, step))
-        .toCompletableFuture()
-        .orTimeout(30, TimeUnit.SECONDS);
+    CompletionStage<String> response =
+        new BackupThreads()
+            .submit(() -> BackupSteps.execute(node.backup, node.backup::status, topic, step));
+    return BackupSteps.inTime(response, node.backup, topic, step).toCompletableFuture();
+  }
+
+  @Test
+  void backupNeverReplacesOneThatAppearedAfterItsStart() throws IOException {
+    n1.backup.prepare("monday");
+    n1.backup.firstCheckpoint("monday");
+    try (SavedNode twin = new SavedNode(home.resolve("x"), backups, "n1", clock)) {
+      twin.put(KEY, siblings(ONE));
+      twin.save("monday", "n1");
+    }
+    assertThatThrownBy(() -> n1.backup.secondCheckpoint("monday", List.of("n1"), List.of()))
+        .hasMessageContaining("already exists");
+    assertThat(read("monday")).containsOnlyKeys(KEY);
   }
 
   @Test
   void backupTimesOutIfItsCoordinatorStopsSendingRequests() throws IOException {
     n1.backup.prepare("monday");
+    n1.backup.firstCheckpoint("monday");
     now = now.plus(Duration.ofMinutes(11));
     assertThat(n1.backup.isRunning()).isFalse();
+    n1.backup.abortIfStalled();
+    assertNoCheckpointsLeft();
     assertThat(n1.backup.report("monday").detail()).contains("coordinating node");
     assertThatThrownBy(() -> n1.backup.firstCheckpoint("monday"))
         .hasMessageContaining("not running");
@@ -308,23 +339,35 @@ class BackupTest {
   }
 
   @Test
-  void backupIsReportedAsFailedAfterACrashInterruptsIt() throws IOException {
+  void fileThatACrashInterruptedIsNeverTakenForABackup() throws IOException {
     n1.put(KEY, siblings(ONE));
+    save("monday");
+    Path left = fileOfN1();
+    byte[] bytes = Files.readAllBytes(left);
+    for (int length : List.of(0, bytes.length / 2, bytes.length - 1)) {
+      Files.write(left, Arrays.copyOf(bytes, length));
+      assertThat(n1.backup.report("monday").state()).isEqualTo(State.FAILED);
+      assertThat(n1.backup.report("monday").detail()).contains("stopped");
+      try (SavedCluster cluster =
+          SavedCluster.open(Directories.of(backups.resolve("monday")), null)) {
+        assertThat(cluster.missing()).containsExactly("n1");
+      }
+    }
+    now = now.plusSeconds(1);
+    n1.save("monday", "n1", "n2");
+    assertThat(left).doesNotExist();
+    assertThat(read("monday")).containsOnlyKeys(KEY);
+  }
+
+  @Test
+  void backupStopsAndFreesItsSpaceIfTheDiskBecomesFull() throws IOException {
     n1.backup.prepare("monday");
     n1.backup.firstCheckpoint("monday");
-    SavedNode again = new SavedNode(home.resolve("x"), backups, "n1", clock);
-    try {
-      assertThat(again.backup.report("monday").state()).isEqualTo(State.FAILED);
-      assertThat(again.backup.report("monday").detail()).contains("stopped");
-      Path left = backups.resolve("monday/n1.unfinished");
-      assertThatThrownBy(() -> SavedCluster.open(List.of(left), null))
-          .isInstanceOf(BackupDamagedException.class)
-          .hasMessageContaining("never completed");
-      again.save("monday", "n1");
-      assertThat(left).doesNotExist();
-    } finally {
-      again.close();
-    }
+    n1.diskFull = true;
+    assertThatThrownBy(() -> n1.backup.secondCheckpoint("monday", List.of("n1"), List.of()))
+        .hasMessageContaining("full");
+    assertThat(backups.resolve("monday/n1")).isEmptyDirectory();
+    assertNoCheckpointsLeft();
   }
 
   @Test
@@ -332,7 +375,7 @@ class BackupTest {
     n1.diskFull = true;
     assertThatThrownBy(() -> n1.backup.prepare("monday")).hasMessageContaining("full");
     assertThat(n1.backup.report("monday").state()).isEqualTo(State.FAILED);
-    assertThat(n1.backup.report("monday").detail()).contains("full", "n1.unfinished");
+    assertThat(n1.backup.report("monday").detail()).contains("full");
     Files.writeString(backups, "a file, no folder");
     n1.diskFull = false;
     assertThatThrownBy(() -> n1.backup.prepare("monday")).isInstanceOf(IOException.class);
@@ -340,88 +383,46 @@ class BackupTest {
   }
 
   @Test
-  void openingABackupFailsWithTheNameOfAnyTruncatedOrMissingFile() throws IOException {
-    n1.put(KEY, siblings(ONE, new byte[100_000]));
+  void backupVerificationReportsWhichFileHasAFlippedBit() throws IOException {
+    n1.put(KEY, siblings(ONE));
     n1.save("monday", "n1");
-    Path share = backups.resolve("monday/n1");
-    List<Path> files;
-    try (Stream<Path> all = Files.walk(share)) {
-      files = all.filter(Files::isRegularFile).filter(file -> !isLog(file)).toList();
-    }
-    assertThat(files).hasSizeGreaterThan(4);
-    for (Path file : files) {
-      byte[] bytes = Files.readAllBytes(file);
-      Files.delete(file);
-      refused(share, file);
-      if (bytes.length > 0) {
-        Files.write(file, Arrays.copyOf(bytes, bytes.length - 1));
-        refused(share, file);
-      }
-      Files.write(file, bytes);
-    }
-    assertThat(read("monday")).hasSize(1);
-  }
-
-  /** Returns whether the file is a RocksDB log file, which holds none of the backup's data. */
-  private static boolean isLog(Path file) {
-    String name = file.getFileName().toString();
-    return name.startsWith("LOG") || name.endsWith(".log");
-  }
-
-  private static void refused(Path share, Path file) {
-    assertThatThrownBy(() -> SavedCluster.open(List.of(share), null))
+    byte[] bytes = Files.readAllBytes(fileOfN1());
+    bytes[bytes.length / 3] ^= 1;
+    Files.write(fileOfN1(), bytes);
+    assertThatThrownBy(
+            () -> {
+              try (SavedCluster cluster =
+                  SavedCluster.open(Directories.of(backups.resolve("monday")), null)) {
+                cluster.verify(0);
+              }
+            })
         .isInstanceOf(BackupDamagedException.class)
-        .hasMessageContaining(file.getFileName().toString());
+        .hasMessageContaining(fileOfN1().toString());
   }
 
   @Test
-  void backupVerificationReportsWhichFileHasAFlippedBit() throws IOException {
-    n1.put(KEY, siblings(ONE, new byte[100_000]));
-    for (int i = 0; i < 200; i++) {
-      n1.put(Key.of("barn", "k" + i), siblings(ONE));
+  void backupFailsInsteadOfOmittingATableThatIsDamagedOnTheNode() throws IOException {
+    n1.put(KEY, siblings(ONE));
+    n1.store().flush();
+    try (DirectoryStream<Path> tables = Files.newDirectoryStream(home.resolve("n1"), "*.sst")) {
+      Path table = tables.iterator().next();
+      byte[] bytes = Files.readAllBytes(table);
+      bytes[10] ^= 1;
+      Files.write(table, bytes);
     }
-    n1.save("monday", "n1");
-    Path share = backups.resolve("monday/n1");
-    List<Path> files;
-    try (Stream<Path> all = Files.walk(share)) {
-      files =
-          all.filter(
-                  file -> {
-                    String name = file.getFileName().toString();
-                    return name.endsWith(".sst")
-                        || name.endsWith(".blob")
-                        || name.equals(Manifest.FILE)
-                        || name.equals(ClusterSecrets.FILE);
-                  })
-              .toList();
-    }
-    assertThat(files).hasSizeGreaterThanOrEqualTo(4);
-    for (Path file : files) {
-      byte[] bytes = Files.readAllBytes(file);
-      bytes[bytes.length / 3] ^= 1;
-      Path copy = home.resolve("copy");
-      Folders.delete(copy);
-      copy(share, copy);
-      Files.write(
-          copy.resolve(share.relativize(file)), bytes, StandardOpenOption.TRUNCATE_EXISTING);
-      assertThatThrownBy(
-              () -> {
-                try (SavedCluster cluster = SavedCluster.open(List.of(copy), null)) {
-                  cluster.verify(0);
-                }
-              })
-          .as(file.toString())
-          .isInstanceOf(BackupDamagedException.class)
-          .hasMessageContaining(file.getFileName().toString());
-    }
+    assertThatThrownBy(() -> n1.save("monday", "n1")).hasMessageContainingAll(".sst", "damaged");
+    assertThat(n1.backup.report("monday").state()).isEqualTo(State.FAILED);
   }
 
-  private static void copy(Path from, Path to) throws IOException {
-    try (Stream<Path> all = Files.walk(from)) {
-      for (Path path : all.toList()) {
-        Files.copy(path, to.resolve(from.relativize(path)));
-      }
-    }
+  @Test
+  void backupMergesBothTablesOfARangeWhoseTableIsReplacedWhileTheBackupRuns() throws IOException {
+    n1.put(KEY, siblings(ONE));
+    n1.backup.prepare("monday");
+    n1.backup.firstCheckpoint("monday");
+    n1.store().drop(SavedNode.table(KEY));
+    n1.put(SavedNode.table(KEY).next(), KEY, siblings(TWO));
+    n1.backup.secondCheckpoint("monday", List.of("n1"), List.of());
+    assertThat(read("monday")).isEqualTo(Map.of(KEY, siblings(ONE).join(siblings(TWO))));
   }
 
   @Test
@@ -431,15 +432,15 @@ class BackupTest {
     assertThatThrownBy(
             () ->
                 SavedCluster.open(
-                    List.of(backups.resolve("monday"), backups.resolve("tuesday")), null))
+                    Directories.of(backups.resolve("monday"), backups.resolve("tuesday")), null))
         .hasMessageContaining("tuesday");
     Path share = backups.resolve("monday/n1");
-    assertThatThrownBy(() -> SavedCluster.open(List.of(share, share), null))
+    assertThatThrownBy(() -> SavedCluster.open(Directories.of(share, share), null))
         .hasMessageContaining("twice");
-    try (SavedCluster cluster = SavedCluster.open(List.of(share), null)) {
+    try (SavedCluster cluster = SavedCluster.open(Directories.of(share), null)) {
       assertThat(cluster.missing()).containsExactly("n2");
     }
-    assertThatThrownBy(() -> SavedCluster.open(List.of(home.resolve("n1")), null))
+    assertThatThrownBy(() -> SavedCluster.open(Directories.of(home.resolve("n1")), null))
         .hasMessageContaining(Manifest.FILE);
   }
 
@@ -453,11 +454,12 @@ class BackupTest {
     n2.collected(table, 2, List.of());
     n2.put(TableId.inEpoch((KEY.range(16) + 1) % 16, 1), KEY, siblings(ONE));
     save("monday");
-    try (SavedCluster cluster = SavedCluster.open(List.of(backups.resolve("monday")), null)) {
+    try (SavedCluster cluster =
+        SavedCluster.open(Directories.of(backups.resolve("monday")), null)) {
       List<String> warnings = new ArrayList<>();
       cluster.visit(
           table.range(), warnings::add, entry -> assertThat(entry.key()).isNotEqualTo(KEY));
-      assertThat(warnings).hasSize(1).first().asString().contains("n2", table.toString());
+      assertThat(warnings).hasSize(1).first().asString().contains("n2", "range " + table.range());
     }
   }
 

@@ -19,7 +19,10 @@ import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.store.backup.continuous.ContinuousBackup;
 import aitta.server.store.backup.format.ClusterSecrets;
+import aitta.server.store.backup.format.NodeIdentity;
 import aitta.server.store.backup.full.NodeBackup;
+import aitta.server.store.backup.storage.BackupStorage;
+import aitta.server.store.backup.storage.DirectoryStorage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -30,24 +33,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.function.Consumer;
 
 /** A test node with a real state store, which serves as the source of backups. */
-public final class SavedNode implements ContinuousBackup.Source, AutoCloseable {
+public final class SavedNode implements ContinuousBackup.Source, NodeBackup.Source, AutoCloseable {
   public static final int RANGES = 16;
   private static final byte[] PLACES = {0, 'p'};
   public static final byte[] SECRET = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
-  final NodeBackup backup;
+  public final NodeBackup backup;
   private final StateStore store;
   private final String name;
   public volatile boolean diskFull;
 
-  /**
-   * A hook that runs during each checkpoint. It receives the progress callback, which throws if the
-   * backup was aborted.
-   */
-  volatile Consumer<Runnable> duringCheckpoint = meanwhile -> {};
+  /** Runs before each check of the disk, which a backup also makes while it writes its file. */
+  volatile Runnable onDiskCheck = () -> {};
 
   /**
    * The record of which change feed cursors are valid, which is stored with each replica. A test
@@ -59,9 +58,13 @@ public final class SavedNode implements ContinuousBackup.Source, AutoCloseable {
   private long events;
 
   public SavedNode(Path home, Path backups, String name, Clock clock) {
+    this(home, new DirectoryStorage(backups), name, clock);
+  }
+
+  public SavedNode(Path home, BackupStorage backups, String name, Clock clock) {
     this.name = name;
     store = StateStore.open(home.resolve(name), StateSettings.defaults());
-    NodeBackup.Identity identity = new NodeBackup.Identity("barn", "ring-1", name, RANGES, 3);
+    NodeIdentity identity = new NodeIdentity("barn", "ring-1", name, RANGES, 3);
     backup = new NodeBackup(backups, identity, this, clock);
   }
 
@@ -124,9 +127,8 @@ public final class SavedNode implements ContinuousBackup.Source, AutoCloseable {
   }
 
   @Override
-  public void checkpoint(Path target, Runnable meanwhile) {
-    store.checkpoint(target, meanwhile);
-    duringCheckpoint.accept(meanwhile);
+  public Path checkpoint() {
+    return store.checkpoint();
   }
 
   @Override
@@ -170,6 +172,7 @@ public final class SavedNode implements ContinuousBackup.Source, AutoCloseable {
       throw new IllegalStateException(
           "the disk was accessed while holding the NodeBackup monitor, which would block other threads");
     }
+    onDiskCheck.run();
     return diskFull;
   }
 

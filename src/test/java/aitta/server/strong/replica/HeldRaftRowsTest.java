@@ -218,8 +218,7 @@ class HeldRaftRowsTest {
   void backupIncludesEntriesThatWereBufferedInMemory() {
     write(40);
     writeUntilSomeAreHeld();
-    Path checkpoint = folder();
-    store.checkpoint(checkpoint, () -> {});
+    Path checkpoint = store.checkpoint();
     Map<Key, Integer> found = new HashMap<>();
     try (CheckpointReader saved = CheckpointReader.open(checkpoint)) {
       new SavedRaftLog(saved, TABLE, saved.marks().get(TABLE)).visit(1_000, into(found));

@@ -46,7 +46,8 @@ class SettingsEnvironmentTest {
     assertThat(settings.repair().interval()).isEqualTo(Duration.ofMinutes(10));
     assertThat(settings.hint().maxAge()).isEqualTo(Duration.ofHours(3));
     assertThat(settings.tombstone().grace()).isEqualTo(Duration.ofHours(24));
-    assertThat(settings.backup().dir()).isEqualTo(Path.of("data", "node-1", "backups"));
+    assertThat(settings.backup().dir())
+        .isEqualTo(new BackupLocation.Directory(Path.of("data", "node-1", "backups")));
     assertThat(settings.http().bodyTimeout()).isEqualTo(Duration.ofSeconds(30));
     assertThat(settings.http().maxUriLength()).isEqualTo(8192);
     assertThat(settings.redis()).isEqualTo(new RedisSettings(0, 0, "mymaster"));
@@ -128,7 +129,8 @@ class SettingsEnvironmentTest {
     assertThat(settings.repair().interval()).isEqualTo(Duration.ofSeconds(30));
     assertThat(settings.hint().maxAge()).isEqualTo(Duration.ofMinutes(15));
     assertThat(settings.tombstone().grace()).isEqualTo(Duration.ofDays(7));
-    assertThat(settings.backup().dir()).isEqualTo(Path.of("/var/backups"));
+    assertThat(settings.backup().dir())
+        .isEqualTo(new BackupLocation.Directory(Path.of("/var/backups")));
     assertThat(settings.log().level()).isEqualTo(LogSettings.Level.DEBUG);
     assertThat(settings.log().file()).contains(Path.of("/var/log/aitta.log"));
   }

@@ -9,13 +9,11 @@ import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.store.backup.format.BackupDamagedException;
-import aitta.server.store.backup.format.ShareFolder;
-import aitta.server.store.backup.format.TimeSpan;
-import aitta.server.store.backup.full.NodeBackup;
+import aitta.server.store.backup.format.NodeData;
+import aitta.server.store.backup.format.NodeIdentity;
+import aitta.server.store.backup.storage.BackupStorage;
 import aitta.server.support.concurrent.Daemons;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,8 +34,8 @@ import org.slf4j.LoggerFactory;
  * the keys that changed, and compacts old files. If an incremental backup fails, the node keeps
  * serving requests, and the next one includes the missed changes.
  *
- * <p>The backup folder may be on a network disk that hangs forever. Backup and compaction therefore
- * each have a dedicated thread, which no other thread waits for.
+ * <p>The storage may be a network disk that hangs forever, or a slow object store. Backup and
+ * compaction therefore each have a dedicated thread, which no other thread waits for.
  */
 public final class ContinuousBackup implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ContinuousBackup.class);
@@ -46,6 +44,9 @@ public final class ContinuousBackup implements AutoCloseable {
   private static final long POLL_MILLIS = 2_000;
 
   private static final long COMPACTION_INTERVAL_SECONDS = 60;
+
+  /** The check of earlier files may take one tenth of each interval. */
+  private static final int INTERVAL_PER_CHECK_TIME = 10;
 
   /**
    * The longest time for which tombstone garbage collection waits for a node whose backups fail.
@@ -75,7 +76,7 @@ public final class ContinuousBackup implements AutoCloseable {
   }
 
   /** The node's data, as a continuous backup reads it. */
-  public interface Source extends NodeBackup.Source {
+  public interface Source extends NodeData {
     SortedMap<TableId, TableMark> marks();
 
     RowStore rows();
@@ -84,8 +85,8 @@ public final class ContinuousBackup implements AutoCloseable {
     List<String> members();
   }
 
-  private final Path root;
-  private final NodeBackup.Identity identity;
+  private final BackupStorage root;
+  private final NodeIdentity identity;
   private final Supplier<BackupSchedule> schedules;
   private final Source source;
   private final Clock clock;
@@ -117,8 +118,8 @@ public final class ContinuousBackup implements AutoCloseable {
    * @param schedules supplies the current schedule, or null if there is none
    */
   public ContinuousBackup(
-      Path root,
-      NodeBackup.Identity identity,
+      BackupStorage root,
+      NodeIdentity identity,
       Supplier<BackupSchedule> schedules,
       Source source,
       Clock clock) {
@@ -173,7 +174,7 @@ public final class ContinuousBackup implements AutoCloseable {
     due = now.plus(schedule.every());
     String failure = null;
     try {
-      save(schedule.name());
+      save(schedule);
     } catch (IOException | RuntimeException | LinkageError e) {
       failure = ExplainedFailure.explain(e);
       if (!backupThread.isShutdown()) {
@@ -197,19 +198,20 @@ public final class ContinuousBackup implements AutoCloseable {
                 failure);
   }
 
-  private void save(String name) throws IOException {
+  private void save(BackupSchedule schedule) throws IOException {
+    String name = schedule.name();
     if (source.isDiskFull()) {
       throw new IOException("the disk is full");
     }
     if (saver == null) {
       saver = new IncrementSaver(folder(name), new StoredReplicas(source, identity, name), clock);
     }
-    BackupDamagedException found = damage.getAndSet(null);
     try {
-      saver.checkChain();
+      saver.checkChain(schedule.every().dividedBy(INTERVAL_PER_CHECK_TIME));
     } catch (BackupDamagedException e) {
-      found = e;
+      damage.set(e);
     }
+    BackupDamagedException found = damage.getAndSet(null);
     if (found != null) {
       loss =
           ("started a new base at %s because %s; check earlier times with"
@@ -222,7 +224,7 @@ public final class ContinuousBackup implements AutoCloseable {
   }
 
   private IncrementFolder folder(String name) {
-    return new IncrementFolder(new ShareFolder(root, name, identity.node()).finished());
+    return new IncrementFolder(root.folder(name).folder(identity.node()));
   }
 
   /**
@@ -285,31 +287,20 @@ public final class ContinuousBackup implements AutoCloseable {
   }
 
   /**
-   * Returns this node's progress in the named continuous backup, or null if there is no such
-   * backup.
+   * Returns this node's progress in the named backup, or null unless that is the scheduled
+   * continuous backup. Never blocks.
    */
-  public BackupReport.Node report(String name) throws IOException {
-    IncrementFolder folder = folder(name);
+  public BackupReport.Node report(String name) {
     BackupSchedule schedule = schedules.get();
     if (schedule == null || !schedule.name().equals(name)) {
-      return IncrementFolder.isContinuousBackup(folder.path())
-          ? share(folder, State.DONE, null)
-          : null;
+      return null;
     }
+    IncrementFolder folder = folder(name);
     Progress now = progress;
     if (now == null || !now.name().equals(name)) {
       return share(folder, State.RUNNING, null);
     }
     return share(folder, now.failure() == null ? State.RUNNING : State.FAILED, now);
-  }
-
-  /**
-   * Returns the times to which this node's files of the named continuous backup can be restored, or
-   * null if there are none. This method blocks, because it reads the backup folder.
-   */
-  public TimeSpan restorable(String name) throws IOException {
-    IncrementFolder folder = folder(name);
-    return Files.isDirectory(folder.path()) ? folder.spanByFileNames() : null;
   }
 
   /**
@@ -324,7 +315,7 @@ public final class ContinuousBackup implements AutoCloseable {
         state,
         null,
         now == null ? 0 : now.bytes(),
-        folder.path().toAbsolutePath().toString(),
+        folder.storage().toString(),
         now == null ? null : now.failure() == null ? loss : now.failure(),
         isSaved ? now.savedUntil().toString() : null,
         null);

@@ -59,6 +59,15 @@ record Increment(long from, long to, Instant named, Instant until) {
     return from == to;
   }
 
+  /** Returns whether this is the first file that the node wrote. */
+  boolean isFirst() {
+    return from == 0 && to == 1;
+  }
+
+  boolean coversSameBackups(Increment other) {
+    return from == other.from && to == other.to;
+  }
+
   String fileName() {
     return "%010d-%010d-%s.zst".formatted(from, to, TIME.format(named));
   }

@@ -6,12 +6,13 @@ import aitta.server.cluster.engine.SavedPosition;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.store.backup.continuous.IncrementHeader.Section;
 import aitta.server.store.backup.format.Manifest;
+import aitta.server.store.backup.format.MemoryRows;
 import aitta.server.store.backup.format.MergedRows;
 import aitta.server.store.backup.format.SavedReplica;
 import aitta.server.store.backup.format.SavedRows;
+import aitta.server.store.backup.storage.BackupStorage;
 import aitta.server.strong.table.StrongRowNames;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -23,11 +24,11 @@ import java.util.stream.Stream;
  * thread-safe.
  */
 final class IncrementChain implements AutoCloseable {
-  private final Path folder;
+  private final BackupStorage folder;
   private final List<IncrementReader> readers = new ArrayList<>(); // Newest file first.
 
   /** The merged state of one replica across all files of the chain, as of the newest file. */
-  record Replica(Path folder, Section section, SavedRows rows) implements SavedReplica {
+  record Replica(BackupStorage folder, Section section, SavedRows rows) implements SavedReplica {
     @Override
     public long collections() {
       return section.collections();
@@ -51,11 +52,11 @@ final class IncrementChain implements AutoCloseable {
    * @throws aitta.server.store.backup.format.BackupDamagedException naming the file, if a file is
    *     missing or damaged
    */
-  IncrementChain(Path folder, List<Increment> path) throws IOException {
+  IncrementChain(BackupStorage folder, List<Increment> path) throws IOException {
     this.folder = folder;
     try {
       for (Increment one : path) {
-        readers.add(0, new IncrementReader(folder.resolve(one.fileName())));
+        readers.add(0, new IncrementReader(folder, one));
       }
     } catch (IOException | RuntimeException e) {
       close();
@@ -74,7 +75,7 @@ final class IncrementChain implements AutoCloseable {
     return new IncrementHeader(
         header().manifest().forCompactedFile(fileName, since.started()),
         header().secrets(),
-        header().places());
+        header().contents());
   }
 
   /**
@@ -99,7 +100,9 @@ final class IncrementChain implements AutoCloseable {
     List<IncrementReader> found = new ArrayList<>();
     boolean isWhole = false;
     for (IncrementReader reader : readers) {
-      while (reader.section() != null && reader.section().part() < part) {
+      while (reader.section() != null
+          && (reader.section().part() < part
+              || reader.section().part() == part && reader.section().isHints())) {
         reader.nextSection();
       }
       if (!isWhole && reader.section() != null && reader.section().part() == part) {
@@ -125,6 +128,21 @@ final class IncrementChain implements AutoCloseable {
         folder,
         new Section(part, isWhole, collections, last.forgotten()),
         isWhole && SavedPosition.isStrong(part) ? new StrongRows(rows) : rows);
+  }
+
+  /**
+   * Returns the hints for the keys of a range, which only the file of a one-time backup has. Call
+   * this method before requesting the replicas of the range.
+   */
+  SavedRows hints(int range) throws IOException {
+    IncrementReader reader = readers.get(0);
+    int part = SavedPosition.part(range, false);
+    while (reader.section() != null && reader.section().part() < part) {
+      reader.nextSection();
+    }
+    Section found = reader.section();
+    boolean hasHints = found != null && found.part() == part && found.isHints();
+    return hasHints ? reader.rows() : new MemoryRows();
   }
 
   @Override

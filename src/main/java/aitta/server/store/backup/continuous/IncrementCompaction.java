@@ -43,7 +43,7 @@ record IncrementCompaction(IncrementFolder folder, int ranges, Duration keep, in
       if (merged.from() == 0) {
         // Verify the new base before deleting the old files, because it will be the only copy of
         // their data.
-        IncrementReader.verify(folder.file(merged));
+        IncrementReader.verify(folder.storage(), merged);
         for (Increment old : complete(merged.to())) {
           if (!old.equals(merged)) {
             folder.delete(old);
@@ -92,10 +92,10 @@ record IncrementCompaction(IncrementFolder folder, int ranges, Duration keep, in
   private Increment merge(List<Increment> some) throws IOException {
     Increment last = some.get(some.size() - 1);
     Increment merged = new Increment(some.get(0).from(), last.to(), last.named());
-    try (IncrementChain chain = new IncrementChain(folder.path(), some)) {
+    try (IncrementChain chain = new IncrementChain(folder.storage(), some)) {
       IncrementHeader header = chain.header(merged.fileName());
       Set<Integer> held = chain.held();
-      try (IncrementWriter writer = new IncrementWriter(folder.file(merged), header)) {
+      try (IncrementWriter writer = new IncrementWriter(folder.storage(), header)) {
         for (int part = 0; part < 2 * ranges; part++) {
           Replica replica = chain.replica(part);
           if (replica != null && (merged.from() > 0 || held.contains(part))) {

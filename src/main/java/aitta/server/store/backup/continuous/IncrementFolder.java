@@ -1,13 +1,10 @@
 package aitta.server.store.backup.continuous;
 
 import aitta.server.store.backup.format.TimeSpan;
-import aitta.server.support.io.Folders;
+import aitta.server.store.backup.storage.BackupStorage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.SeekableByteChannel;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,14 +13,9 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
-/**
- * The folder of one node's continuous backup: {@code <folder>/<backup>/<node>}. It may be a mounted
- * object store, so files are written once under their final name, and are never renamed or
- * modified.
- */
-public record IncrementFolder(Path path) {
+/** The folder of one node's files in a backup: {@code <storage>/<backup>/<node>}. */
+public record IncrementFolder(BackupStorage storage) {
   /**
    * The first bytes of the trailer that ends each file. The trailer is a zstd skippable frame:
    * these bytes are its magic number and payload size, and its 8-byte payload is the length of the
@@ -31,31 +23,39 @@ public record IncrementFolder(Path path) {
    */
   private static final byte[] END = {0x50, 0x2a, 0x4d, 0x18, 8, 0, 0, 0};
 
-  /** Returns whether a folder contains files of a continuous backup. */
-  public static boolean isContinuousBackup(Path folder) throws IOException {
-    return Files.isDirectory(folder) && !new IncrementFolder(folder).list().isEmpty();
-  }
-
-  void create() throws IOException {
-    Folders.create(path); // The folder holds secrets, so its permissions are restricted.
-  }
-
-  Path file(Increment one) {
-    return path.resolve(one.fileName());
-  }
+  private static final int TRAILER_BYTES = END.length + Long.BYTES;
 
   void delete(Increment one) throws IOException {
-    Files.deleteIfExists(file(one));
+    storage.delete(one.fileName());
   }
 
-  /** Lists all incremental backup files in the folder, with corrected times. */
+  /** Lists the backup files in the folder; see {@link #parse}. */
   List<Increment> list() throws IOException {
-    try (Stream<Path> files = Files.list(path)) {
-      return Timeline.corrected(
-          files
-              .map(file -> Increment.parse(file.getFileName().toString()))
-              .flatMap(Optional::stream)
-              .toList());
+    return parse(storage.list().files());
+  }
+
+  /**
+   * Returns the backup files among the sorted names, with corrected times.
+   *
+   * <p>An upload that was reported as failed can still create its file. The next attempt has the
+   * same numbers, a later time and more changes, and later files build on it. Only the last attempt
+   * is therefore returned.
+   */
+  static List<Increment> parse(List<String> names) {
+    List<Increment> all = new ArrayList<>();
+    for (Increment one : names.stream().map(Increment::parse).flatMap(Optional::stream).toList()) {
+      Increment before = all.isEmpty() ? null : all.get(all.size() - 1);
+      if (before != null && !one.isMarker() && one.coversSameBackups(before)) {
+        all.remove(all.size() - 1);
+      }
+      all.add(one);
+    }
+    return Timeline.corrected(all);
+  }
+
+  IncrementHeader header(Increment one) throws IOException {
+    try (IncrementReader reader = new IncrementReader(storage, one)) {
+      return reader.header();
     }
   }
 
@@ -91,7 +91,7 @@ public record IncrementFolder(Path path) {
   TimeSpan span() throws IOException {
     List<Increment> all = new ArrayList<>();
     for (Increment one : list()) {
-      if (one.isMarker() || isComplete(one)) {
+      if (one.isMarker() || isFinished(one)) {
         all.add(one);
       }
     }
@@ -99,12 +99,14 @@ public record IncrementFolder(Path path) {
   }
 
   /**
-   * Like {@link #span}, but opens only the files that restore the latest state, and assumes that
+   * Like {@link #span}, but opens at most the files that restore the latest state, and assumes that
    * the others are complete. A folder can hold many thousands of files.
    */
-  TimeSpan spanByFileNames() throws IOException {
-    List<Increment> all = new ArrayList<>(list());
-    path(all, Instant.MAX); // Removes the file that is still being written.
+  TimeSpan spanByFileNames(List<Increment> files) throws IOException {
+    List<Increment> all = new ArrayList<>(files);
+    if (!storage.hidesUnfinishedFiles()) {
+      path(all, Instant.MAX); // Removes the file that is still being written.
+    }
     return spanOf(all);
   }
 
@@ -136,7 +138,7 @@ public record IncrementFolder(Path path) {
   /** Describes the {@link #span} for an error message. */
   public String describeSpan() throws IOException {
     TimeSpan span = span();
-    return path + (span == null ? " has no time that can be restored" : " covers " + span);
+    return storage + (span == null ? " has no time that can be restored" : " covers " + span);
   }
 
   /**
@@ -145,24 +147,28 @@ public record IncrementFolder(Path path) {
    * @param length the number of bytes before the trailer
    */
   static ByteBuffer end(long length) {
-    return ByteBuffer.allocate(END.length + Long.BYTES).put(END).putLong(length).flip();
+    return ByteBuffer.allocate(TRAILER_BYTES).put(END).putLong(length).flip();
+  }
+
+  /** Returns whether the writer of a listed file has finished it, without a request to a bucket. */
+  boolean isFinished(Increment one) throws IOException {
+    return storage.hidesUnfinishedFiles() || isComplete(one);
   }
 
   /** Returns whether a file exists and ends with a valid trailer. */
   boolean isComplete(Increment one) throws IOException {
-    try (SeekableByteChannel channel = Files.newByteChannel(file(one))) {
-      long length = channel.size() - END.length - Long.BYTES;
-      if (length < 0) {
-        return false;
-      }
-      ByteBuffer end = ByteBuffer.allocate(END.length + Long.BYTES);
-      channel.position(length);
-      while (end.hasRemaining() && channel.read(end) >= 0) {
-        // Keep reading until the buffer is full.
-      }
-      return end.flip().equals(end(length));
+    return lengthIfComplete(one) > 0;
+  }
+
+  /** Returns the length of a file, or 0 unless it {@linkplain #isComplete is complete}. */
+  long lengthIfComplete(Increment one) throws IOException {
+    try {
+      BackupStorage.Tail tail = storage.tail(one.fileName(), TRAILER_BYTES);
+      boolean hasTrailer =
+          ByteBuffer.wrap(tail.bytes()).equals(end(tail.fileBytes() - TRAILER_BYTES));
+      return hasTrailer ? tail.fileBytes() : 0;
     } catch (NoSuchFileException e) {
-      return false;
+      return 0;
     }
   }
 }

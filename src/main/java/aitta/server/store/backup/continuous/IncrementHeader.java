@@ -3,6 +3,7 @@ package aitta.server.store.backup.continuous;
 import aitta.server.cluster.engine.SavedPosition;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.store.backup.format.ClusterSecrets;
+import aitta.server.store.backup.format.LogEnd;
 import aitta.server.store.backup.format.Manifest;
 import java.util.List;
 
@@ -10,16 +11,22 @@ import java.util.List;
  * The header of an {@link Increment} file.
  *
  * @param manifest a manifest that lists only this file
- * @param places how far each replica has been backed up; the next incremental backup continues from
- *     there
  */
-public record IncrementHeader(
-    Manifest manifest, ClusterSecrets secrets, List<SavedPosition> places) {
+record IncrementHeader(Manifest manifest, ClusterSecrets secrets, Contents contents) {
 
-  /** The serialized form of the list that records how far each replica has been backed up. */
-  record Places(List<SavedPosition> places) {
-    Places {
+  /**
+   * Describes the data in the file.
+   *
+   * @param places how far each replica has been backed up; the next incremental backup continues
+   *     from there
+   * @param isOneTime whether the file is a one-time backup, which no other file follows. Such a
+   *     file needs feature level 2
+   * @param logs how current the strong data of each range is; empty in a continuous backup
+   */
+  record Contents(List<SavedPosition> places, boolean isOneTime, List<LogEnd> logs) {
+    Contents {
       places = List.copyOf(places);
+      logs = List.copyOf(logs);
     }
   }
 
@@ -31,16 +38,28 @@ public record IncrementHeader(
    *     needed
    * @param collections the number of rounds of tombstone garbage collection that the replica had
    *     applied. A Raft replica has no such rounds, and stores the id of its next change here
-   *     instead
+   *     instead, or 0 in a one-time backup
    * @param forgotten the keys that the last round removed; empty if an earlier file lists them
+   * @param isHints whether the section holds the node's hints for the range, in no particular
+   *     order. Only a one-time backup has such a section, which precedes that of the replica
    */
-  record Section(int part, boolean isWhole, long collections, List<DeadKey> forgotten) {
+  record Section(
+      int part, boolean isWhole, long collections, List<DeadKey> forgotten, boolean isHints) {
     Section {
       forgotten = List.copyOf(forgotten);
     }
+
+    /** Creates the header of a replica's section. */
+    Section(int part, boolean isWhole, long collections, List<DeadKey> forgotten) {
+      this(part, isWhole, collections, forgotten, false);
+    }
   }
 
-  public IncrementHeader {
-    places = List.copyOf(places);
+  String fileName() {
+    return manifest.files().get(0).path();
+  }
+
+  List<SavedPosition> places() {
+    return contents.places();
   }
 }

@@ -5,7 +5,7 @@ import aitta.core.codec.MalformedException;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 import aitta.server.cluster.peer.ColdFormat;
-import aitta.server.store.backup.continuous.IncrementHeader.Places;
+import aitta.server.store.backup.continuous.IncrementHeader.Contents;
 import aitta.server.store.backup.continuous.IncrementHeader.Section;
 import aitta.server.store.backup.format.BackupDamagedException;
 import aitta.server.store.backup.format.BackupFormatException;
@@ -14,6 +14,8 @@ import aitta.server.store.backup.format.Manifest;
 import aitta.server.store.backup.format.MemoryRows;
 import aitta.server.store.backup.format.MergedRows;
 import aitta.server.store.backup.format.SavedRows;
+import aitta.server.store.backup.storage.BackupStorage;
+import aitta.server.store.backup.storage.StorageFailedException;
 import aitta.server.support.io.NativeLibrary;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import java.io.BufferedInputStream;
@@ -21,9 +23,7 @@ import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.List;
 
 /** Sequentially reads a file that {@link IncrementWriter} wrote. Not thread-safe. */
@@ -34,18 +34,22 @@ final class IncrementReader implements AutoCloseable {
    */
   private static final int MAX_BLOCK_BYTES = 72 << 20;
 
-  /** A read operation whose failure is reported as damage to the file. */
+  /** The most bytes that the length of a row name can take. */
+  private static final int MAX_VARINT_BYTES = 5;
+
+  /** A read operation whose failure is reported as damage, unless the object store has failed. */
   private interface Reading<T> {
     T read() throws IOException;
   }
 
-  private final Path file;
+  private final String name;
+  private final String file; // The path or URL.
   private final InputStream raw;
   private final IncrementHeader header;
   private DataInputStream in;
   private Section section; // Null after the last section.
   private boolean isInSection;
-  private Input entry; // The current block, positioned after the row name.
+  private int unread; // The bytes of the current block that follow the row name.
 
   /**
    * Opens a file and reads its header.
@@ -54,11 +58,12 @@ final class IncrementReader implements AutoCloseable {
    *     its name
    * @throws BackupFormatException if this version cannot read the file
    */
-  IncrementReader(Path file) throws IOException {
+  IncrementReader(BackupStorage folder, Increment one) throws IOException {
     NativeLibrary.ZSTD.load();
-    this.file = file;
+    name = one.fileName();
+    file = folder.describe(name);
     try {
-      raw = Files.newInputStream(file);
+      raw = folder.read(name);
     } catch (NoSuchFileException e) {
       throw new BackupDamagedException(file + " is missing");
     }
@@ -66,7 +71,7 @@ final class IncrementReader implements AutoCloseable {
       header = reading(this::readHeader);
       nextSection();
     } catch (IOException | RuntimeException | LinkageError e) {
-      raw.close();
+      (in == null ? raw : in).close();
       throw e;
     }
   }
@@ -76,12 +81,12 @@ final class IncrementReader implements AutoCloseable {
    *
    * @throws BackupDamagedException if the file is damaged
    */
-  static void verify(Path file) throws IOException {
-    try (IncrementReader reader = new IncrementReader(file)) {
+  static void verify(BackupStorage folder, Increment one) throws IOException {
+    try (IncrementReader reader = new IncrementReader(folder, one)) {
       while (reader.section() != null) {
         SavedRows rows = reader.rows();
         while (rows.next() != null) {
-          // Advancing decodes each row, which detects damage.
+          rows.siblings(); // Decoding the versions detects damage.
         }
         reader.nextSection();
       }
@@ -91,20 +96,24 @@ final class IncrementReader implements AutoCloseable {
   private IncrementHeader readHeader() throws IOException {
     in = new DataInputStream(new BufferedInputStream(new ZstdInputStreamNoFinalizer(raw), 1 << 13));
     Manifest manifest = Manifest.decode(block(in.readInt()), file);
-    String name = manifest.files().get(0).path();
-    if (!name.equals(file.getFileName().toString())) {
+    String original = manifest.files().get(0).path();
+    if (!original.equals(name)) {
       throw new BackupDamagedException(
-          file + " has been renamed; restore its original name, " + name);
+          file + " has been renamed; restore its original name, " + original);
     }
     ClusterSecrets secrets = ClusterSecrets.decode(block(in.readInt()));
-    Places places = ColdFormat.RECORDS.decode(block(in.readInt()), Places.class);
-    return new IncrementHeader(manifest, secrets, places.places());
+    Contents contents = ColdFormat.RECORDS.decode(block(in.readInt()), Contents.class);
+    return new IncrementHeader(manifest, secrets, contents);
   }
 
-  private byte[] block(int length) throws IOException {
+  private static void checkLength(int length) {
     if (length <= 0 || length > MAX_BLOCK_BYTES) {
       throw new MalformedException("a block has the invalid length " + length);
     }
+  }
+
+  private byte[] block(int length) throws IOException {
+    checkLength(length);
     byte[] block = in.readNBytes(length);
     if (block.length < length) {
       throw new EOFException();
@@ -115,7 +124,7 @@ final class IncrementReader implements AutoCloseable {
   private <T> T reading(Reading<T> reading) throws IOException {
     try {
       return reading.read();
-    } catch (BackupDamagedException | BackupFormatException e) {
+    } catch (BackupDamagedException | BackupFormatException | StorageFailedException e) {
       throw e;
     } catch (EOFException e) {
       throw new BackupDamagedException(file + " is damaged: it is truncated");
@@ -157,11 +166,36 @@ final class IncrementReader implements AutoCloseable {
     return isInSection ? reading(this::readRow) : null;
   }
 
+  /**
+   * Reads only the name of the next row, because a merge has a current row in each of its files.
+   */
   private byte[] readRow() throws IOException {
+    in.skipNBytes(unread);
+    unread = 0;
     int length = in.readInt();
     isInSection = length != 0;
-    entry = isInSection ? new Input(block(length)) : null;
-    return isInSection ? entry.getBytes() : null;
+    if (!isInSection) {
+      return null;
+    }
+    checkLength(length);
+    in.mark(MAX_VARINT_BYTES);
+    byte[] start = block(Math.min(length, MAX_VARINT_BYTES));
+    Input prefix = new Input(start);
+    long nameBytes = prefix.getVarint();
+    int prefixBytes = start.length - prefix.remaining();
+    if (nameBytes > length - prefixBytes) {
+      throw new MalformedException("a row name is longer than its block");
+    }
+    in.reset();
+    in.skipNBytes(prefixBytes);
+    unread = length - prefixBytes - (int) nameBytes;
+    return block((int) nameBytes);
+  }
+
+  private Siblings readSiblings() throws IOException {
+    byte[] rest = block(unread);
+    unread = 0;
+    return SiblingsFormat.read(new Input(rest));
   }
 
   /**
@@ -178,7 +212,7 @@ final class IncrementReader implements AutoCloseable {
 
           @Override
           public Siblings siblings() throws IOException {
-            return reading(() -> SiblingsFormat.read(entry));
+            return reading(IncrementReader.this::readSiblings);
           }
 
           @Override

@@ -3,13 +3,14 @@ package aitta.server.store.backup.continuous;
 import aitta.server.cluster.engine.LiveReplica;
 import aitta.server.cluster.engine.SavedPosition;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
+import aitta.server.store.backup.continuous.IncrementHeader.Contents;
 import aitta.server.store.backup.continuous.IncrementHeader.Section;
 import aitta.server.store.backup.format.BackupDamagedException;
 import aitta.server.store.backup.format.BackupFormatException;
 import aitta.server.store.backup.format.ClusterSecrets;
 import aitta.server.store.backup.format.Manifest;
+import aitta.server.store.backup.storage.BackupStorage;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -93,6 +94,10 @@ final class IncrementSaver {
   private List<Increment> chain;
 
   private long listedAt; // The sequence number at which the chain was last read from the folder.
+  private int lastChecked; // The index of the file in the chain that was checked last.
+
+  /** The time in the name of the last file whose writing failed, or null after a success. */
+  private Instant failedAt;
 
   /**
    * Opens a backup folder and resumes after its last incremental backup.
@@ -105,11 +110,12 @@ final class IncrementSaver {
     this.clock = clock;
     this.savedUntil = clock.instant();
     this.startedAt = savedUntil;
-    folder.create();
-    if (Files.exists(folder.path().resolve(Manifest.FILE))) {
-      throw new IOException(folder.path() + " already holds another backup; choose another name");
+    List<String> names = folder.storage().list().files();
+    if (names.contains(Manifest.FILE)) {
+      throw holdsAnotherBackup();
     }
-    List<Increment> all = new ArrayList<>(folder.list());
+    List<Increment> listed = IncrementFolder.parse(names);
+    List<Increment> all = new ArrayList<>(listed);
     checkOwnFolder(all);
     chain = folder.path(all, Instant.MAX);
     number = all.stream().mapToLong(Increment::to).max().orElse(0);
@@ -117,13 +123,18 @@ final class IncrementSaver {
     if (!chain.isEmpty() && chainEnd() == number) {
       continueAfter(chain.get(chain.size() - 1));
     }
-    for (Increment one : folder.list()) {
+    Set<Increment> usable = Set.copyOf(all);
+    for (Increment one : listed) {
       if (one.isMarker() && mark == null) {
         mark = one;
-      } else if (one.isMarker() || !all.contains(one)) {
+      } else if (one.isMarker() || !usable.contains(one)) {
         folder.delete(one); // The file is left over from a crash.
       }
     }
+  }
+
+  private IOException holdsAnotherBackup() {
+    return new IOException(folder.storage() + " already holds another backup; choose another name");
   }
 
   /**
@@ -137,28 +148,33 @@ final class IncrementSaver {
             .sorted(Comparator.comparingLong(Increment::to).reversed())
             .toList();
     for (Increment one : newestFirst) {
-      Manifest found;
-      try (IncrementReader reader = new IncrementReader(folder.file(one))) {
-        found = reader.header().manifest();
+      IncrementHeader header;
+      try {
+        header = folder.header(one);
       } catch (BackupDamagedException e) {
         continue;
       } catch (BackupFormatException e) {
         throw new IOException(
-            folder.path() + " holds a backup of another version of Aitta; choose another name", e);
+            folder.storage() + " holds a backup of another version of Aitta; choose another name",
+            e);
       }
+      if (header.contents().isOneTime()) {
+        throw holdsAnotherBackup();
+      }
+      Manifest found = header.manifest();
       Manifest mine = source.manifest(one.fileName(), one.until());
       if (!found.ring().equals(mine.ring()) || !found.node().equals(mine.node())) {
         throw new IOException(
             "%s belongs to node %s of ring %s; choose another name for this backup"
-                .formatted(folder.path(), found.node(), found.ring()));
+                .formatted(folder.storage(), found.node(), found.ring()));
       }
       return;
     }
   }
 
   private void continueAfter(Increment last) throws IOException {
-    try (IncrementReader reader = new IncrementReader(folder.file(last))) {
-      places = byPart(reader.header().places());
+    try {
+      places = byPart(folder.header(last).places());
       savedUntil = last.until();
       startedAt = savedUntil;
       hasBase = true;
@@ -210,18 +226,23 @@ final class IncrementSaver {
    * Checks that the latest state can still be restored: each required file exists and has its full
    * length. The contents are not read.
    *
+   * @param budget the time after which no further file is checked, because each file in a bucket
+   *     needs a request. The next call continues with the remaining files
    * @throws BackupDamagedException if a file is lost, so that the next backup must write all data
    */
-  void checkChain() throws IOException {
+  void checkChain(Duration budget) throws IOException {
     boolean isIntact = chainEnd() == number && number < listedAt + BACKUPS_PER_LISTING;
-    for (Increment one : chain) {
-      isIntact = isIntact && folder.isComplete(one);
+    Instant deadline = clock.instant().plus(budget);
+    for (int i = 0; i < chain.size() && isIntact && !clock.instant().isAfter(deadline); i++) {
+      lastChecked = (lastChecked + 1) % chain.size();
+      isIntact = folder.isComplete(chain.get(lastChecked));
     }
     // List the folder twice before reporting a lost file, because compaction may replace files
     // during a listing.
     for (int attempt = 0; attempt < 2 && !isIntact; attempt++) {
-      folder.create();
-      chain = folder.path(new ArrayList<>(folder.list()), Instant.MAX);
+      List<Increment> all = new ArrayList<>(folder.list());
+      all.removeIf(one -> one.to() > number); // The upload of such a file was reported as failed.
+      chain = folder.path(all, Instant.MAX);
       listedAt = number;
       isIntact = chainEnd() == number;
     }
@@ -283,7 +304,9 @@ final class IncrementSaver {
    */
   private void mark(Instant now) throws IOException {
     Increment next = new Increment(number, number, now);
-    Files.createFile(folder.file(next));
+    try (BackupStorage.NewFile empty = folder.storage().create(next.fileName())) {
+      empty.commit();
+    }
     if (mark != null) {
       folder.delete(mark);
     }
@@ -313,13 +336,18 @@ final class IncrementSaver {
 
   private void write(List<Change> changes, Map<Integer, SavedPosition> next, Instant now)
       throws IOException {
-    Increment file = new Increment(hasBase ? number : 0, number + 1, now);
+    // A failed attempt may have created its file. Even if the clock has been set back since, this
+    // file needs a later name to supersede that one; see IncrementFolder.parse.
+    Instant named =
+        failedAt == null || now.isAfter(failedAt.plusMillis(1)) ? now : failedAt.plusMillis(1);
+    failedAt = named;
+    Increment file = new Increment(hasBase ? number : 0, number + 1, named);
     IncrementHeader header =
         new IncrementHeader(
             source.manifest(file.fileName(), startedAt),
             source.secrets(),
-            List.copyOf(next.values()));
-    try (IncrementWriter writer = new IncrementWriter(folder.file(file), header)) {
+            new Contents(List.copyOf(next.values()), false, List.of()));
+    try (IncrementWriter writer = new IncrementWriter(folder.storage(), header)) {
       for (Change change : changes) {
         writer.begin(change.section());
         // Look up the changed keys again instead of keeping the earlier result, because the changed
@@ -331,9 +359,9 @@ final class IncrementSaver {
                 writer::write);
         writer.end();
       }
-      writer.finish();
-      bytes = Files.size(folder.file(file));
+      bytes = writer.finish();
     }
+    failedAt = null;
     if (!hasBase) {
       chain.clear();
     }

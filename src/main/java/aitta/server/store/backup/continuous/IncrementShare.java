@@ -1,29 +1,29 @@
 package aitta.server.store.backup.continuous;
 
-import aitta.core.model.Key;
 import aitta.core.strong.SavedObjects;
-import aitta.core.version.Siblings;
+import aitta.server.cluster.engine.SavedPosition;
+import aitta.server.eventual.hint.SavedHints;
+import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.store.backup.format.BackupDamagedException;
 import aitta.server.store.backup.format.ClusterSecrets;
+import aitta.server.store.backup.format.LogEnd;
 import aitta.server.store.backup.format.Manifest;
 import aitta.server.store.backup.format.NodeShare;
 import aitta.server.store.backup.format.SavedReplica;
+import aitta.server.store.backup.format.SavedRows;
 import aitta.server.store.backup.format.TimeSpan;
-import aitta.server.strong.table.SavedRaftLog;
+import aitta.server.store.backup.storage.BackupStorage;
+import aitta.server.strong.table.StrongRowNames;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
-/**
- * Reads the files that one node contributed to a continuous backup, as of a given point in time.
- */
+/** Reads the files that one node contributed to a backup, as of a given point in time. */
 public final class IncrementShare implements NodeShare {
   /** The time allowed for an acknowledged write to reach the tables that the backup reads. */
   private static final Duration DELAY = Duration.ofSeconds(1);
@@ -38,17 +38,17 @@ public final class IncrementShare implements NodeShare {
     this.folder = folder;
     this.path = path;
     this.savedUntil = savedUntil;
-    this.chain = new IncrementChain(folder.path(), path);
+    this.chain = new IncrementChain(folder.storage(), path);
   }
 
   /**
-   * Opens one node's continuous backup as of the time {@code at}.
+   * Opens one node's files as of the time {@code at}.
    *
    * @param share the folder that holds the node's files
    * @return null if the node had written no backup by then
    * @throws BackupDamagedException if a required file is missing or damaged
    */
-  public static IncrementShare open(Path share, Instant at) throws IOException {
+  public static IncrementShare open(BackupStorage share, Instant at) throws IOException {
     IncrementFolder folder = new IncrementFolder(share);
     List<Increment> all = new ArrayList<>(folder.list());
     List<Increment> path = folder.path(all, at);
@@ -65,16 +65,14 @@ public final class IncrementShare implements NodeShare {
   }
 
   /**
-   * Returns the manifest of a node's first backup file, or null if that file has been compacted
-   * away.
+   * Returns the manifest of a node's first file in a continuous backup, or null if that file is
+   * unfinished or has been compacted away.
    */
-  public static Manifest first(Path share) throws IOException {
+  public static Manifest first(BackupStorage share) throws IOException {
     IncrementFolder folder = new IncrementFolder(share);
     for (Increment one : folder.list()) {
-      if (one.from() == 0 && one.to() == 1) {
-        try (IncrementReader reader = new IncrementReader(folder.file(one))) {
-          return reader.header().manifest();
-        }
+      if (one.isFirst() && folder.isComplete(one)) {
+        return folder.header(one).manifest();
       }
     }
     return null;
@@ -92,8 +90,8 @@ public final class IncrementShare implements NodeShare {
     for (Increment next : Increment.byStart(all).getOrDefault(last.to(), List.of())) {
       Instant completeUntil = next.until();
       if (!next.isMarker()) {
-        try (IncrementReader reader = new IncrementReader(folder.file(next))) {
-          completeUntil = Instant.parse(reader.header().manifest().started());
+        try {
+          completeUntil = Instant.parse(folder.header(next).manifest().started());
         } catch (BackupDamagedException e) {
           continue; // This restore does not need the damaged file.
         }
@@ -103,6 +101,10 @@ public final class IncrementShare implements NodeShare {
     return (until == null ? last.until() : until).minus(DELAY);
   }
 
+  private boolean isOneTime() {
+    return chain.header().contents().isOneTime();
+  }
+
   @Override
   public Manifest manifest() {
     return chain.header().manifest();
@@ -110,7 +112,7 @@ public final class IncrementShare implements NodeShare {
 
   @Override
   public Instant savedUntil() {
-    return savedUntil;
+    return isOneTime() ? Instant.parse(manifest().started()) : savedUntil;
   }
 
   @Override
@@ -120,48 +122,72 @@ public final class IncrementShare implements NodeShare {
 
   @Override
   public List<? extends SavedReplica> replicas(int part) throws IOException {
-    return Stream.ofNullable(chain.replica(part)).toList();
+    return isOneTime() && SavedPosition.isStrong(part)
+        ? List.of()
+        : Stream.ofNullable(chain.replica(part)).toList();
   }
 
   @Override
-  public List<SavedRaftLog> logs() {
-    return List.of();
+  public List<LogEnd> logs() {
+    return chain.header().contents().logs();
   }
 
   @Override
-  public void visit(SavedRaftLog log, SavedObjects.Visitor<IOException> visitor) {}
+  public void visitObjects(int range, SavedObjects.Visitor<IOException> visitor)
+      throws IOException {
+    SavedReplica replica = chain.replica(SavedPosition.part(range, true));
+    if (replica == null) {
+      throw new BackupDamagedException(this + " lacks the strong buckets of range " + range);
+    }
+    long now = System.currentTimeMillis();
+    SavedRows.visit(
+        replica.rows(),
+        StrongRowNames::keyOf,
+        (key, siblings) -> {
+          if (siblings.hasLive(now)) {
+            visitor.visit(key, SavedRows.withoutChangeId(siblings));
+          }
+        });
+  }
 
   @Override
-  public void hints(int range, BiConsumer<Key, Siblings> visitor) {}
+  public void hints(int range, SavedHints.Visitor<IOException> visitor) throws IOException {
+    if (isOneTime()) {
+      SavedRows.visit(chain.hints(range), RowNames::keyOf, visitor::visit);
+    }
+  }
 
   @Override
   public void verify() throws IOException {
     for (Increment one : path) {
-      IncrementReader.verify(folder.file(one));
+      IncrementReader.verify(folder.storage(), one);
     }
   }
 
   @Override
   public void verifyOtherTimes() throws IOException {
+    if (isOneTime()) {
+      return;
+    }
     Instant from = span().from();
     List<Increment> all = new ArrayList<>(folder.list());
     Set<Increment> needed = new HashSet<>(folder.path(all, from));
     for (Increment one : all) {
-      if (!one.isMarker() && one.until().isAfter(from) && folder.isComplete(one)) {
+      if (!one.isMarker() && one.until().isAfter(from) && folder.isFinished(one)) {
         needed.add(one);
       }
     }
     path.forEach(needed::remove);
     for (Increment one : needed) {
-      IncrementReader.verify(folder.file(one));
+      IncrementReader.verify(folder.storage(), one);
     }
   }
 
   @Override
   public TimeSpan span() throws IOException {
-    TimeSpan span = folder.span();
+    TimeSpan span = isOneTime() ? new TimeSpan(savedUntil(), savedUntil()) : folder.span();
     if (span == null) {
-      throw new BackupDamagedException(folder.path() + " has lost files while it was being read");
+      throw new BackupDamagedException(this + " has lost files while it was being read");
     }
     return span;
   }
@@ -173,6 +199,6 @@ public final class IncrementShare implements NodeShare {
 
   @Override
   public String toString() {
-    return folder.path().toString();
+    return folder.storage().toString();
   }
 }

@@ -4,23 +4,19 @@ import aitta.core.codec.Output;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 import aitta.server.cluster.peer.ColdFormat;
-import aitta.server.store.backup.continuous.IncrementHeader.Places;
+import aitta.server.store.backup.continuous.IncrementHeader.Contents;
 import aitta.server.store.backup.continuous.IncrementHeader.Section;
-import aitta.server.support.io.Folders;
+import aitta.server.store.backup.storage.BackupStorage;
 import aitta.server.support.io.NativeLibrary;
 import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.io.OutputStream;
 
 /**
- * Sequentially writes one file of a continuous backup. A restore ignores the file until {@link
- * #finish} has written its trailer, so no rename is needed.
+ * Sequentially writes one backup file. A restore ignores the file until {@link #finish} has written
+ * its trailer, so no rename is needed.
  *
  * <p>The file is one checksummed zstd frame, followed by the trailer that {@link IncrementFolder}
  * defines. The frame contains these blocks, each prefixed by its 4-byte length:
@@ -28,7 +24,7 @@ import java.nio.file.StandardOpenOption;
  * <ol>
  *   <li>the manifest, which states the format version
  *   <li>the cluster's secrets
- *   <li>the record of how far each replica has been backed up
+ *   <li>the description of the contents
  *   <li>for each replica: a section header, one block per key, and an empty block
  *   <li>a final empty block
  * </ol>
@@ -40,30 +36,30 @@ final class IncrementWriter implements AutoCloseable {
    */
   private static final int WINDOW_LOG = 19;
 
-  private final Path file;
-  private final FileChannel channel;
+  private final BackupStorage.NewFile file;
   private final ZstdOutputStreamNoFinalizer packed;
   private final DataOutputStream out;
-  private boolean isFinished;
+  private long length; // The number of compressed bytes in the file.
+  private boolean isClosed;
 
-  /**
-   * Creates the file and writes its header.
-   *
-   * @throws java.nio.file.FileAlreadyExistsException if the file exists
-   */
-  IncrementWriter(Path file, IncrementHeader header) throws IOException {
+  /** Creates the file that the header names, and writes the header. */
+  IncrementWriter(BackupStorage folder, IncrementHeader header) throws IOException {
     NativeLibrary.ZSTD.load();
-    this.file = file;
-    channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+    file = folder.create(header.fileName());
     try {
-      packed = new ZstdOutputStreamNoFinalizer(Channels.newOutputStream(channel));
+      packed = new ZstdOutputStreamNoFinalizer(new Compressed());
+    } catch (IOException | RuntimeException | LinkageError e) {
+      file.close();
+      throw e;
+    }
+    out = new DataOutputStream(new BufferedOutputStream(packed, 1 << 16));
+    try {
       packed.setChecksum(true).setWindowLog(WINDOW_LOG);
-      out = new DataOutputStream(new BufferedOutputStream(packed, 1 << 16));
       write(header.manifest().encode());
       write(header.secrets().encode());
-      write(ColdFormat.RECORDS.encode(new Places(header.places()), Places.class));
-    } catch (IOException | RuntimeException | LinkageError e) {
-      channel.close();
+      write(ColdFormat.RECORDS.encode(header.contents(), Contents.class));
+    } catch (IOException | RuntimeException e) {
+      close();
       throw e;
     }
   }
@@ -94,31 +90,38 @@ final class IncrementWriter implements AutoCloseable {
     out.writeInt(0);
   }
 
-  /** Writes the trailer and fsyncs the file. */
-  void finish() throws IOException {
+  /** Writes the trailer, makes the file durable and returns its length. */
+  long finish() throws IOException {
     out.writeInt(0);
     out.flush();
-    packed.closeWithoutClosingParentStream();
-    channel.write(IncrementFolder.end(channel.position()));
-    channel.force(true);
-    channel.close();
-    isFinished = true;
-    try {
-      Folders.force(file.toAbsolutePath().getParent());
-    } catch (IOException e) {
-      // Mounted object stores cannot fsync a directory, and have already stored the file.
+    packed.close();
+    byte[] trailer = IncrementFolder.end(length).array();
+    file.write(trailer);
+    file.commit();
+    return length + trailer.length;
+  }
+
+  /** Discards the file unless {@link #finish} has completed it. */
+  @Override
+  public void close() throws IOException {
+    isClosed = true;
+    try (file) {
+      packed.close(); // This frees native memory.
     }
   }
 
-  /** Deletes the file unless {@link #finish} has completed it. */
-  @Override
-  public void close() throws IOException {
-    if (!isFinished) {
-      isFinished = true;
-      try (channel) {
-        packed.closeWithoutClosingParentStream();
-      } finally {
-        Files.delete(file);
+  /** Counts the compressed bytes, and drops those that only closing an unfinished file produces. */
+  private final class Compressed extends OutputStream {
+    @Override
+    public void write(int value) throws IOException {
+      write(new byte[] {(byte) value}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int count) throws IOException {
+      if (!isClosed) {
+        file.write(bytes, offset, count);
+        length += count;
       }
     }
   }

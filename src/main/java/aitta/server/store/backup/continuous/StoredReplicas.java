@@ -7,7 +7,7 @@ import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.store.backup.format.ClusterSecrets;
 import aitta.server.store.backup.format.Manifest;
-import aitta.server.store.backup.full.NodeBackup;
+import aitta.server.store.backup.format.NodeIdentity;
 import aitta.server.strong.table.StrongLiveReplica;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import java.util.TreeMap;
  *
  * @param name the name of the backup
  */
-record StoredReplicas(ContinuousBackup.Source node, NodeBackup.Identity identity, String name)
+record StoredReplicas(ContinuousBackup.Source node, NodeIdentity identity, String name)
     implements IncrementSaver.Source {
 
   /**
@@ -77,11 +77,6 @@ record StoredReplicas(ContinuousBackup.Source node, NodeBackup.Identity identity
   @Override
   public Manifest manifest(String fileName, Instant since) {
     return identity.manifest(
-        name,
-        since.toString(),
-        node.members(),
-        List.of(),
-        List.of(new Manifest.SavedFile(fileName, 0)),
-        node.level());
+        name, since.toString(), node.members(), List.of(), fileName, node.level());
   }
 }

@@ -4,12 +4,15 @@ import aitta.api.Json;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.codec.Hashes;
 import aitta.core.model.KeyRange;
+import aitta.server.store.backup.storage.BackupStorage;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -18,9 +21,11 @@ import java.util.stream.Stream;
 
 /**
  * Describes the files that one node contributes to a backup, which are called the node's
- * <em>share</em>. The manifest is written last, so a share without a manifest is incomplete.
+ * <em>share</em>. Each backup file starts with a manifest that lists only that file. A one-time
+ * backup of release 1.0.0 instead has one manifest in a file of its own, without which it is
+ * incomplete.
  *
- * <p>The manifest file has two lines. The first is the JSON document. The second is the word {@code
+ * <p>The manifest has two lines. The first is the JSON document. The second is the word {@code
  * crc32c}, followed by the checksum of the first line.
  *
  * @param format the format version of the whole share, including the rows and siblings in its other
@@ -98,22 +103,22 @@ public record Manifest(
   }
 
   /**
-   * Reads the manifest of one node's backup.
+   * Reads the manifest file of a one-time backup of release 1.0.0.
    *
    * @param share the folder that holds the node's files
    * @throws BackupDamagedException if the manifest is missing or damaged
    * @throws BackupFormatException if this version cannot read the backup
    */
-  public static Manifest read(Path share) throws IOException {
-    Path file = share.resolve(FILE);
-    if (!Files.exists(file)) {
+  public static Manifest read(BackupStorage share) throws IOException {
+    try (InputStream file = share.read(FILE)) {
+      return decode(file.readAllBytes(), share.describe(FILE));
+    } catch (NoSuchFileException e) {
       throw new BackupDamagedException(
           share
               + " is not a complete backup of a node: it has no "
               + FILE
               + ". Use the directory of a backup that has finished");
     }
-    return decode(Files.readAllBytes(file), file);
   }
 
   /**
@@ -121,7 +126,7 @@ public record Manifest(
    *
    * @param file the source of the bytes, for error messages
    */
-  public static Manifest decode(byte[] bytes, Path file) throws IOException {
+  public static Manifest decode(byte[] bytes, String file) throws IOException {
     String text = new String(bytes, StandardCharsets.UTF_8);
     String[] lines = text.split("\n", -1);
     if (lines.length != 3
@@ -160,7 +165,7 @@ public record Manifest(
     }
   }
 
-  private static void checkFormat(int format, Path file) throws BackupFormatException {
+  private static void checkFormat(int format, String file) throws BackupFormatException {
     if (format != FORMAT) {
       throw new BackupFormatException(
           "%s belongs to a backup in format %d, but this version reads format %d; restore it with the version that wrote it"

@@ -13,7 +13,8 @@ import java.util.stream.IntStream;
 
 /**
  * Merges several sorted sources of the same range into one iterator that returns each key once.
- * Only the current key is held in memory.
+ * Only the next row name of each source is held in memory. Values are read and merged one at a
+ * time, so their memory does not grow with the number of sources.
  */
 public final class MergedRows implements SavedRows {
   private record Head(byte[] row, int source) {}
@@ -25,7 +26,6 @@ public final class MergedRows implements SavedRows {
   private final PriorityQueue<Head> heads =
       new PriorityQueue<>(
           Comparator.comparing(Head::row, Arrays::compareUnsigned).thenComparingInt(Head::source));
-  private Siblings siblings;
 
   public MergedRows(Collection<? extends SavedRows> sources) {
     this(sources, Siblings::join);
@@ -56,17 +56,18 @@ public final class MergedRows implements SavedRows {
       return null;
     }
     byte[] first = heads.peek().row;
-    siblings = Siblings.EMPTY;
     while (!heads.isEmpty() && Arrays.equals(heads.peek().row, first)) {
-      int source = heads.poll().source;
-      siblings = merge.apply(siblings, sources.get(source).siblings());
-      taken.add(source);
+      taken.add(heads.poll().source);
     }
     return first;
   }
 
   @Override
-  public Siblings siblings() {
+  public Siblings siblings() throws IOException {
+    Siblings siblings = Siblings.EMPTY;
+    for (int source : taken) {
+      siblings = merge.apply(siblings, sources.get(source).siblings());
+    }
     return siblings;
   }
 

@@ -1,13 +1,10 @@
 package aitta.server.store.backup.format;
 
-import aitta.core.model.Key;
 import aitta.core.strong.SavedObjects;
-import aitta.core.version.Siblings;
-import aitta.server.strong.table.SavedRaftLog;
+import aitta.server.eventual.hint.SavedHints;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
-import java.util.function.BiConsumer;
 
 /**
  * Read-only access to the files that one node contributed to a backup, which are called the node's
@@ -27,14 +24,23 @@ public interface NodeShare extends AutoCloseable {
    */
   List<? extends SavedReplica> replicas(int part) throws IOException;
 
-  /** Returns the saved Raft logs of all ranges, which hold the objects of strong buckets. */
-  List<SavedRaftLog> logs();
+  /**
+   * Returns the ends of the Raft logs in a one-time backup, at most one per range. A continuous
+   * backup has none, and returns its strong data from {@link #replicas}.
+   */
+  List<LogEnd> logs();
 
-  /** Visits the unexpired objects in a saved Raft log. */
-  void visit(SavedRaftLog log, SavedObjects.Visitor<IOException> visitor) throws IOException;
+  /**
+   * Visits the unexpired objects of a range whose Raft log is {@linkplain LogEnd#isWhole whole}.
+   * This call counts as a request for the strong data of the range; see {@link #replicas}.
+   */
+  void visitObjects(int range, SavedObjects.Visitor<IOException> visitor) throws IOException;
 
-  /** Visits the hints that the node stored for the keys of a range. */
-  void hints(int range, BiConsumer<Key, Siblings> visitor) throws IOException;
+  /**
+   * Visits the hints that the node stored for the keys of a range. Call this method before
+   * requesting the {@linkplain #replicas replicas} of the range.
+   */
+  void hints(int range, SavedHints.Visitor<IOException> visitor) throws IOException;
 
   /**
    * Reads all of this node's backed-up data to check its integrity.

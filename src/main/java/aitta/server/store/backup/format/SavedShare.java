@@ -1,7 +1,6 @@
 package aitta.server.store.backup.format;
 
 import aitta.core.codec.MalformedException;
-import aitta.core.model.Key;
 import aitta.core.strong.SavedObjects;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
@@ -17,6 +16,7 @@ import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
+import aitta.server.store.backup.storage.BackupStorage;
 import aitta.server.strong.table.SavedRaftLog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,15 +25,19 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.function.BiConsumer;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Reads the files that one node contributed to a full backup, which are RocksDB checkpoints. Not
- * thread-safe.
+ * Reads the RocksDB checkpoints of one node. They are either those from which the node writes a
+ * one-time backup, or the files of a one-time backup of release 1.0.0. Not thread-safe.
  */
 public final class SavedShare implements NodeShare {
+  /** The directories of the checkpoints in a backup of release 1.0.0, newest first. */
+  private static final List<String> CHECKPOINTS = List.of("state", "first");
+
   /** A read operation that may run into a damaged file. */
   private interface Reading<T> {
     T read() throws IOException;
@@ -81,7 +85,7 @@ public final class SavedShare implements NodeShare {
   private final ClusterSecrets secrets;
   private final List<CheckpointReader> states = new ArrayList<>();
   private final List<Replica> replicas = new ArrayList<>();
-  private final List<SavedRaftLog> logs = new ArrayList<>();
+  private final Map<Integer, SavedRaftLog> logs = new TreeMap<>(); // The best log of each range.
   private SavedHints hints;
 
   private SavedShare(Path folder, Manifest manifest, ClusterSecrets secrets) {
@@ -91,22 +95,42 @@ public final class SavedShare implements NodeShare {
   }
 
   /**
-   * Opens the folder that holds one node's files of a full backup.
+   * Opens the folder that holds one node's files of a one-time backup of release 1.0.0.
    *
    * @throws BackupDamagedException if a file is missing, has the wrong length or is unreadable; the
    *     message names the file
+   * @throws BackupFormatException if the folder is in a bucket
    */
-  public static SavedShare open(Path folder) throws IOException {
-    if (ShareFolder.isUnfinished(folder)) {
-      throw new BackupDamagedException(folder + " was never completed and cannot be used");
+  public static SavedShare open(BackupStorage storage) throws IOException {
+    Manifest manifest = Manifest.read(storage);
+    if (storage.directory().isEmpty()) {
+      throw new BackupFormatException(
+          storage
+              + " is a one-time backup of release 1.0.0, which can be read only from a directory;"
+              + " download it first");
     }
-    Manifest manifest = Manifest.read(folder);
+    Path folder = storage.directory().get();
     manifest.checkFiles(folder);
-    SavedShare share = new SavedShare(folder, manifest, ClusterSecrets.read(folder));
+    List<Path> checkpoints =
+        CHECKPOINTS.stream().map(folder::resolve).filter(Files::isDirectory).toList();
+    return open(folder, checkpoints, manifest, ClusterSecrets.read(folder));
+  }
+
+  /**
+   * Opens checkpoints of one node.
+   *
+   * @param folder the directory that contains the checkpoints, for error messages
+   * @param checkpoints newest first. An older one contributes only the tables that the newer ones
+   *     lack, and its hints and Raft logs
+   */
+  public static SavedShare open(
+      Path folder, List<Path> checkpoints, Manifest manifest, ClusterSecrets secrets)
+      throws IOException {
+    SavedShare share = new SavedShare(folder, manifest, secrets);
     try {
       share.reading(
           () -> {
-            share.openStates();
+            share.openStates(checkpoints);
             return null;
           });
       return share;
@@ -116,27 +140,32 @@ public final class SavedShare implements NodeShare {
     }
   }
 
-  private void openStates() {
+  private void openStates(List<Path> checkpoints) {
     Set<TableId> later = new HashSet<>();
-    for (String name : List.of(ShareFolder.STATE, ShareFolder.FIRST)) {
-      Path path = folder.resolve(name);
-      if (Files.isDirectory(path)) {
-        CheckpointReader state = CheckpointReader.open(path);
-        states.add(state);
-        state
-            .newest(TableId.RANGE)
-            .forEach(
-                (table, mark) -> {
-                  if (later.add(table)) {
-                    replicas.add(replicaIn(state, table, mark));
-                  }
-                });
-        state
-            .newest(TableId.RAFT_LOG)
-            .forEach((table, mark) -> logs.add(new SavedRaftLog(state, table, mark)));
-      }
+    for (Path path : checkpoints) {
+      CheckpointReader state = CheckpointReader.open(path);
+      states.add(state);
+      state
+          .newest(TableId.RANGE)
+          .forEach(
+              (table, mark) -> {
+                if (later.add(table)) {
+                  replicas.add(replicaIn(state, table, mark));
+                }
+              });
+      state
+          .newest(TableId.RAFT_LOG)
+          .forEach((table, mark) -> add(new SavedRaftLog(state, table, mark)));
     }
     hints = new SavedHints(states, manifest.ranges());
+  }
+
+  private void add(SavedRaftLog log) {
+    logs.merge(log.range(), log, (one, other) -> end(other).isBetterThan(end(one)) ? other : one);
+  }
+
+  private static LogEnd end(SavedRaftLog log) {
+    return new LogEnd(log.range(), log.isWhole(), log.last());
   }
 
   private Replica replicaIn(CheckpointReader state, TableId table, TableMark mark) {
@@ -166,7 +195,7 @@ public final class SavedShare implements NodeShare {
   }
 
   @Override
-  public void verifyOtherTimes() {} // A full backup covers only one point in time.
+  public void verifyOtherTimes() {} // A one-time backup covers only one point in time.
 
   @Override
   public List<Replica> replicas(int part) {
@@ -176,16 +205,44 @@ public final class SavedShare implements NodeShare {
   }
 
   @Override
-  public List<SavedRaftLog> logs() {
-    return logs;
+  public List<LogEnd> logs() {
+    return logs.values().stream().map(SavedShare::end).toList();
+  }
+
+  /** Returns whether {@link #logs} has a whole Raft log of the range. */
+  public boolean hasObjects(int range) {
+    return logs.containsKey(range) && logs.get(range).isWhole();
   }
 
   @Override
-  public void visit(SavedRaftLog log, SavedObjects.Visitor<IOException> visitor)
+  public void visitObjects(int range, SavedObjects.Visitor<IOException> visitor)
       throws IOException {
     reading(
         () -> {
-          log.visit(System.currentTimeMillis(), visitor);
+          logs.get(range).visit(System.currentTimeMillis(), visitor);
+          return null;
+        });
+  }
+
+  /** Like {@link #visitObjects}, but in the form of {@link SavedObjects#visitForJoin}. */
+  public void visitForJoin(int range, SavedObjects.Visitor<IOException> visitor)
+      throws IOException {
+    reading(
+        () -> {
+          logs.get(range).visitForJoin(visitor);
+          return null;
+        });
+  }
+
+  /**
+   * Checks that no table is hidden by damage. Any other damage shows when its rows are read.
+   *
+   * @throws BackupDamagedException naming the damaged file
+   */
+  public void verifyListOfTables() throws IOException {
+    reading(
+        () -> {
+          states.forEach(CheckpointReader::verifyMarks);
           return null;
         });
   }
@@ -202,7 +259,7 @@ public final class SavedShare implements NodeShare {
               }
             }
           }
-          for (SavedRaftLog log : logs) {
+          for (SavedRaftLog log : logs.values()) {
             log.visit(0, (key, version) -> {});
           }
           return null;
@@ -210,7 +267,7 @@ public final class SavedShare implements NodeShare {
   }
 
   @Override
-  public void hints(int range, BiConsumer<Key, Siblings> visitor) throws IOException {
+  public void hints(int range, SavedHints.Visitor<IOException> visitor) throws IOException {
     reading(
         () -> {
           hints.visit(range, visitor);
@@ -226,7 +283,7 @@ public final class SavedShare implements NodeShare {
     try {
       return reading.read();
     } catch (CorruptionException e) {
-      String file = e.file().orElse("one of " + blobs());
+      String file = e.file().orElse(("a blob file " + blobs()).strip());
       throw new BackupDamagedException(folder + ": " + file + " is damaged: " + e.getMessage());
     } catch (MalformedException | StorageException e) {
       throw new BackupDamagedException(folder + " cannot be read: " + e.getMessage());
@@ -241,7 +298,7 @@ public final class SavedShare implements NodeShare {
     return manifest.files().stream()
         .map(Manifest.SavedFile::path)
         .filter(path -> path.endsWith(".blob"))
-        .collect(Collectors.joining(", "));
+        .collect(Collectors.joining(" or "));
   }
 
   @Override

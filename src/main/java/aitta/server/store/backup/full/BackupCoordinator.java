@@ -26,17 +26,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Coordinates the steps of a full backup across all nodes. Its methods never block. It keeps no
+ * Coordinates the steps of a one-time backup across all nodes. Its methods never block. It keeps no
  * state: progress is read from the nodes, so any node can report it, even after the coordinating
  * node has stopped.
  */
 public final class BackupCoordinator {
   private static final Logger LOG = LoggerFactory.getLogger(BackupCoordinator.class);
-  private static final int PREPARE_MILLIS = 5_000;
-  private static final int REPORT_MILLIS = 2_000;
+  static final int PREPARE_MILLIS = 5_000;
+  static final int REPORT_MILLIS = 2_000;
 
   /**
-   * Checkpoints have no timeout, because a checkpoint on another disk copies all data. Periodic
+   * The checkpoint steps have no timeout, because writing all data can take hours. Periodic
    * progress checks detect the nodes that have failed.
    */
   private static final int CHECKPOINT_MILLIS = Integer.MAX_VALUE;

@@ -3,10 +3,14 @@ package aitta.server.store.backup.full;
 import aitta.api.BackupName;
 import aitta.api.BackupReport;
 import aitta.api.Json;
+import aitta.core.model.ExplainedFailure;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Defines the requests that the coordinating node sends for each step of a backup, and executes
@@ -41,7 +45,7 @@ public final class BackupSteps {
    * @param report the node's progress, in response to a report request; null if the node does not
    *     know the backup
    * @param members the members of the ring at the time of the backup; set only with the report of a
-   *     finished full backup
+   *     finished one-time backup
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record StepResponse(
@@ -57,7 +61,7 @@ public final class BackupSteps {
      * Returns this node's progress in the named backup, or null if this node does not know the
      * backup.
      */
-    BackupReport.Node of(String backup) throws IOException;
+    NodeBackup.Status of(String backup) throws IOException;
   }
 
   /**
@@ -74,7 +78,7 @@ public final class BackupSteps {
               ? run(backup, reports, topic, step)
               : failed("the backup name is invalid");
     } catch (IOException e) {
-      answer = failed(e.getMessage());
+      answer = failed(ExplainedFailure.explain(e));
     }
     return Json.text(answer);
   }
@@ -91,12 +95,42 @@ public final class BackupSteps {
       case STILL_RUNNING -> backup.keepWaiting(step.name());
       case ABORT -> backup.abort(step.name(), "the coordinating node aborted the backup");
       default -> {
-        BackupReport.Node report = reports.of(step.name());
-        boolean isDone = report != null && report.state() == BackupReport.State.DONE;
-        return new StepResponse(null, null, report, isDone ? backup.members(step.name()) : null);
+        return respond(reports.of(step.name()));
       }
     }
     return StepResponse.DONE;
+  }
+
+  private static StepResponse respond(NodeBackup.Status status) {
+    return status == null
+        ? StepResponse.DONE
+        : new StepResponse(
+            null, null, status.report(), status.members().isEmpty() ? null : status.members());
+  }
+
+  /**
+   * Makes sure that a slow storage does not make this node look unreachable. If a step that the
+   * coordinating node waits for only briefly takes too long, the node responds from memory.
+   *
+   * @param response the pending result of {@link #execute}
+   */
+  public static CompletionStage<String> inTime(
+      CompletionStage<String> response, NodeBackup backup, String topic, String document) {
+    CompletableFuture<String> result = response.toCompletableFuture();
+    if (topic.equals(PREPARE)) {
+      return orElse(result, BackupCoordinator.PREPARE_MILLIS, StepResponse.DONE);
+    }
+    Step step = topic.equals(REPORT) ? Json.parse(document, Step.class) : null;
+    return step == null || !BackupName.isLegal(step.name())
+        ? result
+        : orElse(
+            result, BackupCoordinator.REPORT_MILLIS, respond(backup.rememberedStatus(step.name())));
+  }
+
+  private static CompletionStage<String> orElse(
+      CompletableFuture<String> response, int requestMillis, StepResponse fallback) {
+    return response.completeOnTimeout(
+        Json.text(fallback), requestMillis * 3L / 4, TimeUnit.MILLISECONDS);
   }
 
   /** Returns the failure response of a node that has not finished loading its data. */

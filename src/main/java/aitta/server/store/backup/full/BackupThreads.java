@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * A dedicated thread pool for the steps of backups. The backup folder may be on a network disk that
- * blocks a thread forever, so nothing else may depend on these threads.
+ * A dedicated thread pool for the steps of backups. The storage may be a network disk that blocks a
+ * thread forever, so nothing else may depend on these threads.
  */
 public final class BackupThreads {
   static final int MAX_THREADS = 16;
@@ -43,7 +43,7 @@ public final class BackupThreads {
               BackupSteps.failed(
                   "all "
                       + MAX_THREADS
-                      + " backup threads are busy; check whether the backup folder is responding")));
+                      + " backup threads are busy; check whether the backup storage is responding")));
     }
   }
 }

@@ -5,17 +5,20 @@ import aitta.api.BackupReport.State;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.BoundedMap;
 import aitta.core.model.ExplainedFailure;
+import aitta.server.persistence.state.TemporaryCheckpoints;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.store.backup.format.ClusterSecrets;
+import aitta.server.store.backup.continuous.BaseFile;
+import aitta.server.store.backup.continuous.StoredShare;
 import aitta.server.store.backup.format.Manifest;
-import aitta.server.store.backup.format.ShareFolder;
-import aitta.server.support.io.Folders;
+import aitta.server.store.backup.format.NodeData;
+import aitta.server.store.backup.format.NodeIdentity;
+import aitta.server.store.backup.format.SavedShare;
+import aitta.server.store.backup.storage.BackupStorage;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,72 +28,48 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes this node's files of a full backup (its <em>share</em>) in three steps: prepare, first
- * checkpoint and second checkpoint. Only one backup runs at a time. This class is thread-safe.
+ * Writes this node's <em>share</em> of a one-time backup in three steps: prepare, first checkpoint
+ * and second checkpoint. The last step also writes the data of the checkpoints to the storage, as
+ * one {@link BaseFile}. Only one backup runs at a time. This class is thread-safe.
  *
- * <p>The backup folder may be on a network disk that hangs forever. No thread therefore accesses
- * the folder while it holds this object's monitor. A backup that hangs can be aborted; only the
- * thread that runs it stays blocked.
+ * <p>The storage may hang forever. No thread therefore accesses it while holding this object's
+ * monitor. A backup that hangs can be aborted; only the thread that runs it stays blocked.
  */
 public final class NodeBackup {
   private static final Logger LOG = LoggerFactory.getLogger(NodeBackup.class);
 
   /**
-   * A backup is aborted if, for this long, it has copied no data and received no message from the
+   * A backup is aborted if, for this long, it has written no data and received no message from the
    * coordinating node.
    */
   private static final long STALL_TIMEOUT_MILLIS = 10 * 60_000L;
 
   private static final int MAX_FAILURES = 100;
+  private static final String STOPPED = "the node was stopped during the backup";
 
-  /** The node's data, as a full backup reads it. */
-  public interface Source {
+  /** The node's data, as a one-time backup reads it. */
+  public interface Source extends NodeData {
     /**
-     * Writes a checkpoint that contains every event applied so far.
-     *
-     * @param meanwhile called before each chunk is copied; it aborts the copy by throwing
+     * Creates a {@linkplain TemporaryCheckpoints temporary checkpoint} that contains every event
+     * applied so far, and returns its directory.
      */
-    void checkpoint(Path target, Runnable meanwhile);
-
-    Set<TableId> tables();
+    Path checkpoint();
 
     /** Returns whether this node stores hints for other nodes. */
     boolean holdsHints();
-
-    ClusterSecrets secrets();
-
-    /**
-     * Returns the cluster's feature level. A version of Aitta must support this level to restore
-     * the backup.
-     */
-    FeatureLevel level();
-
-    boolean isDiskFull();
   }
 
-  /** Identifies this node and its cluster in the manifests of backups. */
-  public record Identity(String cluster, String ring, String node, int ranges, int replicas) {
-    /** Builds the {@link Manifest} that describes this node's files in a backup. */
-    public Manifest manifest(
-        String backup,
-        String started,
-        List<String> members,
-        List<String> missing,
-        List<Manifest.SavedFile> files,
-        FeatureLevel level) {
-      return new Manifest(
-          Manifest.FORMAT,
-          backup,
-          cluster,
-          ring,
-          node,
-          ranges,
-          replicas,
-          started,
-          members,
-          missing,
-          files,
-          level);
+  /**
+   * What this node knows about its share of a backup.
+   *
+   * @param members the members of the ring at the time of the backup; empty unless the share is a
+   *     finished one-time backup
+   * @param missing the members that are known to have written no share
+   */
+  public record Status(BackupReport.Node report, List<String> members, List<String> missing) {
+    /** Creates the status of a share that is not a finished one-time backup. */
+    public Status(BackupReport.Node report) {
+      this(report, List.of(), List.of());
     }
   }
 
@@ -100,30 +79,33 @@ public final class NodeBackup {
 
   private static final class Running {
     final String name;
-    final ShareFolder folder;
-    final String started;
+    final BackupStorage folder;
+    final Instant started;
     volatile long progressMillis;
+    // Only the thread that has marked the backup as busy uses the remaining fields.
+    final List<Path> checkpoints = new ArrayList<>(); // Newest first.
     Set<TableId> tables = Set.of();
     boolean hints;
 
-    Running(String name, ShareFolder folder, String started) {
+    Running(String name, BackupStorage folder, Instant started) {
       this.name = name;
       this.folder = folder;
       this.started = started;
     }
   }
 
-  private final Path root;
-  private final Identity identity;
+  private final BackupStorage root;
+  private final NodeIdentity identity;
   private final Source source;
   private final Clock clock;
-  // The names of the backups whose folder a thread is currently using. That thread may hang long
-  // after its backup was aborted. This object's monitor guards the fields busy and failures.
+  // The names of the backups on which a thread is currently working. That thread may hang long
+  // after its backup was aborted. This object's monitor guards busy, failures and finished.
   private final Set<String> busy = new HashSet<>();
   private final Map<String, BackupReport.Node> failures = BoundedMap.ofLastAdded(MAX_FAILURES);
+  private final Map<String, Status> finished = BoundedMap.ofLastAdded(1);
   private volatile Running running;
 
-  public NodeBackup(Path root, Identity identity, Source source, Clock clock) {
+  public NodeBackup(BackupStorage root, NodeIdentity identity, Source source, Clock clock) {
     this.root = root;
     this.identity = identity;
     this.source = source;
@@ -141,19 +123,20 @@ public final class NodeBackup {
   }
 
   /**
-   * Reserves this node for the named backup and creates the backup's folder.
+   * Reserves this node for the named backup, and then checks that the storage does not have that
+   * backup yet. The next steps need not wait for a slow check, because the last step repeats it.
    *
    * @return null on success, or the reason why another backup prevents this one
    * @throws IOException if this node cannot write the backup
    */
   public String prepare(String name) throws IOException {
     abortIfStalled();
-    Running mine = new Running(name, folder(name), clock.instant().toString());
+    Running mine = new Running(name, folder(name), clock.instant());
     synchronized (this) {
       if (running != null) {
         return "backup '" + running.name + "' is running at node " + identity.node();
       }
-      if (!busy.add(name)) {
+      if (busy.contains(name)) {
         return "an earlier attempt at backup '"
             + name
             + "' is still in progress on node "
@@ -163,20 +146,33 @@ public final class NodeBackup {
       mine.progressMillis = clock.millis();
       running = mine;
     }
-    if (mine.folder.isFinished()) {
-      finished(mine);
-      return "backup '" + name + "' already exists at node " + identity.node();
+    try {
+      checkDisk();
+      if (isFree(StoredShare.list(mine.folder).kind())) {
+        return null;
+      }
+    } catch (IOException | RuntimeException e) {
+      String why = ExplainedFailure.explain(e);
+      markFailed(mine, why);
+      throw new IOException(why, e);
     }
-    work(
-        mine,
-        () -> {
-          if (source.isDiskFull()) {
-            throw new IOException(mine.folder.unfinished() + ": the disk is full");
-          }
-          mine.folder.begin();
-          leave(mine);
-        });
-    return null;
+    stop(mine, () -> failures.remove(name));
+    return alreadyExists(name);
+  }
+
+  private static boolean isFree(StoredShare.Kind kind) {
+    return kind instanceof StoredShare.Absent || kind instanceof StoredShare.Unfinished;
+  }
+
+  private String alreadyExists(String name) {
+    return "backup '" + name + "' already exists at node " + identity.node();
+  }
+
+  /** Throws if the node's own disk is full, so that a backup never uses up the disk's reserve. */
+  private void checkDisk() throws IOException {
+    if (source.isDiskFull()) {
+      throw new IOException("the disk is full");
+    }
   }
 
   /**
@@ -190,13 +186,13 @@ public final class NodeBackup {
         () -> {
           mine.tables = Set.copyOf(source.tables());
           mine.hints = source.holdsHints();
-          checkpoint(mine, ShareFolder.FIRST);
+          mine.checkpoints.add(source.checkpoint());
           leave(mine);
         });
   }
 
   /**
-   * Takes the second checkpoint, which completes the backup on this node.
+   * Takes the second checkpoint and writes the file, which completes the backup on this node.
    *
    * @param members the members of the ring
    * @param missing the members whose data is missing from the backup
@@ -204,35 +200,51 @@ public final class NodeBackup {
   public void secondCheckpoint(String name, List<String> members, List<String> missing)
       throws IOException {
     Running mine = enter(name);
-    ShareFolder folder = mine.folder;
     work(
         mine,
         () -> {
-          checkpoint(mine, ShareFolder.STATE);
+          mine.checkpoints.add(0, source.checkpoint());
           if (!mine.hints && source.tables().containsAll(mine.tables)) {
-            Folders.delete(folder.unfinished().resolve(ShareFolder.FIRST));
+            deleteCheckpoints(mine, 1);
           }
-          folder.write(ClusterSecrets.FILE, source.secrets().encode());
           Manifest manifest =
               identity.manifest(
-                  name, mine.started, members, missing, folder.files(), source.level());
-          extend(mine);
-          folder.finish(manifest);
-          finished(mine);
+                  name,
+                  mine.started.toString(),
+                  members,
+                  missing,
+                  BaseFile.name(mine.started),
+                  source.level().join(FeatureLevel.SECOND));
+          long bytes = write(mine, manifest);
+          deleteCheckpoints(mine, 0);
+          finish(mine, done(mine.folder, manifest, bytes));
         });
-    LOG.info("backup '{}': this node's share is in {}", name, folder.finished());
+    LOG.info("backup '{}': this node's share is in {}", name, mine.folder);
   }
 
-  private void checkpoint(Running mine, String part) {
-    source.checkpoint(
-        mine.folder.unfinished().resolve(part),
-        () -> {
-          try {
+  private long write(Running mine, Manifest manifest) throws IOException {
+    StoredShare before = StoredShare.list(mine.folder);
+    if (!isFree(before.kind())) {
+      throw new IOException(alreadyExists(mine.name));
+    }
+    before.discardUnfinished();
+    Path state = mine.checkpoints.get(0).getParent();
+    try (SavedShare data = SavedShare.open(state, mine.checkpoints, manifest, source.secrets())) {
+      return BaseFile.write(
+          data,
+          mine.folder,
+          () -> {
             extend(mine);
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        });
+            checkDisk();
+          });
+    }
+  }
+
+  /** Deletes a backup's checkpoints, except for the newest {@code kept} ones. */
+  private static void deleteCheckpoints(Running mine, int kept) {
+    while (mine.checkpoints.size() > kept) {
+      TemporaryCheckpoints.delete(mine.checkpoints.remove(kept));
+    }
   }
 
   /**
@@ -245,7 +257,7 @@ public final class NodeBackup {
     extend(running(name));
   }
 
-  /** Aborts the backup. A copy in progress stops before its next chunk. */
+  /** Aborts the backup. A file that is being written is discarded after a few more keys. */
   public void abort(String name, String why) {
     Running now = running;
     if (now != null && now.name.equals(name)) {
@@ -253,37 +265,65 @@ public final class NodeBackup {
     }
   }
 
+  /** Aborts the running backup, if there is one, because the node is stopping. */
+  public void close() {
+    Running now = running;
+    if (now != null) {
+      markFailed(now, STOPPED);
+    }
+  }
+
   /** Returns this node's progress in a backup, or null if this node does not know the backup. */
   public BackupReport.Node report(String name) throws IOException {
+    Status status = status(name);
+    return status == null ? null : status.report();
+  }
+
+  /** Like {@link #report}, but with the members of the ring at the time of the backup. */
+  public Status status(String name) throws IOException {
     abortIfStalled();
     BackupReport.Node known = known(name);
+    return known != null ? new Status(known) : status(name, StoredShare.list(folder(name)));
+  }
+
+  /** Like {@link #status(String)}, but for a folder that has already been listed. */
+  public Status status(String name, StoredShare share) throws IOException {
+    StoredShare.Kind kind = share.kind();
+    BackupReport.Node known = known(name); // The backup may have started since the listing.
     if (known != null) {
-      return known;
+      return new Status(known);
     }
-    ShareFolder folder = folder(name);
-    if (folder.isFinished()) {
-      Manifest manifest = Manifest.read(folder.finished());
-      return node(State.DONE, manifest.started(), manifest.bytes(), folder.finished(), null);
+    if (kind instanceof StoredShare.OneTime once) {
+      return done(share.storage(), once.manifest(), once.bytes());
     }
-    if (!folder.isAbandoned()) {
-      return null;
+    if (kind instanceof StoredShare.Continuous) {
+      return new Status(node(State.DONE, null, 0, share.storage(), null));
     }
-    known = known(name); // The backup may have started since the first check.
-    return known != null
-        ? known
-        : node(
-            State.FAILED, null, 0, folder.unfinished(), "the node was stopped during the backup");
+    return kind instanceof StoredShare.Unfinished
+        ? new Status(node(State.FAILED, null, 0, share.storage(), STOPPED))
+        : null;
   }
 
   /**
-   * Returns the members of the ring at the time of a full backup, or null if this node has no
-   * finished share of that backup.
+   * Returns the status of a backup for when the storage is too slow to say. This node remembers the
+   * backup that it finished last. Never blocks.
    */
-  List<String> members(String name) throws IOException {
-    ShareFolder folder = folder(name);
-    return Files.isRegularFile(folder.finished().resolve(Manifest.FILE))
-        ? Manifest.read(folder.finished()).members()
-        : null;
+  public synchronized Status rememberedStatus(String name) {
+    BackupStorage folder = folder(name);
+    return finished.getOrDefault(
+        name, new Status(node(State.FAILED, null, 0, folder, notResponding(root))));
+  }
+
+  /** Returns the reason for a failure that is caused by a slow or hanging storage. */
+  public static String notResponding(BackupStorage root) {
+    return root + " is not responding; check its disk, mount or object store";
+  }
+
+  private Status done(BackupStorage folder, Manifest manifest, long bytes) {
+    return new Status(
+        node(State.DONE, manifest.started(), bytes, folder, null),
+        manifest.members(),
+        manifest.missing());
   }
 
   /**
@@ -294,7 +334,7 @@ public final class NodeBackup {
     Map<String, Instant> attempts = new HashMap<>();
     failures.forEach((name, failure) -> attempts.put(name, Instant.parse(failure.started())));
     if (running != null) {
-      attempts.put(running.name, Instant.parse(running.started));
+      attempts.put(running.name, running.started);
     }
     return attempts;
   }
@@ -305,18 +345,17 @@ public final class NodeBackup {
    */
   private synchronized BackupReport.Node known(String name) {
     return running != null && running.name.equals(name)
-        ? node(State.RUNNING, running.started, 0, running.folder.unfinished(), null)
+        ? node(State.RUNNING, running.started.toString(), 0, running.folder, null)
         : failures.get(name);
   }
 
   private BackupReport.Node node(
-      State state, String started, long bytes, Path path, String detail) {
-    return new BackupReport.Node(
-        identity.node(), state, started, bytes, path.toAbsolutePath().toString(), detail);
+      State state, String started, long bytes, BackupStorage folder, String detail) {
+    return new BackupReport.Node(identity.node(), state, started, bytes, folder.toString(), detail);
   }
 
-  private ShareFolder folder(String name) {
-    return new ShareFolder(root, name, identity.node());
+  private BackupStorage folder(String name) {
+    return root.folder(name).folder(identity.node());
   }
 
   private IOException notRunning(String name) {
@@ -341,7 +380,7 @@ public final class NodeBackup {
     mine.progressMillis = clock.millis();
   }
 
-  /** Marks the backup's folder as in use until {@link #leave} or {@link #finished} is called. */
+  /** Marks the backup as busy until {@link #leave} or {@link #finish} is called. */
   private Running enter(String name) throws IOException {
     abortIfStalled();
     synchronized (this) {
@@ -359,20 +398,18 @@ public final class NodeBackup {
     busy.remove(mine.name);
   }
 
-  private synchronized void finished(Running mine) {
+  private synchronized void finish(Running mine, Status status) {
+    finished.put(mine.name, status);
     running = running == mine ? null : running;
     failures.remove(mine.name);
     busy.remove(mine.name);
   }
 
-  /**
-   * Runs a task that accesses the backup's folder. If the task fails, the backup is aborted and the
-   * folder is deleted.
-   */
+  /** Runs a step. If the step fails, the backup is aborted and its checkpoints are deleted. */
   private void work(Running mine, Work work) throws IOException {
     try {
       work.run();
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | LinkageError e) {
       String why = ExplainedFailure.explain(e);
       abortIfStalled();
       markFailed(mine, why);
@@ -381,28 +418,39 @@ public final class NodeBackup {
     }
   }
 
-  private void abortIfStalled() {
+  /** Aborts a backup that has timed out, so that its checkpoints no longer use disk space. */
+  public void abortIfStalled() {
     Running now = running;
     if (now != null && !isRunning()) {
       markFailed(
           now,
-          "no progress for 10 minutes: the coordinating node has failed or the backup folder is"
+          "no progress for 10 minutes: the coordinating node has failed or the backup storage is"
               + " not responding; check both and start the backup again");
     }
   }
 
-  /**
-   * Marks a backup as failed and deletes its folder. If another thread is still using the folder,
-   * that thread deletes it instead.
-   */
   private void markFailed(Running mine, String why) {
+    stop(
+        mine,
+        () -> {
+          LOG.error("backup '{}' failed at this node: {}", mine.name, why);
+          failures.put(mine.name, node(State.FAILED, mine.started.toString(), 0, mine.folder, why));
+        });
+  }
+
+  /**
+   * Stops a backup if it is still running, and deletes its checkpoints. If another thread is still
+   * working on the backup, that thread deletes them instead.
+   *
+   * @param recordOutcome runs while this object's monitor is held
+   */
+  private void stop(Running mine, Runnable recordOutcome) {
     synchronized (this) {
       if (running != mine) {
         return;
       }
       running = null;
-      LOG.error("backup '{}' failed at this node: {}", mine.name, why);
-      failures.put(mine.name, node(State.FAILED, mine.started, 0, mine.folder.unfinished(), why));
+      recordOutcome.run();
       if (!busy.add(mine.name)) {
         return;
       }
@@ -411,17 +459,9 @@ public final class NodeBackup {
   }
 
   private void discard(Running mine) {
-    try {
-      mine.folder.discard();
-    } catch (IOException | UncheckedIOException e) {
-      LOG.error(
-          "cannot delete the unfinished backup {}; delete it manually: {}",
-          mine.folder.unfinished(),
-          ExplainedFailure.explain(e));
-    } finally {
-      synchronized (this) {
-        busy.remove(mine.name);
-      }
+    deleteCheckpoints(mine, 0);
+    synchronized (this) {
+      busy.remove(mine.name);
     }
   }
 }

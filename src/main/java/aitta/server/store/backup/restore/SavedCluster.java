@@ -1,25 +1,27 @@
 package aitta.server.store.backup.restore;
 
 import aitta.core.codec.MalformedException;
-import aitta.core.version.Siblings;
 import aitta.server.cluster.engine.SavedPosition;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.cluster.settings.BucketSnapshot;
 import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.store.backup.continuous.IncrementFolder;
 import aitta.server.store.backup.continuous.IncrementShare;
+import aitta.server.store.backup.continuous.StoredShare;
 import aitta.server.store.backup.format.BackupDamagedException;
+import aitta.server.store.backup.format.LogEnd;
 import aitta.server.store.backup.format.Manifest;
+import aitta.server.store.backup.format.MemoryRows;
 import aitta.server.store.backup.format.NodeShare;
+import aitta.server.store.backup.format.SavedRange;
 import aitta.server.store.backup.format.SavedReplica;
+import aitta.server.store.backup.format.SavedRows;
 import aitta.server.store.backup.format.SavedShare;
-import aitta.server.store.backup.format.ShareFolder;
 import aitta.server.store.backup.format.TimeSpan;
-import aitta.server.strong.table.SavedRaftLog;
+import aitta.server.store.backup.storage.BackupStorage;
 import aitta.server.strong.table.StrongRowNames;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,13 +31,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Read-only access to a whole backup. The backup consists of one folder of files per node, which is
  * called that node's <em>share</em>. Not thread-safe.
  */
 public final class SavedCluster implements AutoCloseable {
+  /** The suffix of a folder in which release 1.0.0 did not finish a one-time backup. */
+  private static final String UNFINISHED = ".unfinished";
+
+  private static final int MAX_NAMES_SHOWN = 20;
+
   private final List<NodeShare> shares = new ArrayList<>();
 
   /**
@@ -57,18 +63,18 @@ public final class SavedCluster implements AutoCloseable {
    * @throws aitta.server.store.backup.format.BackupFormatException if another version of Aitta is
    *     needed to read the backup
    */
-  public static SavedCluster open(List<Path> folders, Instant at) throws IOException {
+  public static SavedCluster open(List<BackupStorage> folders, Instant at) throws IOException {
     SavedCluster cluster = new SavedCluster();
-    List<Path> unused = new ArrayList<>();
+    List<BackupStorage> unused = new ArrayList<>();
     try {
-      for (Path folder : folders) {
-        for (Path share : sharesIn(folder)) {
+      for (BackupStorage folder : folders) {
+        for (StoredShare share : sharesIn(folder)) {
           NodeShare opened = open(share, at);
           if (opened != null) {
             cluster.shares.add(opened);
           } else {
-            unused.add(share);
-            cluster.addNewcomer(IncrementShare.first(share), at);
+            unused.add(share.storage());
+            cluster.addNewcomer(IncrementShare.first(share.storage()), at);
           }
         }
       }
@@ -76,7 +82,7 @@ public final class SavedCluster implements AutoCloseable {
         StringBuilder message =
             new StringBuilder(
                 "nothing was saved " + (at == null ? "yet" : "before " + at) + " in " + folders);
-        for (Path share : unused) {
+        for (BackupStorage share : unused) {
           message.append("; ").append(new IncrementFolder(share).describeSpan());
         }
         throw new BackupDamagedException(message.toString());
@@ -92,50 +98,59 @@ public final class SavedCluster implements AutoCloseable {
     }
   }
 
-  private static NodeShare open(Path share, Instant at) throws IOException {
-    if (!Files.exists(share.resolve(Manifest.FILE)) && IncrementFolder.isContinuousBackup(share)) {
-      return IncrementShare.open(share, at == null ? Instant.MAX : at);
-    }
-    if (at != null) {
+  private static NodeShare open(StoredShare share, Instant at) throws IOException {
+    if (at != null && share.kind() instanceof StoredShare.OneTime once) {
       throw new BackupDamagedException(
           "%s is a full backup taken at %s and cannot be restored to %s; omit --at"
-              .formatted(share, Manifest.read(share).started(), at));
+              .formatted(share.storage(), once.manifest().started(), at));
     }
-    return SavedShare.open(share);
+    return share.hasCheckpoints()
+        ? SavedShare.open(share.storage())
+        : IncrementShare.open(share.storage(), at == null ? Instant.MAX : at);
   }
 
+  /**
+   * Records a node that wrote its first file after the restore time.
+   *
+   * @param first null if the node has no such file, so that its data counts as missing
+   */
   private void addNewcomer(Manifest first, Instant at) {
-    if (first != null) { // Null means that the node's first backup has been compacted away.
+    if (first != null && at != null) {
       Instant begun = Instant.parse(first.started());
       newcomers.put(first.node(), begun.isBefore(at) ? begun : at);
     }
   }
 
-  private static List<Path> sharesIn(Path folder) throws IOException {
-    if (isShare(folder) || ShareFolder.isUnfinished(folder)) {
-      return List.of(folder);
+  private static List<StoredShare> sharesIn(BackupStorage folder) throws IOException {
+    if (folder.toString().endsWith(UNFINISHED)) {
+      throw new BackupDamagedException(folder + " was never completed and cannot be used");
     }
-    if (!Files.isDirectory(folder)) {
+    if (folder.directory().filter(path -> !Files.isDirectory(path)).isPresent()) {
       throw new BackupDamagedException(folder + " is not a folder");
     }
-    List<Path> shares = new ArrayList<>();
-    try (Stream<Path> inside = Files.list(folder)) {
-      for (Path path : inside.sorted().toList()) {
-        if (isShare(path)) {
-          shares.add(path);
-        }
+    StoredShare own = StoredShare.list(folder);
+    if (!own.isEmpty()) {
+      return List.of(own);
+    }
+    List<StoredShare> shares = new ArrayList<>();
+    List<String> inside = folder.list().folders();
+    for (String name : inside) {
+      StoredShare share = StoredShare.list(folder.folder(name));
+      if (!share.isEmpty() && !name.endsWith(UNFINISHED)) {
+        shares.add(share);
       }
     }
     if (shares.isEmpty()) {
       throw new BackupDamagedException(
-          "there is no complete share of a backup in " + folder + ": no " + Manifest.FILE);
+          "there is no complete share of a backup in %s: no backup file and no %s. Give the folder that is named after the backup%s"
+              .formatted(
+                  folder,
+                  Manifest.FILE,
+                  inside.isEmpty()
+                      ? ""
+                      : "; this one contains " + inside.stream().limit(MAX_NAMES_SHOWN).toList()));
     }
-    return shares.stream().filter(share -> !ShareFolder.isUnfinished(share)).toList();
-  }
-
-  private static boolean isShare(Path folder) throws IOException {
-    return Files.exists(folder.resolve(Manifest.FILE))
-        || IncrementFolder.isContinuousBackup(folder);
+    return shares;
   }
 
   private void checkSameBackup() throws IOException {
@@ -215,10 +230,10 @@ public final class SavedCluster implements AutoCloseable {
    * every backed-up replica was still receiving a Raft snapshot.
    */
   public Set<Integer> incompleteRanges() {
-    List<SavedRaftLog> logs = shares.stream().flatMap(share -> share.logs().stream()).toList();
+    List<LogEnd> logs = shares.stream().flatMap(share -> share.logs().stream()).toList();
     Set<Integer> ranges = new TreeSet<>();
     logs.forEach(log -> ranges.add(log.range()));
-    logs.stream().filter(SavedRaftLog::isWhole).forEach(log -> ranges.remove(log.range()));
+    logs.stream().filter(LogEnd::isWhole).forEach(log -> ranges.remove(log.range()));
     return ranges;
   }
 
@@ -262,27 +277,25 @@ public final class SavedCluster implements AutoCloseable {
    * replicas and hints. A key of a strong bucket has its state in the newest Raft log of the range.
    */
   public void visit(int range, Consumer<String> warnings, Visitor visitor) throws IOException {
-    SavedRange eventual = new SavedRange(replicas(SavedPosition.part(range, false)), warnings);
+    MemoryRows hints = new MemoryRows();
     for (NodeShare share : shares) {
-      share.hints(range, eventual::addHint);
+      share.hints(range, hints::add);
     }
-    eventual.visit(RowNames::keyOf, visitor);
+    SavedRows.visit(
+        new SavedRange(replicas(SavedPosition.part(range, false)), warnings).rows(hints),
+        RowNames::keyOf,
+        (key, siblings) -> visitor.visit(new RestoreBatch.Entry(key, siblings)));
     List<SavedReplica> newest =
         replicas(SavedPosition.part(range, true)).stream()
             .sorted(Comparator.comparingLong(SavedReplica::collections).reversed())
             .limit(1)
             .toList();
-    new SavedRange(newest, warnings)
-        .visit(StrongRowNames::keyOf, entry -> visitor.visit(withoutChangeId(entry)));
+    SavedRows.visit(
+        new SavedRange(newest, warnings).rows(),
+        StrongRowNames::keyOf,
+        (key, saved) ->
+            visitor.visit(new RestoreBatch.Entry(key, SavedRows.withoutChangeId(saved))));
     visitLog(range, warnings, visitor);
-  }
-
-  /**
-   * Removes the change id from an entry of a strong bucket. A continuous backup stores that id only
-   * to tell which state of an object is newer.
-   */
-  private static RestoreBatch.Entry withoutChangeId(RestoreBatch.Entry entry) {
-    return new RestoreBatch.Entry(entry.key(), Siblings.of(entry.siblings().versions().get(0)));
   }
 
   private List<SavedReplica> replicas(int part) throws IOException {
@@ -294,22 +307,19 @@ public final class SavedCluster implements AutoCloseable {
   }
 
   private void visitLog(int range, Consumer<String> warnings, Visitor visitor) throws IOException {
-    SavedRaftLog newest = null;
+    LogEnd best = null;
     NodeShare in = null;
-    boolean isAnyLeftOut = false;
     for (NodeShare share : shares) {
-      for (SavedRaftLog log : share.logs()) {
-        if (log.range() == range && !log.isWhole()) {
-          isAnyLeftOut = true;
-        } else if (log.range() == range && (newest == null || log.isNewerThan(newest))) {
-          newest = log;
+      for (LogEnd log : share.logs()) {
+        if (log.range() == range && (best == null || log.isBetterThan(best))) {
+          best = log;
           in = share;
         }
       }
     }
-    if (newest != null) {
-      in.visit(newest, (key, version) -> visitor.visit(new RestoreBatch.Entry(key, version)));
-    } else if (isAnyLeftOut) {
+    if (best != null && best.isWhole()) {
+      in.visitObjects(range, (key, version) -> visitor.visit(new RestoreBatch.Entry(key, version)));
+    } else if (best != null) {
       warnings.accept(
           "objects of strong buckets in range "
               + range

@@ -8,6 +8,7 @@ import aitta.server.store.backup.format.ClusterSecrets;
 import aitta.server.store.backup.format.Manifest;
 import aitta.server.store.backup.restore.RestoreBatch;
 import aitta.server.store.backup.restore.SavedCluster;
+import aitta.server.store.backup.storage.Directories;
 import aitta.server.support.io.NativeLibrary;
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdInputStream;
@@ -88,7 +89,7 @@ class BackupFuzzTest extends FuzzTest {
     blocks[0] += "\ncrc32c %08x\n".formatted(Hashes.crc32c(bytes(blocks[0])));
     blocks[1] = text(ChecksummedBytes.seal(new Output(64).putRaw(bytes(blocks[1]))));
     Path backup = blocks.length == 2 ? writeFull(blocks) : writeContinuous(blocks);
-    try (SavedCluster saved = SavedCluster.open(List.of(backup), null)) {
+    try (SavedCluster saved = SavedCluster.open(Directories.of(backup), null)) {
       saved.missing();
       saved.incompleteRanges();
       saved.verify(0);

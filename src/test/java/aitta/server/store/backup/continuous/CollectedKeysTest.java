@@ -10,6 +10,8 @@ import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.store.backup.SavedNode;
 import aitta.server.store.backup.format.MergedRows;
 import aitta.server.store.backup.restore.SavedCluster;
+import aitta.server.store.backup.storage.Directories;
+import aitta.server.store.backup.storage.DirectoryStorage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -104,14 +106,14 @@ class CollectedKeysTest {
     now = now.plusSeconds(60);
     owner.saver(home, Clock.fixed(now, ZoneOffset.UTC)).save();
     assertThat(restored(home, SavedOwner.RANGE)).isEqualTo(owner.get(KEY).versions());
-    IncrementFolder folder = new IncrementFolder(home.resolve("n0"));
+    IncrementFolder folder = new IncrementFolder(new DirectoryStorage(home.resolve("n0")));
     new IncrementCompaction(folder, SavedNode.RANGES, Duration.ofMinutes(4), 2).run(++saves);
     assertThat(restored(home, SavedOwner.RANGE)).isEqualTo(owner.get(KEY).versions());
   }
 
   private static List<Version> restored(Path backup, int range) throws IOException {
     List<Version> found = new ArrayList<>();
-    try (SavedCluster cluster = SavedCluster.open(List.of(backup), null)) {
+    try (SavedCluster cluster = SavedCluster.open(Directories.of(backup), null)) {
       cluster.visit(range, warning -> {}, entry -> found.addAll(entry.siblings().versions()));
     }
     return found;

@@ -13,9 +13,13 @@ import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.store.backup.SavedNode;
+import aitta.server.store.backup.format.NodeIdentity;
 import aitta.server.store.backup.format.TimeSpan;
-import aitta.server.store.backup.full.NodeBackup;
 import aitta.server.store.backup.restore.SavedCluster;
+import aitta.server.store.backup.storage.BackupStorage;
+import aitta.server.store.backup.storage.Directories;
+import aitta.server.store.backup.storage.DirectoryStorage;
+import aitta.server.store.backup.storage.UnreliableStorage;
 import aitta.server.support.io.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the continuous backup of a node that has a real state store. */
 class ContinuousBackupTest {
@@ -41,6 +46,7 @@ class ContinuousBackupTest {
   @TempDir Path home;
   private Instant now = Instant.parse("2026-12-21T10:00:00Z");
   private BackupSchedule schedule;
+  private BackupStorage storage;
   private SavedNode node;
   private ContinuousBackup backup;
 
@@ -49,6 +55,7 @@ class ContinuousBackupTest {
   @BeforeEach
   void open() {
     node = new SavedNode(home, home.resolve("b"), "n1", clock);
+    storage = new DirectoryStorage(home.resolve("b"));
     backup = backupOf(node);
   }
 
@@ -69,14 +76,13 @@ class ContinuousBackupTest {
   }
 
   private ContinuousBackup backupOf(SavedNode one) {
-    NodeBackup.Identity identity =
-        new NodeBackup.Identity("barn", "ring-1", "n1", SavedNode.RANGES, 3);
-    return new ContinuousBackup(home.resolve("b"), identity, () -> schedule, one, clock);
+    NodeIdentity identity = new NodeIdentity("barn", "ring-1", "n1", SavedNode.RANGES, 3);
+    return new ContinuousBackup(storage, identity, () -> schedule, one, clock);
   }
 
   private List<Siblings> saved(Instant at) throws IOException {
     List<Siblings> found = new ArrayList<>();
-    try (SavedCluster cluster = SavedCluster.open(List.of(home.resolve("b/shop/n1")), at)) {
+    try (SavedCluster cluster = SavedCluster.open(Directories.of(home.resolve("b/shop/n1")), at)) {
       cluster.visit(KEY.range(SavedNode.RANGES), text -> {}, entry -> found.add(entry.siblings()));
     }
     return found;
@@ -104,7 +110,8 @@ class ContinuousBackupTest {
     schedule = null;
     passes(Duration.ofMinutes(1));
     assertThat(backup.age()).isNull();
-    assertThat(backup.report("shop").state()).isEqualTo(State.DONE);
+    assertThat(backup.report("shop")).isNull();
+    assertThat(node.backup.report("shop").state()).isEqualTo(State.DONE);
   }
 
   @Test
@@ -157,7 +164,7 @@ class ContinuousBackupTest {
       passes(Duration.ofMinutes(1));
       if (i == 50) {
         Path file =
-            new IncrementFolder(home.resolve("b/shop/n1"))
+            new IncrementFolder(new DirectoryStorage(home.resolve("b/shop/n1")))
                 .list().stream()
                     .filter(one -> one.from() == 40)
                     .map(one -> home.resolve("b/shop/n1").resolve(one.fileName()))
@@ -194,8 +201,10 @@ class ContinuousBackupTest {
     }
     passes(Duration.ofMinutes(1));
     assertThat(backup.report("shop").detail()).isNull();
-    IncrementFolder folder = new IncrementFolder(home.resolve("b/shop/n1"));
-    Path file = folder.file(folder.path(folder.list(), Instant.MAX).get(from));
+    IncrementFolder folder = new IncrementFolder(new DirectoryStorage(home.resolve("b/shop/n1")));
+    Path file =
+        home.resolve("b/shop/n1")
+            .resolve(folder.path(folder.list(), Instant.MAX).get(from).fileName());
     switch (loss) {
       case "delete" -> Files.delete(file);
       case "truncate" -> Files.write(file, new byte[40]);
@@ -226,8 +235,122 @@ class ContinuousBackupTest {
     backup.compact();
     passes(Duration.ofMinutes(1));
     assertThat(backup.report("shop").detail()).isNull();
-    assertThat(new IncrementFolder(home.resolve("b/shop/n1")).span())
+    assertThat(new IncrementFolder(new DirectoryStorage(home.resolve("b/shop/n1"))).span())
         .isEqualTo(new TimeSpan(now.minus(Duration.ofMinutes(7)), now));
+  }
+
+  /** Moves the backup to an object store, starts it, and returns the faults of that store. */
+  private UnreliableStorage.Faults useObjectStore(String keep) {
+    UnreliableStorage store = new UnreliableStorage(home.resolve("b"));
+    storage = store;
+    restart();
+    schedule = BackupSchedule.parse("shop every 1m keep " + keep);
+    node.put(KEY, siblings(1));
+    passes(Duration.ZERO);
+    return store.faults();
+  }
+
+  private void restart() {
+    backup.close();
+    backup = backupOf(node);
+  }
+
+  private long bases() throws IOException {
+    return new IncrementFolder(storage.folder("shop").folder("n1"))
+        .list().stream().filter(one -> one.from() == 0).count();
+  }
+
+  @Test
+  void failureOfTheStoreIsReportedAndNotMistakenForDamage() throws IOException {
+    UnreliableStorage.Faults faults = useObjectStore("7d");
+    for (int i = 2; i <= 70; i++) {
+      node.put(KEY, siblings(i));
+      passes(Duration.ofMinutes(1));
+    }
+    faults.breaksDownloads = true;
+    backup.compact();
+    passes(Duration.ofMinutes(1));
+    restart();
+    passes(Duration.ofMinutes(1));
+    assertThat(backup.report("shop").detail()).isEqualTo("the store is down");
+    faults.breaksDownloads = false;
+    passes(Duration.ofMinutes(1));
+    faults.isDown = true;
+    node.put(KEY, siblings(71));
+    passes(Duration.ofMinutes(1));
+    assertThat(backup.report("shop").state()).isEqualTo(State.FAILED);
+    faults.isDown = false;
+    passes(Duration.ofMinutes(1));
+
+    assertThat(backup.report("shop").detail()).isNull();
+    assertThat(bases()).isOne();
+    assertThat(saved(null)).containsExactly(siblings(71));
+  }
+
+  /**
+   * The file of the failed attempt lacks a write that only its successor has. No restore and no new
+   * base may use that file.
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {2, -10})
+  void fileOfAnUploadThatSeemedToFailIsSuperseded(int minutesUntilRetry) throws IOException {
+    UnreliableStorage.Faults faults = useObjectStore("5m");
+    Key other = Key.of("other", "key");
+    node.put(other, siblings(1));
+    faults.losesResponses = true;
+    passes(Duration.ofMinutes(20));
+    faults.losesResponses = false;
+    node.put(KEY, siblings(2));
+    passes(Duration.ofMinutes(minutesUntilRetry));
+    assertThat(backup.report("shop").detail()).isNull();
+    IncrementFolder folder = new IncrementFolder(storage.folder("shop").folder("n1"));
+    assertThat(folder.storage().list().files()).hasSize(3);
+    assertThat(folder.list()).hasSize(2);
+
+    for (int i = 2; i <= 30; i++) {
+      node.put(other, siblings(i));
+      passes(Duration.ofMinutes(1));
+      new IncrementCompaction(folder, SavedNode.RANGES, schedule.keep(), 64).run(i + 1);
+      assertThat(saved(null)).contains(siblings(2));
+    }
+  }
+
+  @Test
+  void fileOfAFailedUploadIsNotReportedAsALossWhenTheFolderIsListedAgain() throws IOException {
+    UnreliableStorage.Faults faults = useObjectStore("7d");
+    for (int i = 2; i <= 70; i++) {
+      node.put(KEY, siblings(i));
+      faults.losesResponses = true;
+      passes(Duration.ofMinutes(1));
+      faults.losesResponses = false;
+      if (i == 40) {
+        backup.compact();
+      }
+      passes(Duration.ofMinutes(1));
+    }
+
+    assertThat(backup.report("shop").detail()).isNull();
+    assertThat(saved(null)).containsExactly(siblings(70));
+  }
+
+  @Test
+  void checkOfEarlierFilesInASlowStoreIsSpreadOverSeveralIntervals() throws IOException {
+    UnreliableStorage.Faults faults = useObjectStore("7d");
+    for (int i = 2; i <= 20; i++) {
+      node.put(KEY, siblings(i));
+      passes(Duration.ofMinutes(1));
+    }
+    faults.beforeRequest = () -> now = now.plusSeconds(2);
+    Instant due = now.plus(Duration.ofMinutes(1));
+    passes(Duration.ofMinutes(1));
+    assertThat(now).isBefore(due.plusSeconds(15));
+    IncrementFolder folder = new IncrementFolder(storage.folder("shop").folder("n1"));
+    folder.delete(folder.list().get(15));
+    for (int i = 0; i < 5; i++) {
+      passes(Duration.ofMinutes(1));
+    }
+
+    assertThat(backup.report("shop").detail()).contains("new base");
   }
 
   @Test

@@ -10,6 +10,8 @@ import aitta.core.version.Version;
 import aitta.server.store.backup.SavedNode;
 import aitta.server.store.backup.format.BackupDamagedException;
 import aitta.server.store.backup.restore.SavedCluster;
+import aitta.server.store.backup.storage.Directories;
+import aitta.server.store.backup.storage.DirectoryStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,7 +65,7 @@ class IncrementFilesTest {
 
   private List<String> keys(Instant at) throws IOException {
     List<String> keys = new ArrayList<>();
-    try (SavedCluster cluster = SavedCluster.open(List.of(home), at)) {
+    try (SavedCluster cluster = SavedCluster.open(Directories.of(home), at)) {
       cluster.verify(0);
       cluster.visit(
           SavedOwner.RANGE, keys::add, entry -> keys.add(new String(entry.key().name(), "UTF-8")));
@@ -85,11 +87,11 @@ class IncrementFilesTest {
         .last()
         .isEqualTo("0000000003-0000000003-20261221T100400.000Z.zst");
     assertThat(Files.size(folder.resolve(files().get(3)))).isZero();
-    try (SavedCluster cluster = SavedCluster.open(List.of(home), null)) {
+    try (SavedCluster cluster = SavedCluster.open(Directories.of(home), null)) {
       assertThat(cluster.savedUntil()).containsEntry("n1", "2026-12-21T10:03:59Z");
     }
     save("later");
-    try (SavedCluster cluster = SavedCluster.open(List.of(home), START.plusSeconds(200))) {
+    try (SavedCluster cluster = SavedCluster.open(Directories.of(home), START.plusSeconds(200))) {
       assertThat(cluster.savedUntil()).containsEntry("n1", "2026-12-21T10:03:20Z");
     }
   }
@@ -105,7 +107,7 @@ class IncrementFilesTest {
   void restoreIgnoresANodeThatJoinedAfterTheRestoreTime() throws IOException {
     SavedOwner later = new SavedOwner("n2");
     later.saver(home, Clock.fixed(START.plusSeconds(90), ZoneOffset.UTC)).save();
-    try (SavedCluster cluster = SavedCluster.open(List.of(home), START.plusSeconds(60))) {
+    try (SavedCluster cluster = SavedCluster.open(Directories.of(home), START.plusSeconds(60))) {
       assertThat(cluster.shares()).isOne();
     }
   }
@@ -161,7 +163,7 @@ class IncrementFilesTest {
 
   @Test
   void compactionKeepsEveryTimeInTheRetentionPeriodRestorable() throws IOException {
-    IncrementFolder files = new IncrementFolder(folder);
+    IncrementFolder files = new IncrementFolder(new DirectoryStorage(folder));
     Duration keep = Duration.ofMinutes(7);
     for (int i = 3; i < 14; i++) {
       save("key-" + i);
@@ -180,7 +182,7 @@ class IncrementFilesTest {
   void backupRefusesAFolderThatBelongsToAnotherNode() throws IOException {
     Files.move(folder, home.resolve("n2"));
     List<String> before = List.of(home.resolve("n2").toFile().list());
-    IncrementFolder other = new IncrementFolder(home.resolve("n2"));
+    IncrementFolder other = new IncrementFolder(new DirectoryStorage(home.resolve("n2")));
     assertThatThrownBy(() -> new IncrementSaver(other, new SavedOwner("n2"), Clock.systemUTC()))
         .hasMessageContainingAll("belongs to node n1", "another name");
     assertThat(home.resolve("n2").toFile().list()).containsExactlyInAnyOrderElementsOf(before);
@@ -191,7 +193,7 @@ class IncrementFilesTest {
     try (SavedNode node = new SavedNode(home, home.resolve("b"), "n1", Clock.systemUTC())) {
       node.save("monday", "n1");
     }
-    assertThatThrownBy(() -> SavedCluster.open(List.of(home.resolve("b/monday")), START))
+    assertThatThrownBy(() -> SavedCluster.open(Directories.of(home.resolve("b/monday")), START))
         .hasMessageContainingAll("monday/n1", "is a full backup");
   }
 }

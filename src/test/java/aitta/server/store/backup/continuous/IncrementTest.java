@@ -10,6 +10,8 @@ import aitta.core.version.Version;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.store.backup.SavedNode;
 import aitta.server.store.backup.restore.SavedCluster;
+import aitta.server.store.backup.storage.Directories;
+import aitta.server.store.backup.storage.DirectoryStorage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -120,7 +122,7 @@ class IncrementTest {
     first.save();
     Instant at = first.savedUntil();
     second.save();
-    try (SavedCluster cluster = SavedCluster.open(List.of(home), at)) {
+    try (SavedCluster cluster = SavedCluster.open(Directories.of(home), at)) {
       assertThat(cluster.missing()).containsExactly("n2"); // n2 never writes a backup.
       assertThat(cluster.savedUntil()).containsEntry("n1", begun.toString());
     }
@@ -138,7 +140,7 @@ class IncrementTest {
     IntStream.range(0, KEYS).forEach(i -> change(random));
     saver.save();
 
-    try (SavedCluster cluster = SavedCluster.open(List.of(home), at)) {
+    try (SavedCluster cluster = SavedCluster.open(Directories.of(home), at)) {
       assertThat(Instant.parse(cluster.savedUntil().get("n0"))).isBefore(begun);
     }
   }
@@ -214,7 +216,7 @@ class IncrementTest {
     }
     saved.set(i, now);
     moments.put(savers.get(i).savedUntil(), live());
-    IncrementFolder folder = new IncrementFolder(home.resolve("n" + i));
+    IncrementFolder folder = new IncrementFolder(new DirectoryStorage(home.resolve("n" + i)));
     new IncrementCompaction(folder, SavedNode.RANGES, KEEP, 4).run(savers.get(i).number());
   }
 
@@ -237,7 +239,7 @@ class IncrementTest {
 
   private Map<Key, List<Version>> restored(Instant at) throws IOException {
     Map<Key, Siblings> found = new HashMap<>();
-    try (SavedCluster cluster = SavedCluster.open(List.of(home), at)) {
+    try (SavedCluster cluster = SavedCluster.open(Directories.of(home), at)) {
       for (int i = 0; i < 3; i++) {
         cluster.verify(i);
       }

@@ -11,8 +11,9 @@ import aitta.core.version.Version;
 import aitta.server.frontend.http.FakeAdministration;
 import aitta.server.frontend.http.TestHttpServer;
 import aitta.server.store.backup.SavedNode;
-import aitta.server.store.backup.full.NodeBackup;
+import aitta.server.store.backup.format.NodeIdentity;
 import aitta.server.store.backup.restore.RestoreIntake;
+import aitta.server.store.backup.storage.DirectoryStorage;
 import aitta.server.strong.table.WrittenRaftLog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,12 +49,12 @@ class RestoreCommandTest {
   @BeforeEach
   void save() throws IOException {
     cluster.restored.clear();
-    NodeBackup.Identity identity =
-        new NodeBackup.Identity("barn", "ring-1", "n1", SavedNode.RANGES, 3);
+    NodeIdentity identity = new NodeIdentity("barn", "ring-1", "n1", SavedNode.RANGES, 3);
     BackupSchedule schedule = BackupSchedule.parse("always every 1m keep 7d");
     try (SavedNode node = new SavedNode(home, home, "n1", clock);
         ContinuousBackup backup =
-            new ContinuousBackup(home, identity, () -> schedule, node, clock)) {
+            new ContinuousBackup(
+                new DirectoryStorage(home), identity, () -> schedule, node, clock)) {
       node.put(Key.of("gone", "k"), Siblings.of(Version.tombstone(new Dot(-5, 9), 1, false)));
       for (int i = 1; i <= 4; i++) {
         if (i < 4) {
@@ -125,11 +126,12 @@ class RestoreCommandTest {
 
   @Test
   void verifyOnlyOptionAlsoDetectsDamageInFilesNewerThanTheRestoreTime() throws IOException {
-    IncrementFolder folder = new IncrementFolder(home.resolve("always/n1"));
+    IncrementFolder folder = new IncrementFolder(new DirectoryStorage(home.resolve("always/n1")));
     Increment third = folder.list().stream().filter(one -> one.from() == 2).findAny().orElseThrow();
-    byte[] bytes = Files.readAllBytes(folder.file(third));
+    Path file = home.resolve("always/n1").resolve(third.fileName());
+    byte[] bytes = Files.readAllBytes(file);
     bytes[bytes.length - 18] ^= 1; // Corrupt the checksum of the compressed frame.
-    Files.write(folder.file(third), bytes);
+    Files.write(file, bytes);
     assertThat(restore("always", "--verify-only --at 2026-12-21T10:01:00Z")).isOne();
     assertThat(aitta.err()).contains(third.fileName() + " is damaged");
   }

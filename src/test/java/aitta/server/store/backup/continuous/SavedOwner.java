@@ -10,6 +10,7 @@ import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.store.backup.SavedNode;
 import aitta.server.store.backup.format.ClusterSecrets;
 import aitta.server.store.backup.format.Manifest;
+import aitta.server.store.backup.storage.DirectoryStorage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -87,7 +88,8 @@ public final class SavedOwner implements IncrementSaver.Source {
   }
 
   public IncrementSaver saver(Path backups, Clock clock) throws IOException {
-    return new IncrementSaver(new IncrementFolder(backups.resolve(node)), this, clock);
+    return new IncrementSaver(
+        new IncrementFolder(new DirectoryStorage(backups.resolve(node))), this, clock);
   }
 
   @Override

@@ -7,8 +7,10 @@ import aitta.core.model.PartKind;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.ObjectType;
 import aitta.server.store.backup.SavedNode;
-import aitta.server.store.backup.full.NodeBackup;
+import aitta.server.store.backup.format.NodeIdentity;
 import aitta.server.store.backup.restore.SavedCluster;
+import aitta.server.store.backup.storage.Directories;
+import aitta.server.store.backup.storage.DirectoryStorage;
 import aitta.server.strong.table.WrittenRaftLog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -109,7 +111,7 @@ class StrongIncrementTest {
       }
     }
     List<String> found = new ArrayList<>();
-    try (SavedCluster cluster = SavedCluster.open(List.of(home.resolve("b")), now)) {
+    try (SavedCluster cluster = SavedCluster.open(Directories.of(home.resolve("b")), now)) {
       cluster.visit(
           RANGE,
           found::add,
@@ -143,9 +145,10 @@ class StrongIncrementTest {
       log.append(store -> {});
       save(node, now.plusSeconds(60));
     }
-    IncrementFolder folder = new IncrementFolder(home.resolve("b").resolve("n1"));
+    IncrementFolder folder =
+        new IncrementFolder(new DirectoryStorage(home.resolve("b").resolve("n1")));
     Increment second = folder.list().stream().filter(one -> one.to() == 2).findAny().orElseThrow();
-    try (IncrementReader reader = new IncrementReader(folder.file(second))) {
+    try (IncrementReader reader = new IncrementReader(folder.storage(), second)) {
       assertThat(reader.section().isWhole()).isFalse();
     }
     assertThat(restored(now.plusSeconds(60))).hasSize(51_001);
@@ -180,9 +183,9 @@ class StrongIncrementTest {
   }
 
   private void save(SavedNode node, Instant now) throws IOException {
-    IncrementFolder folder = new IncrementFolder(home.resolve("b").resolve(node.toString()));
-    NodeBackup.Identity identity =
-        new NodeBackup.Identity("barn", "ring", node.toString(), SavedNode.RANGES, 2);
+    IncrementFolder folder =
+        new IncrementFolder(new DirectoryStorage(home.resolve("b").resolve(node.toString())));
+    NodeIdentity identity = new NodeIdentity("barn", "ring", node.toString(), SavedNode.RANGES, 2);
     Clock clock = Clock.fixed(now, ZoneOffset.UTC);
     IncrementSaver saver =
         new IncrementSaver(folder, new StoredReplicas(node, identity, "b"), clock);
@@ -194,7 +197,7 @@ class StrongIncrementTest {
   private Map<Key, String> restored(Instant at) throws IOException {
     Map<Key, String> found = new TreeMap<>();
     List<String> warnings = new ArrayList<>();
-    try (SavedCluster cluster = SavedCluster.open(List.of(home.resolve("b")), at)) {
+    try (SavedCluster cluster = SavedCluster.open(Directories.of(home.resolve("b")), at)) {
       cluster.visit(
           RANGE,
           warnings::add,

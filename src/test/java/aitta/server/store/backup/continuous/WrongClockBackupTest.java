@@ -9,6 +9,8 @@ import aitta.core.version.Version;
 import aitta.server.store.backup.SavedNode;
 import aitta.server.store.backup.format.TimeSpan;
 import aitta.server.store.backup.restore.SavedCluster;
+import aitta.server.store.backup.storage.Directories;
+import aitta.server.store.backup.storage.DirectoryStorage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -53,7 +55,7 @@ class WrongClockBackupTest {
     save(2, error, true);
     save(8, Duration.ZERO, writesAfterwards);
 
-    IncrementFolder folder = new IncrementFolder(home.resolve("n0"));
+    IncrementFolder folder = new IncrementFolder(new DirectoryStorage(home.resolve("n0")));
     assertThat(folder.span()).isEqualTo(new TimeSpan(first, now));
     for (Map.Entry<Instant, Long> moment : history.entrySet()) {
       Instant at = moment.getKey().plusSeconds(60);
@@ -75,7 +77,11 @@ class WrongClockBackupTest {
       }
       IncrementSaver saver = owner.saver(home, Clock.fixed(now.plus(error), ZoneOffset.UTC));
       saver.save();
-      new IncrementCompaction(new IncrementFolder(home.resolve("n0")), SavedNode.RANGES, KEEP, 4)
+      new IncrementCompaction(
+              new IncrementFolder(new DirectoryStorage(home.resolve("n0"))),
+              SavedNode.RANGES,
+              KEEP,
+              4)
           .run(saver.number());
       if (error.isZero()) {
         history.put(now, writes);
@@ -85,7 +91,7 @@ class WrongClockBackupTest {
 
   private List<Long> restored(Instant at) throws IOException {
     List<Long> found = new ArrayList<>();
-    try (SavedCluster cluster = SavedCluster.open(List.of(home), at)) {
+    try (SavedCluster cluster = SavedCluster.open(Directories.of(home), at)) {
       cluster.visit(
           SavedOwner.RANGE,
           warning -> {},

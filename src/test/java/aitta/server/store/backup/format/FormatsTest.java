@@ -12,6 +12,7 @@ import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import aitta.server.store.backup.restore.RestoreBatch;
+import aitta.server.store.backup.storage.DirectoryStorage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -92,13 +93,13 @@ class FormatsTest {
     byte[] bytes = manifest.encode();
     Path file = folder.resolve(Manifest.FILE);
     Files.write(file, bytes);
-    assertThat(Manifest.read(folder)).isEqualTo(manifest);
+    assertThat(Manifest.read(new DirectoryStorage(folder))).isEqualTo(manifest);
     for (int i = 0; i < bytes.length; i++) {
       byte[] flipped = bytes.clone();
       flipped[i] ^= 4;
       for (byte[] damaged : List.of(flipped, Arrays.copyOf(bytes, i))) {
         Files.write(file, damaged);
-        assertThatThrownBy(() -> Manifest.read(folder))
+        assertThatThrownBy(() -> Manifest.read(new DirectoryStorage(folder)))
             .isInstanceOf(BackupDamagedException.class)
             .hasMessageContaining(file.toString());
       }
@@ -123,7 +124,7 @@ class FormatsTest {
             List.of(),
             later);
     Files.write(folder.resolve(Manifest.FILE), manifest.encode());
-    assertThatThrownBy(() -> Manifest.read(folder))
+    assertThatThrownBy(() -> Manifest.read(new DirectoryStorage(folder)))
         .isInstanceOf(BackupFormatException.class)
         .hasMessageContainingAll("objects with songs", "9.1.0");
   }

@@ -7,13 +7,15 @@ import aitta.api.BackupReport.State;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.control.ControlRequests;
+import aitta.server.persistence.state.StateSettings;
+import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.store.backup.SavedNode;
 import aitta.server.store.backup.format.ClusterSecrets;
-import aitta.server.store.backup.format.Manifest;
+import aitta.server.store.backup.format.NodeIdentity;
+import aitta.server.store.backup.storage.DirectoryStorage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -32,6 +34,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +47,8 @@ class BackupCoordinatorTest {
   private static final NodeId N3 = new NodeId("n3");
 
   private record Event(Instant at, int number, Runnable what) {}
+
+  private static StateStore emptyStore;
 
   @TempDir Path backups;
   private final Queue<Event> events =
@@ -84,7 +90,7 @@ class BackupCoordinatorTest {
             if (asked == null || older.contains(node) && topic.equals(BackupSteps.STILL_RUNNING)) {
               return;
             }
-            String responseJson = BackupSteps.execute(asked, asked::report, topic, document);
+            String responseJson = BackupSteps.execute(asked, asked::status, topic, document);
             boolean isLost = node.equals(N3) && lostResponsesOfN3.contains(topic);
             // The node responds only if it has not failed during the step.
             if (running.get(node) == asked && !isLost) {
@@ -95,16 +101,12 @@ class BackupCoordinatorTest {
     }
   }
 
-  /** A backup source whose checkpoints are empty folders. */
-  private record Source(Consumer<Runnable> duringCheckpoint) implements NodeBackup.Source {
+  /** A backup source without data. */
+  private record Source(Runnable duringCheckpoint) implements NodeBackup.Source {
     @Override
-    public void checkpoint(Path target, Runnable meanwhile) {
-      try {
-        Files.createDirectory(target);
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-      duringCheckpoint.accept(meanwhile);
+    public Path checkpoint() {
+      duringCheckpoint.run();
+      return emptyStore.checkpoint();
     }
 
     @Override
@@ -133,17 +135,36 @@ class BackupCoordinatorTest {
     }
   }
 
+  @BeforeAll
+  static void openStore(@TempDir Path home) {
+    emptyStore = StateStore.open(home.resolve("state"), StateSettings.defaults());
+  }
+
+  @AfterAll
+  static void closeStore() {
+    emptyStore.close();
+  }
+
   @BeforeEach
   void startAll() {
     List.of(N1, N2, N3).forEach(this::start);
   }
 
   private void start(NodeId node) {
+    Runnable reportProgress = () -> reportProgress(node);
     Source source =
-        new Source(meanwhile -> duringCheckpoint.getOrDefault(node, none -> {}).accept(meanwhile));
-    NodeBackup.Identity identity =
-        new NodeBackup.Identity("barn", "ring-1", node.value(), SavedNode.RANGES, 3);
-    running.put(node, new NodeBackup(backups, identity, source, clock));
+        new Source(() -> duringCheckpoint.getOrDefault(node, none -> {}).accept(reportProgress));
+    NodeIdentity identity = new NodeIdentity("barn", "ring-1", node.value(), SavedNode.RANGES, 3);
+    running.put(node, new NodeBackup(new DirectoryStorage(backups), identity, source, clock));
+  }
+
+  /** Extends the node's deadline, as a node of release 1.0.0 does while it copies a checkpoint. */
+  private void reportProgress(NodeId node) {
+    try {
+      running.get(node).keepWaiting("monday");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private void after(Duration wait, Runnable what) {
@@ -239,7 +260,7 @@ class BackupCoordinatorTest {
     coordinator.begin("monday");
     passMinutes(20);
     assertThat(states(report())).containsExactly(State.DONE, State.FAILED, State.DONE);
-    assertThat(backups.resolve("monday/n2.unfinished")).doesNotExist();
+    assertThat(backups.resolve("monday/n2")).doesNotExist();
   }
 
   @Test
@@ -257,7 +278,7 @@ class BackupCoordinatorTest {
     passMinutes(2);
     assertThat(report().state()).isEqualTo(State.PARTIAL);
     assertThat(states(report())).containsExactly(State.DONE, State.DONE, State.UNREACHABLE);
-    assertThat(Manifest.read(backups.resolve("monday/n1")).missing()).containsExactly("n3");
+    assertThat(running.get(N1).status("monday").missing()).containsExactly("n3");
   }
 
   @Test
@@ -265,7 +286,7 @@ class BackupCoordinatorTest {
     duringCheckpoint.put(N3, meanwhile -> start(N3));
     coordinator.begin("monday");
     passMinutes(2);
-    assertThat(states(report())).containsExactly(State.DONE, State.DONE, State.FAILED);
+    assertThat(states(report())).containsExactly(State.DONE, State.DONE, State.MISSING);
   }
 
   @Test

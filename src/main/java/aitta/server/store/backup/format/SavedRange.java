@@ -1,18 +1,11 @@
-package aitta.server.store.backup.restore;
+package aitta.server.store.backup.format;
 
-import aitta.core.codec.MalformedException;
-import aitta.core.model.Key;
 import aitta.core.version.Siblings;
-import aitta.server.store.backup.format.BackupDamagedException;
-import aitta.server.store.backup.format.MemoryRows;
-import aitta.server.store.backup.format.MergedRows;
-import aitta.server.store.backup.format.SavedReplica;
-import aitta.server.store.backup.format.SavedRows;
+import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Merges all saved replicas of one range, so that each key appears once with the siblings of all
@@ -25,11 +18,10 @@ import java.util.function.Function;
  * <p>A replica that has missed more than one round of tombstone garbage collection is skipped,
  * because it could resurrect deleted values. The other replicas hold all acknowledged writes.
  */
-final class SavedRange {
-
+public final class SavedRange {
+  private final long newest;
   private final List<SavedReplica> current = new ArrayList<>();
   private final List<SavedReplica> oneRoundBehind = new ArrayList<>();
-  private final MemoryRows hints = new MemoryRows();
 
   /**
    * Selects the replicas that are recent enough to be merged.
@@ -37,8 +29,8 @@ final class SavedRange {
    * @param all all saved replicas of the range
    * @param warnings receives a message for each skipped replica
    */
-  SavedRange(List<? extends SavedReplica> all, Consumer<String> warnings) {
-    long newest = all.stream().mapToLong(SavedReplica::collections).max().orElse(0);
+  public SavedRange(List<? extends SavedReplica> all, Consumer<String> warnings) {
+    newest = all.stream().mapToLong(SavedReplica::collections).max().orElse(0);
     for (SavedReplica replica : all) {
       if (replica.collections() == newest) {
         current.add(replica);
@@ -52,38 +44,35 @@ final class SavedRange {
     }
   }
 
-  /** Adds a hint for a key of the range, which is merged like the row of another replica. */
-  void addHint(Key key, Siblings siblings) {
-    hints.add(key, siblings);
+  /** Returns the most rounds of tombstone garbage collection that any replica had applied. */
+  public long collections() {
+    return newest;
+  }
+
+  /** Returns the keys that the last of these rounds removed. */
+  public List<DeadKey> forgotten() {
+    return current.stream().flatMap(one -> one.forgotten().stream()).toList();
+  }
+
+  /** Like {@link #rows(SavedRows)}, but without hints. */
+  public SavedRows rows() throws IOException {
+    return rows(new MemoryRows());
   }
 
   /**
-   * Visits all keys in order. Only the hints and the current key are held in memory.
+   * Returns all keys in order. Only the current key is held in memory. A key without versions has
+   * been garbage-collected.
    *
-   * @param keyOfRow decodes the name of a row
+   * @param hints the hints for the keys of the range, which are merged like another replica
    */
-  void visit(Function<byte[], Key> keyOfRow, SavedCluster.Visitor visitor) throws IOException {
-    try (SavedRows rows = rows()) {
-      for (byte[] row = rows.next(); row != null; row = rows.next()) {
-        Siblings joined = rows.siblings();
-        if (!joined.versions().isEmpty()) {
-          visitor.visit(new RestoreBatch.Entry(keyOfRow.apply(row), joined));
-        }
-      }
-    } catch (IndexOutOfBoundsException | IllegalArgumentException | MalformedException e) {
-      throw new BackupDamagedException("the backup contains an invalid row: " + e.getMessage());
-    }
-  }
-
-  private SavedRows rows() throws IOException {
+  public SavedRows rows(SavedRows hints) throws IOException {
     List<SavedRows> sources = new ArrayList<>(List.of(hints));
     try {
       for (SavedReplica replica : oneRoundBehind) {
         sources.add(replica.rows());
       }
       SavedRows behind = new MergedRows(sources, SavedRange::joinVersions);
-      SavedRows forgotten =
-          MemoryRows.forgotten(current.stream().flatMap(one -> one.forgotten().stream()).toList());
+      SavedRows forgotten = MemoryRows.forgotten(forgotten());
       sources.clear();
       sources.add(new MergedRows(List.of(behind, forgotten)));
       for (SavedReplica replica : current) {

@@ -1,0 +1,116 @@
+package aitta.server.store.backup.continuous;
+
+import aitta.server.store.backup.format.BackupDamagedException;
+import aitta.server.store.backup.format.Manifest;
+import aitta.server.store.backup.format.TimeSpan;
+import aitta.server.store.backup.storage.BackupStorage;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One listing of a node's folder in a backup, which shows the kind of backup. Not thread-safe. */
+public final class StoredShare {
+  /** What a node's folder holds. */
+  public sealed interface Kind {}
+
+  /** The folder has no backup files. */
+  public record Absent() implements Kind {}
+
+  /** The folder has only the beginning of its first file. */
+  public record Unfinished() implements Kind {}
+
+  /**
+   * The folder has a finished one-time backup.
+   *
+   * @param bytes the size of its files
+   */
+  public record OneTime(Manifest manifest, long bytes) implements Kind {}
+
+  /**
+   * The folder has files of a continuous backup.
+   *
+   * @param span the times that can be restored, according to the names of the files, or null
+   */
+  public record Continuous(@Nullable TimeSpan span) implements Kind {}
+
+  private final IncrementFolder folder;
+  private final List<Increment> files;
+  private final boolean hasCheckpoints;
+  private @Nullable Kind kind; // Null until it is first needed.
+
+  private StoredShare(BackupStorage storage, List<String> names) {
+    folder = new IncrementFolder(storage);
+    files = IncrementFolder.parse(names);
+    hasCheckpoints = names.contains(Manifest.FILE);
+  }
+
+  /** Lists the folder of one node. */
+  public static StoredShare list(BackupStorage folder) throws IOException {
+    return new StoredShare(folder, folder.list().files());
+  }
+
+  public BackupStorage storage() {
+    return folder.storage();
+  }
+
+  public boolean isEmpty() {
+    return files.isEmpty() && !hasCheckpoints;
+  }
+
+  /** Returns whether the folder has a one-time backup in the format that release 1.0.0 wrote. */
+  public boolean hasCheckpoints() {
+    return hasCheckpoints;
+  }
+
+  /** Returns roughly when the folder was last written to, which orders the backups. */
+  public Instant modified() {
+    return files.stream()
+        .map(Increment::until)
+        .max(Comparator.naturalOrder())
+        .or(() -> storage().directory().map(at -> Instant.ofEpochMilli(at.toFile().lastModified())))
+        .orElse(Instant.EPOCH);
+  }
+
+  /**
+   * Determines the kind of the backup, which may need the header of a file.
+   *
+   * @throws BackupDamagedException if that header is damaged
+   */
+  public Kind kind() throws IOException {
+    if (kind == null) {
+      kind = readKind();
+    }
+    return kind;
+  }
+
+  private Kind readKind() throws IOException {
+    if (hasCheckpoints) {
+      Manifest manifest = Manifest.read(storage());
+      return new OneTime(manifest, manifest.bytes());
+    }
+    if (files.isEmpty()) {
+      return new Absent();
+    }
+    if (files.stream().allMatch(Increment::isFirst)) {
+      Increment first = files.get(0);
+      long bytes = folder.lengthIfComplete(first);
+      if (bytes == 0) {
+        return new Unfinished();
+      }
+      IncrementHeader header = folder.header(first);
+      if (header.contents().isOneTime()) {
+        return new OneTime(header.manifest(), bytes);
+      }
+    }
+    return new Continuous(folder.spanByFileNames(files));
+  }
+
+  /** Deletes the files of a share whose kind is {@link Unfinished}. */
+  public void discardUnfinished() throws IOException {
+    for (Increment one : files) {
+      folder.delete(one);
+    }
+  }
+}
