@@ -98,5 +98,6 @@ volumes:
   n3:
   n4:
   n5:
-  # All nodes write their backups to this volume, because a restore needs the files of every node.
+  # All nodes write their backups to this volume, because a restore needs the files of every node. To use a
+  # bucket instead, see compose.s3.yaml.
   backups:

@@ -12,3 +12,5 @@ resources:
   - network.yaml
 components:
   - image
+  # Enable the next line to store backups in a bucket instead of the volume in backups.yaml.
+  # - s3

@@ -24,6 +24,7 @@ spec:
         - name: restore
           image: aitta
           # Name the backup and the bucket. To restore everything into an empty cluster, omit --bucket and its value.
+          # For a backup in object storage, replace /backups with s3://BUCKET/PREFIX.
           args: [restore, /backups/monday, --bucket, carts]
           env:
             - name: POD_NAMESPACE

@@ -7,3 +7,5 @@ resources:
   - job.yaml
 components:
   - ../image
+  # Enable the next line if the backups are in a bucket.
+  # - ../s3

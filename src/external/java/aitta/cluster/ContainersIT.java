@@ -150,6 +150,44 @@ class ContainersIT {
     assertThat(exec(first, "aitta get carts anna")).isEqualTo("rye");
   }
 
+  @Test
+  void composeFileForABucketReplacesTheSharedVolume() throws Exception {
+    String rendered =
+        shell(
+            "AITTA_BACKUP_DIR=s3://barn/farm AWS_ACCESS_KEY_ID=id docker-compose"
+                + " -f docker/compose.yaml -f docker/compose.s3.yaml --profile '*' config --format json");
+    JsonNode services = Json.MAPPER.readTree(rendered).path("services");
+
+    for (String name : List.of("n1", "n2", "n3", "n4", "n5", "restore")) {
+      JsonNode service = services.path(name);
+      assertThat(service.at("/environment/AITTA_BACKUP_DIR").asText()).isEqualTo("s3://barn/farm");
+      assertThat(service.at("/environment/AWS_ACCESS_KEY_ID").asText()).isEqualTo("id");
+      assertThat(service.path("volumes").findValuesAsText("source"))
+          .isEqualTo(name.equals("restore") ? List.of() : List.of(name));
+    }
+    assertThat(services.at("/n2/environment/AITTA_NODE_ID").asText()).isEqualTo("n2");
+  }
+
+  @Test
+  void kubernetesComponentForABucketReplacesTheSharedVolume() throws Exception {
+    Path copy = folder.resolve("kubernetes");
+    shell("cp -r docker/kubernetes " + copy);
+    shell(
+        "cd %s; sed -i 's/# - /- /' kustomization.yaml restore/kustomization.yaml".formatted(copy));
+    JsonNode set = only("StatefulSet", shell("kubectl kustomize " + copy));
+    JsonNode job = only("Job", shell("kubectl kustomize " + copy.resolve("restore")));
+
+    for (JsonNode workload : List.of(set, job)) {
+      JsonNode pod = workload.at("/spec/template/spec");
+      assertThat(pod.findValuesAsText("name")).contains("tmp", "tls").doesNotContain("backups");
+      assertThat(pod.at("/containers/0/envFrom/0/secretRef/name").asText()).isEqualTo("aitta-s3");
+    }
+    createSecrets();
+    assertThat(environment(set.at("/spec/template/spec"), "aitta-0"))
+        .containsEntry("AITTA_BACKUP_DIR", "s3://BUCKET/PREFIX")
+        .containsEntry("AITTA_HOST", "aitta-0" + PEERS);
+  }
+
   private static void backUpAndDeleteCarts(Container node) throws Exception {
     exec(node, "aitta put carts anna rye");
     exec(node, "aitta backup monday");

@@ -86,7 +86,7 @@ class KubernetesFilesTest {
   @Test
   void kustomizationListsAllManifestsOfTheClusterWithConsistentLabels() {
     List<String> expected =
-        new ArrayList<>(List.of("kustomization.yaml", "backups.yaml", "image", "restore"));
+        new ArrayList<>(List.of("kustomization.yaml", "backups.yaml", "image", "restore", "s3"));
     documents("kustomization.yaml").get(0).path("resources").forEach(f -> expected.add(f.asText()));
     assertThat(FOLDER.toFile().list()).containsExactlyInAnyOrderElementsOf(expected);
     for (JsonNode object : objects) {
