@@ -2,10 +2,12 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.Base64;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -197,12 +199,12 @@ final class LargeData {
     int missed = Math.max(1, keys / 100);
     Cluster cluster = new Cluster(program, "aitta.hint.max-age = 1s", "aitta.hint.delivery-interval = 1s");
     cluster.createBucket(BUCKET, false);
-    cluster.fill(BUCKET, keys, valueBytes);
+    writeInBatches(cluster, keys, valueBytes);
     Node third = cluster.third();
     Cluster.require("all keys on n3", 120, () -> third.metric("aitta_replica_keys") == keys);
     third.stop();
     // The new values are one byte longer, so the size of a replica shows how many of them it has.
-    cluster.fill(BUCKET, missed, valueBytes + 1);
+    writeInBatches(cluster, missed, valueBytes + 1);
     Cluster.require("the hints to expire", 120,
         () -> cluster.first().metric("aitta_hint_bytes") + cluster.nodes.get(1).metric("aitta_hint_bytes") == 0);
     cluster.watchLinkTo(third, setting("LINK_MBITS", UNLIMITED_MBITS));
@@ -220,6 +222,26 @@ final class LargeData {
         (cluster.nodes.stream().mapToLong(Node::readBytes).sum() - readBefore) / 1e6,
         keysCompared(cluster) - comparedBefore, cluster.linkBytes() / 1e6);
     return hasFinished;
+  }
+
+  /** Writes random values through the first two nodes. Batches cost the nodes less than the requests of {@code aitta load}. */
+  private static void writeInBatches(Cluster cluster, int keys, int valueBytes) throws Exception {
+    int batchKeys = Math.max(1, Math.min(500, 500_000 / valueBytes));
+    Soak.inParallel(6, worker -> {
+      byte[] value = new byte[valueBytes];
+      for (int first = worker * batchKeys; first < keys; first += 6 * batchKeys) {
+        StringJoiner batch = new StringJoiner(",", "{\"operations\":[", "]}");
+        int count = Math.min(batchKeys, keys - first);
+        for (int key = first; key < first + count; key++) {
+          ThreadLocalRandom.current().nextBytes(value);
+          batch.add("{\"op\":\"put\",\"bucket\":\"" + BUCKET + "\",\"key\":\"" + Cluster.key(key) + "\",\"value\":\""
+              + Base64.getEncoder().encodeToString(value) + "\"}");
+        }
+        String url = cluster.nodes.get(worker % 2).url + "/v1/batch";
+        Cluster.require("a batch of writes", 120,
+            () -> Cluster.matches("\"status\":20", Http.json("POST", url, batch.toString()).text()).count() == count);
+      }
+    });
   }
 
   private static long keysCompared(Cluster cluster) throws IOException {

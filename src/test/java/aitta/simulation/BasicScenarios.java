@@ -76,13 +76,7 @@ final class BasicScenarios {
    * pages.
    */
   static Plan feedPages(long seed, SplittableRandom random) {
-    int range = random.nextInt(SimulatedCluster.RANGES);
-    List<Key> keys =
-        Stream.iterate(0, i -> i + 1)
-            .map(i -> Key.of("plain", "k" + i))
-            .filter(key -> key.range(SimulatedCluster.RANGES) == range)
-            .limit(4)
-            .toList();
+    List<Key> keys = keysOfOneRange(4, random);
     Script script = new Script(random, keys);
     for (int key = 0; key < keys.size(); key++) {
       script.strictWrites(key, 1);
@@ -100,6 +94,19 @@ final class BasicScenarios {
     script.add(random.nextInt(4) == 0 ? Kind.CRASH : Kind.LOSE_DISK, 0, owner, 200);
     script.randomRequests(random.nextInt(3));
     return new Plan(seed, 3, 3, 3, keys, script.actions());
+  }
+
+  static Plan refill(long seed, SplittableRandom random) {
+    return plan(seed, random, nodes(random), draws -> keysOfOneRange(8, draws), Script::refill);
+  }
+
+  private static List<Key> keysOfOneRange(int count, SplittableRandom random) {
+    int range = random.nextInt(SimulatedCluster.RANGES);
+    return Stream.iterate(0, i -> i + 1)
+        .map(i -> Key.of("plain", "k" + i))
+        .filter(key -> key.range(SimulatedCluster.RANGES) == range)
+        .limit(count)
+        .toList();
   }
 
   /** Returns the plan of a randomly chosen scenario from the set. */

@@ -138,12 +138,12 @@ enum PlantedBug implements Supplier<BugHooks> {
    * garbage-collected.
    */
   EXPIRED_CURSOR_ACCEPTED(
-      FeedBugs::expiredCursorAccepted, Check.FEED_COMPLETE, "membership:1000022346"),
+      FeedBugs::expiredCursorAccepted, Check.FEED_COMPLETE, "membership:1000022346/12"),
   /** The change feed of a strong bucket ignores change notifications from a new leader. */
   SIGNALS_OF_FIRST_OWNER_ONLY(
       FeedBugs::signalsOfFirstOwnerOnly, Check.FEED_KEEPS_UP, "strong-feeds:398"),
   /** A job that arrives just as a worker starts to wait does not wake it. */
-  LOST_WAKEUP(JobBugs::lostWakeup, Check.JOB_WAKEUP, "jobs:7000026352"),
+  LOST_WAKEUP(JobBugs::lostWakeup, Check.JOB_WAKEUP, "jobs:7000026352/3"),
   /** A follower acknowledges an entry although it lacks the previous one. */
   ENTRY_AFTER_GAP(LostEntryBugs::entryAfterGap, Check.ONE_WRITE_ORDER, "raft-gap:5500000000"),
   /** A leader commits an entry of an earlier term by counting its copies. */
@@ -172,7 +172,7 @@ enum PlantedBug implements Supplier<BugHooks> {
   NEW_OWNER_TRUSTED(
       OwnerBugs::newOwnerTrusted,
       Check.QUORUM_OVERLAP,
-      "owner-change:1000004036/4,-abbreviated-contexts"),
+      "owner-change:1000004036/4/36,-abbreviated-contexts"),
   /** A leaving node stops before the others know the newest replica sets. */
   SILENT_DEPARTURE(
       OwnerBugs::silentDeparture,
@@ -238,7 +238,7 @@ enum PlantedBug implements Supplier<BugHooks> {
    * writes.
    */
   STALE_OWNER_LISTED(
-      ReplicaBugs::staleOwnerListed, Check.LISTING, "listing:1000000580,-abbreviated-contexts"),
+      ReplicaBugs::staleOwnerListed, Check.LISTING, "listing:1000000580/3,-abbreviated-contexts"),
   /** A quorum listing reads from only one owner. */
   QUORUM_LISTING_OF_ONE(
       ReplicaBugs::quorumListingOfOne, Check.LISTING, "quorum-listing:1000000034"),

@@ -181,7 +181,8 @@ final class ReplicaBugs {
         replica.replicaSet(),
         replica.sealed(),
         replica.canVerifyPeer(),
-        replica.predecessor());
+        replica.predecessor(),
+        replica.isUnfilled());
   }
 
   interface Before {

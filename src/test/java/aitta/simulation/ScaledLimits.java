@@ -22,6 +22,7 @@ final class ScaledLimits {
 
   private static final long BUDGET = 64L << 20;
   private static final long ROW_CACHE_BYTES = 1 << 30; // large enough to avoid random eviction
+  private static final long PIECE_BYTES = 1500; // one or two keys
   private static final Rate TRANSFERS = () -> 16 << 20;
 
   private ScaledLimits() {}
@@ -34,7 +35,7 @@ final class ScaledLimits {
         new EngineLimits.Replicas(siblings, tombstones, BUDGET, ROW_CACHE_BYTES),
         new EngineLimits.Hints(maxHintBytes, hintMaxAge, () -> SimulatedCluster.HINT_RATE),
         new EngineLimits.Repair(
-            SimulatedCluster.REPAIR_INTERVAL, TRANSFERS, () -> 2, TRANSFERS, () -> 2),
+            SimulatedCluster.REPAIR_INTERVAL, TRANSFERS, () -> 2, TRANSFERS, () -> 2, PIECE_BYTES),
         new EngineLimits.Requests(
             1000,
             1,

@@ -148,7 +148,11 @@ enum Scenario {
   STRONG_SLOW_REQUESTS(
       (seed, random) ->
           (seed % 3 == 0 ? StrongScenarios.jobs(seed, random) : StrongScenarios.plain(seed, random))
-              .with(Option.SLOW_REQUESTS));
+              .with(Option.SLOW_REQUESTS)),
+  /**
+   * An empty replica copies several keys in pieces, while clients write and either side crashes.
+   */
+  REFILL(BasicScenarios::refill);
 
   /** Builds a plan. Changing the order of its random draws changes what the recorded seeds run. */
   interface Planner {

@@ -65,6 +65,37 @@ final class Script {
   }
 
   /**
+   * Adds a sequence in which an owner loses its disk. While it copies the range, clients write and
+   * delete keys, and any owner may crash or return with an older disk.
+   */
+  void refill() {
+    int[] owners = someOrder();
+    for (int key = 0; key < keys.size(); key++) {
+      strictWrites(key, 1);
+    }
+    add(Kind.BACK_UP, 0, owners[1], 0);
+    add(Kind.STRICT_DELETE, key(), Plan.ANY, 0);
+    at += random.nextLong(25_000); // The tombstone may be collected before or during the copy.
+    add(Kind.SLOW_DISKS, Plan.ANY, Plan.ANY, 0);
+    add(Kind.LOSE_DISK, 0, owners[0], 100);
+    int faultAt = random.nextInt(16);
+    for (int step = 0; step < 12; step++) {
+      at += random.nextLong(80);
+      add(random.nextInt(4) == 0 ? Kind.STRICT_DELETE : Kind.STRICT_WRITE, key(), Plan.ANY, 0);
+      if (step == faultAt) {
+        int owner = owners[random.nextInt(3)];
+        boolean isRestored = owner == owners[1] && random.nextInt(4) == 0;
+        add(isRestored ? Kind.RESTORE : Kind.CRASH, 0, owner, 20 + random.nextLong(300));
+      }
+    }
+    pause();
+    outage(0, owners[2], 3_000);
+    for (int key = 0; key < keys.size(); key++) {
+      strictReads(key, 1);
+    }
+  }
+
+  /**
    * Adds a sequence in which an owner misses writes, returns, and then coordinates a write or
    * serves reads while another owner is unreachable.
    */

@@ -2,7 +2,10 @@ package aitta.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.server.cluster.peer.message.RangeMessage;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,6 +69,24 @@ class SimulationTest extends SimulationTestBase {
   @Test
   void transfersFinishOnTheSlowestLink() {
     assertClean(Schedule.parse("slow-links:795"));
+  }
+
+  @Test
+  void replicaThatLostItsDiskCopiesItsRangeInSeveralPieces() {
+    List<RangeMessage.Piece> followedByMore = new ArrayList<>();
+    Supplier<BugHooks> observer =
+        () ->
+            BugHooks.rewritingResponses(
+                (node, request, reply) -> {
+                  if (reply instanceof RangeMessage.Piece piece
+                      && !piece.siblings().isEmpty()
+                      && piece.nextBytes() > 0) {
+                    followedByMore.add(piece);
+                  }
+                  return reply;
+                });
+    assertThat(Simulation.run(world, Scenario.REFILL.plan(1), observer).findings()).isEmpty();
+    assertThat(followedByMore).hasSizeGreaterThan(1);
   }
 
   @Test

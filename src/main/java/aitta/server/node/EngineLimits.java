@@ -2,6 +2,7 @@ package aitta.server.node;
 
 import aitta.core.codec.FeatureLevel;
 import aitta.server.cluster.NodeContext;
+import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.settings.RuntimeSetting;
 import aitta.server.cluster.settings.RuntimeSettings;
 import aitta.server.cluster.settings.TransferRates;
@@ -36,6 +37,9 @@ public record EngineLimits(
    */
   private static final int ACTORS_PER_PROCESSOR = 4;
 
+  /** Two pieces of a range and concurrent writes can share one event, which must fit a segment. */
+  private static final int PIECES_PER_SEGMENT = 4;
+
   /** The limits of the replicas of eventual buckets. */
   public record Replicas(
       SiblingLimits siblings,
@@ -46,13 +50,19 @@ public record EngineLimits(
   /** The limits of the hint store. The delivery rate may change at runtime. */
   public record Hints(long maxBytes, Duration maxAge, Supplier<HintDelivery.Throttling> delivery) {}
 
-  /** The limits of anti-entropy and of range handoff, which may change at runtime. */
+  /**
+   * The limits of anti-entropy and of range handoff. The rates and concurrencies may change at
+   * runtime.
+   *
+   * @param pieceBytes the size limit for the pieces in which an empty replica copies its range
+   */
   public record Repair(
       Duration interval,
       Rate repairRate,
       IntSupplier repairsAtOnce,
       Rate handoffRate,
-      IntSupplier handoffsAtOnce) {}
+      IntSupplier handoffsAtOnce,
+      long pieceBytes) {}
 
   /** The limits of the actors that run clients' requests. */
   public record Requests(
@@ -116,7 +126,10 @@ public record EngineLimits(
             rates.repair(),
             () -> runtime.number(RuntimeSetting.REPAIR_CONCURRENCY),
             rates.handoff(),
-            () -> rates.handoff().concurrency(runtime.number(RuntimeSetting.HANDOFF_CONCURRENCY))),
+            () -> rates.handoff().concurrency(runtime.number(RuntimeSetting.HANDOFF_CONCURRENCY)),
+            Math.min(
+                RangeMessage.MAX_PIECE_BYTES,
+                settings.journal().segmentBytes() / PIECES_PER_SEGMENT)),
         new Requests(
             settings.http().maxRequestsInFlight(),
             ACTORS_PER_PROCESSOR * memory.resources().cores(),

@@ -13,6 +13,7 @@ import aitta.server.eventual.antientropy.ComparedEpochs;
 import aitta.server.eventual.antientropy.LocalReplicas;
 import aitta.server.eventual.antientropy.RecoverySupervisor;
 import aitta.server.eventual.antientropy.RepairScheduler;
+import aitta.server.eventual.antientropy.SharedTransfers;
 import aitta.server.eventual.antientropy.TombstoneCollector;
 import aitta.server.eventual.ownership.OwnershipRequestHandler;
 import aitta.server.eventual.ownership.ReplicaSupervisor;
@@ -20,6 +21,7 @@ import aitta.server.node.Instrumentation.RandomUse;
 import aitta.server.store.admin.RepairRequestHandler;
 import aitta.server.strong.replica.RaftRouter;
 import aitta.server.support.concurrent.Supervision;
+import aitta.server.support.memory.Account;
 import aitta.server.support.throttle.Rate;
 import aitta.server.support.throttle.RateLimiter;
 import java.util.List;
@@ -49,6 +51,10 @@ public final class RepairWiring {
     EngineLimits.Repair limits = setup.limits().repair();
     shared = setup.shared();
     replicas = setup.instrumentation().replicas(router);
+    SharedTransfers sharedTransfers =
+        new SharedTransfers(
+            new Account("storing", setup.limits().replicas().journalQueueBytes()),
+            limits.pieceBytes());
     repairs =
         setup.spawn(
             RepairScheduler.create(
@@ -58,6 +64,7 @@ public final class RepairWiring {
                     lane(limits.handoffRate(), limits.handoffsAtOnce()),
                     replicas,
                     comparedEpochs,
+                    sharedTransfers,
                     limits.interval())),
             "repairs",
             Props.empty());
@@ -76,7 +83,15 @@ public final class RepairWiring {
                 setup.limits().replicas().tombstones()),
             "tombstone-collector",
             Props.empty());
-    answers = new RepairRequestHandler(repairs, collector, replicas, router.peerPositions(), logs);
+    answers =
+        new RepairRequestHandler(
+            repairs,
+            collector,
+            replicas,
+            sharedTransfers,
+            shared.self(),
+            router.peerPositions(),
+            logs);
     ownerAnswers = startHandoff(setup, local, logs);
   }
 

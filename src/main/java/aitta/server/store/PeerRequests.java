@@ -134,6 +134,7 @@ public final class PeerRequests implements LocalHandlers {
 
   private static boolean isRangeTransfer(PeerMessage.PeerRequest request) {
     return request instanceof RangeMessage.FetchSiblings
+        || request instanceof RangeMessage.FetchPiece
         || request instanceof RangeMessage.ListKeys;
   }
 
@@ -143,7 +144,9 @@ public final class PeerRequests implements LocalHandlers {
    */
   @Override
   public void responded(PeerMessage.PeerResponse response) {
-    if (response instanceof RangeMessage.SiblingsPage || response instanceof RangeMessage.KeyList) {
+    if (response instanceof RangeMessage.SiblingsPage
+        || response instanceof RangeMessage.Piece
+        || response instanceof RangeMessage.KeyList) {
       data.served.sent(PeerFormat.sizeOf(response));
     }
   }

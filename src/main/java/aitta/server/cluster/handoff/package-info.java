@@ -9,9 +9,10 @@
  * <ol>
  *   <li>The first reachable owner drives the step ({@link
  *       aitta.server.cluster.handoff.Rebalancer}). It asks the new owner to create a pending
- *       replica, which copies the range from the current owners by anti-entropy and keeps
- *       synchronizing until it is needed ({@link aitta.server.eventual.ownership.NonOwnerReplica}).
- *       An interrupted copy resumes where it stopped.
+ *       replica, which copies the range from one owner, compares it with the others by
+ *       anti-entropy, and keeps synchronizing until it is needed ({@link
+ *       aitta.server.eventual.ownership.NonOwnerReplica}). After an interruption, anti-entropy
+ *       fetches only the missing keys.
  *   <li>When the new owner has its copy and the current owners have synchronized with each other,
  *       the next replica set is decided. An owner that has accepted the proposal is <em>sealed</em>
  *       until it learns the decision: its replica rejects writes and strict reads. This lasts one

@@ -78,6 +78,7 @@ public final class ColdFormat {
           entry("key-list", RangeMessage.KeyList.class),
           entry("fetch-sets", RangeMessage.FetchSiblings.class),
           entry("sets", RangeMessage.SiblingsPage.class),
+          entry("fetch-piece", RangeMessage.FetchPiece.class),
           entry("store-sets", RangeMessage.StoreSiblings.class),
           entry("fetch-reclaim", RangeMessage.FetchCollection.class),
           entry("last-reclaim", RangeMessage.LastCollection.class),

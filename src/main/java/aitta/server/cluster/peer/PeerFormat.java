@@ -14,6 +14,7 @@ import aitta.core.version.Digest;
 import aitta.core.version.Dot;
 import aitta.core.version.SiblingsFormat;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.RangeMessage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -49,7 +50,8 @@ public final class PeerFormat {
    * Maps each message type that was added after the first feature level to the level that
    * introduced it.
    */
-  private static final Map<Class<?>, Integer> NEWER = Map.of();
+  private static final Map<Class<?>, Integer> NEWER =
+      Map.of(RangeMessage.FetchPiece.class, FeatureLevel.SECOND.number());
 
   private PeerFormat() {}
 
@@ -141,6 +143,8 @@ public final class PeerFormat {
       start(out, 70, refused).putByte(refused.reason().ordinal()).putString(refused.detail());
     } else if (message instanceof PeerMessage.InProgress inProgress) {
       writeContext(inProgress.made(), start(out, 72, inProgress).putVarint(inProgress.proceedId()));
+    } else if (message instanceof RangeMessage.Piece piece) {
+      writePiece(piece, start(out, 80, piece));
     } else {
       start(out, 71, message); // PeerMessage.Proceed, which has only an id
     }
@@ -169,6 +173,22 @@ public final class PeerFormat {
 
   private static PeerMessage.Forwarded readForwarded(long id, Input in, Outcome outcome) {
     return new PeerMessage.Forwarded(id, outcome, in.optional().getVarint(), in.getVarint());
+  }
+
+  private static void writePiece(RangeMessage.Piece piece, Output out) {
+    out.putVarint(piece.collections()).putVarint(piece.nextBytes());
+    out.putVarint(piece.siblings().size());
+    piece.siblings().forEach(key -> SiblingsFormat.write(key.siblings(), writeKey(key.key(), out)));
+  }
+
+  private static RangeMessage.Piece readPiece(long id, Input in) {
+    long collections = in.getVarint();
+    long nextBytes = in.getVarint();
+    List<RangeMessage.KeySiblings> keys = new ArrayList<>();
+    for (int left = in.getCount(8); left > 0; left--) {
+      keys.add(new RangeMessage.KeySiblings(readKey(in), SiblingsFormat.read(in)));
+    }
+    return new RangeMessage.Piece(id, collections, nextBytes, keys);
   }
 
   private static Output writeContext(ClientContext context, Output out) {
@@ -289,6 +309,8 @@ public final class PeerFormat {
             in,
             new Outcome.WriteDone(
                 SiblingsFormat.read(in), Dot.readFrom(in), readContext(in), intOf(in), intOf(in)));
+      case 80:
+        return readPiece(id, in);
       default:
         throw new MalformedException("unknown response kind " + kind);
     }

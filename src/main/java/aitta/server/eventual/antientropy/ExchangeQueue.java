@@ -9,8 +9,9 @@ import java.util.function.IntSupplier;
 
 /**
  * Queues anti-entropy exchanges and limits how many run concurrently. Exchanges for replicas that
- * are catching up have priority. Adding an exchange that is already queued has no effect. Not
- * thread-safe.
+ * are catching up have priority. Exchanges of one range run serially, because they would otherwise
+ * fetch the same keys from several owners. Adding an exchange that is already queued has no effect.
+ * Not thread-safe.
  */
 final class ExchangeQueue {
   private final IntSupplier concurrency;
@@ -50,7 +51,8 @@ final class ExchangeQueue {
   private Task first(boolean catchUp) {
     for (Iterator<Task> tasks = waiting.iterator(); tasks.hasNext(); ) {
       Task task = tasks.next();
-      if (task.catchUp() == catchUp && !running.contains(task)) {
+      if (task.catchUp() == catchUp
+          && running.stream().noneMatch(other -> other.range() == task.range())) {
         return task;
       }
     }

@@ -14,10 +14,21 @@ import java.util.function.LongFunction;
  */
 final class ExchangeRequests {
 
+  private final Runnable restart;
   private final Map<Integer, Consumer<PeerMessage.PeerResponse>> open = new HashMap<>();
   private List<ExchangeStep> steps = new ArrayList<>();
   private int lastTag;
   private boolean ended;
+
+  /**
+   * Creates an instance without requests.
+   *
+   * @param restart called when a round of tombstone garbage collection has made the outstanding
+   *     requests obsolete, after they have been forgotten
+   */
+  ExchangeRequests(Runnable restart) {
+    this.restart = restart;
+  }
 
   /**
    * Queues a request to one replica. A response of a type other than {@code wanted} fails the
@@ -35,9 +46,36 @@ final class ExchangeRequests {
           if (wanted.isInstance(reply)) {
             then.accept(wanted.cast(reply));
           } else {
-            end(new ExchangeStep.Failed(describe(side, reply)));
+            fail(side, reply);
           }
         });
+  }
+
+  /** Queues a request that merges siblings into one replica. */
+  void store(ExchangeSide side, LongFunction<PeerMessage.PeerRequest> request, Runnable stored) {
+    requestAny(
+        side,
+        request,
+        reply -> {
+          if (reply instanceof PeerMessage.Stored) {
+            stored.run();
+          } else if (hasOtherCollections(reply)) {
+            open.clear();
+            restart.run();
+          } else {
+            fail(side, reply);
+          }
+        });
+  }
+
+  static boolean hasOtherCollections(PeerMessage.PeerResponse reply) {
+    return reply instanceof PeerMessage.Refused refused
+        && refused.reason() == PeerMessage.Reason.OTHER_COLLECTIONS;
+  }
+
+  /** Ends the exchange because of a refusal or an unexpected response. */
+  void fail(ExchangeSide side, PeerMessage.PeerResponse reply) {
+    end(new ExchangeStep.Failed(describe(side, reply)));
   }
 
   void requestAny(

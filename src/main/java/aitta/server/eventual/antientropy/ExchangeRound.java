@@ -16,6 +16,9 @@ import java.util.stream.IntStream;
  * roots of their Merkle trees, then branches, leaves and keys, and repairs the keys that differ.
  * Dynamo, SOSP 2007, section 4.7. Not thread-safe.
  *
+ * <p>If the local replica started empty, a comparison of keys would find that it lacks all of them.
+ * The exchange then makes a {@link RangeCopy} first, and starts over.
+ *
  * <p>The local replica is queried with the same requests as the peer's replica. Concurrent writes
  * to either replica are harmless, because an exchange only ever merges versions.
  */
@@ -37,10 +40,10 @@ public final class ExchangeRound {
    * tombstone garbage collection forces another comparison. The exchange fails when it exceeds this
    * limit.
    */
-  private static final int MAX_COMPARISONS = 4;
+  private static final int MAX_COMPARISONS = 8;
 
   private final int range;
-  private final ExchangeRequests requests = new ExchangeRequests();
+  private final ExchangeRequests requests = new ExchangeRequests(this::restart);
   private ReplicaStatus own;
   private ReplicaStatus peer;
   private long[] ownBranches;
@@ -59,9 +62,17 @@ public final class ExchangeRound {
   private long comparedBefore;
   private long repaired;
   private RepairBatch repairs;
+  private boolean needsCopy;
+  private RangeCopy copy;
 
-  public ExchangeRound(int range) {
+  /**
+   * Creates an exchange, which begins with {@link #start}.
+   *
+   * @param needsCopy whether the local replica started empty and has received only new writes
+   */
+  public ExchangeRound(int range, boolean needsCopy) {
     this.range = range;
+    this.needsCopy = needsCopy;
   }
 
   public List<ExchangeStep> start() {
@@ -89,9 +100,22 @@ public final class ExchangeRound {
     return comparedBefore + (search == null ? 0 : search.compared());
   }
 
-  /** Returns the number of keys repaired on either replica so far. */
+  /** Returns the number of keys copied, or repaired on either replica, so far. */
   public long keysRepaired() {
-    return repaired + (repairs == null ? 0 : repairs.repaired());
+    return repaired
+        + (repairs == null ? 0 : repairs.repaired())
+        + (copy == null ? 0 : copy.copied());
+  }
+
+  /** Continues as a new exchange, which relies on nothing that this one has found. */
+  private void restart() {
+    comparedBefore = keysCompared();
+    repaired = keysRepaired();
+    search = null;
+    repairs = null;
+    copy = null;
+    walked = false;
+    compare();
   }
 
   private void compare() {
@@ -162,6 +186,10 @@ public final class ExchangeRound {
       boolean isSame = theirs.at().start() == peerAtWalkStart.start();
       // The Merkle roots still differ, because writes arrived during the exchange.
       complete(false, theirs.at(), isSame ? ownAtWalkStart : FeedPosition.BEGINNING);
+    } else if (needsCopy) {
+      needsCopy = false;
+      copy = new RangeCopy(requests, range, own, this::restart);
+      copy.resume();
     } else {
       walked = true;
       ownAtWalkStart = ownAt;
@@ -213,17 +241,12 @@ public final class ExchangeRound {
         reply -> {
           if (reply instanceof PeerMessage.Stored) {
             compare();
-          } else if (hasOtherCollections(reply)) {
+          } else if (ExchangeRequests.hasOtherCollections(reply)) {
             requests.end(oldReplica(to));
           } else {
-            requests.end(new ExchangeStep.Failed(ExchangeRequests.describe(to, reply)));
+            requests.fail(to, reply);
           }
         });
-  }
-
-  private static boolean hasOtherCollections(PeerMessage.PeerResponse reply) {
-    return reply instanceof PeerMessage.Refused refused
-        && refused.reason() == Reason.OTHER_COLLECTIONS;
   }
 
   private void compareBranches(long[] theirs) {

@@ -3,7 +3,6 @@ package aitta.server.eventual.antientropy;
 import aitta.core.model.Key;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
-import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.ReplicaStatus;
 import aitta.server.eventual.antientropy.LeafSearch.KeyDifference;
@@ -145,11 +144,8 @@ final class RepairBatch {
 
   private void send(ExchangeSide side, List<RangeMessage.KeySiblings> siblings) {
     storing++;
-    requests.request(
-        side,
-        id -> new RangeMessage.StoreSiblings(id, range, own, siblings),
-        PeerMessage.Stored.class,
-        reply -> stored());
+    requests.store(
+        side, id -> new RangeMessage.StoreSiblings(id, range, own, siblings), this::stored);
   }
 
   private void stored() {

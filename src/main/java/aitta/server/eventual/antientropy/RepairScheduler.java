@@ -8,6 +8,7 @@ import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.RangeRepair;
 import aitta.server.eventual.antientropy.RangeExchanger.Ended;
 import aitta.server.eventual.antientropy.RangeExchanger.Task;
+import aitta.server.eventual.replica.ReplicaStatistics.ReplicaSummary;
 import aitta.server.support.throttle.RateLimiter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -86,7 +87,12 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
    * @param interval how often each pair of owners compares a range
    */
   public record Setup(
-      Lane owned, Lane moving, LocalReplicas replicas, ComparedEpochs epochs, Duration interval) {}
+      Lane owned,
+      Lane moving,
+      LocalReplicas replicas,
+      ComparedEpochs epochs,
+      SharedTransfers transfers,
+      Duration interval) {}
 
   /**
    * The number of intervals without a request from a range's scheduler (its steward) after which
@@ -198,6 +204,7 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
 
   private Behavior<Command> onCatchUp(CatchUp message) {
     callers.computeIfAbsent(message.task(), task -> new ArrayList<>(1)).add(message.replyTo());
+    setup.transfers().catchUpRequested(message.task());
     (shared.owners().owns(message.task().range()) ? owned : moving).add(message.task());
     beginNext();
     return this;
@@ -211,7 +218,12 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
   private void begin(ExchangeQueue queue, RateLimiter limiter) {
     for (Task task = queue.next(); task != null; task = queue.next()) {
       setup.epochs().begins(task.range(), task.peer());
-      getContext().spawnAnonymous(RangeExchanger.create(shared, limiter, task, ended));
+      boolean needsCopy =
+          setup.replicas().of(task.range()).filter(ReplicaSummary::isUnfilled).isPresent();
+      ExchangeRound round = new ExchangeRound(task.range(), needsCopy);
+      getContext()
+          .spawnAnonymous(
+              RangeExchanger.create(shared, limiter, setup.transfers(), task, round, ended));
     }
   }
 
@@ -245,6 +257,7 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
   private void answerCallers(Task task, Ended ended) {
     List<ActorRef<Ended>> waiting = callers.remove(task);
     if (waiting != null) {
+      setup.transfers().catchUpEnded(task);
       waiting.forEach(one -> one.tell(ended));
     }
   }

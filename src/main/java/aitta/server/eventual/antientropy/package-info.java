@@ -5,9 +5,11 @@
  *
  * <p>An <em>exchange</em> compares the Merkle trees of two replicas and sends each replica the
  * versions that it lacks. {@link aitta.server.eventual.antientropy.ExchangeRound} is the state
- * machine of an exchange, and {@link aitta.server.eventual.antientropy.RepairScheduler} runs a
- * node's exchanges. {@link aitta.server.eventual.antientropy.RecoverySupervisor} checks whether
- * restarted replicas have lost writes, and lets such replicas catch up. {@link
+ * machine of an exchange. A replica that started empty begins it with a {@link
+ * aitta.server.eventual.antientropy.RangeCopy}. {@link
+ * aitta.server.eventual.antientropy.RepairScheduler} runs a node's exchanges. {@link
+ * aitta.server.eventual.antientropy.RecoverySupervisor} checks whether restarted replicas have lost
+ * writes, and lets such replicas catch up. {@link
  * aitta.server.eventual.antientropy.TombstoneCollector} reclaims the space of deleted keys, in
  * numbered rounds. A range's <em>steward</em>, {@link aitta.server.store.sharding.RangeSteward},
  * schedules both exchanges and garbage collection.
@@ -16,11 +18,13 @@
  *
  * <ul>
  *   <li>An exchange only merges versions, so it is safe to abort, to repeat, and to run
- *       concurrently with writes. A replica is never sent a key that it already has in full.
+ *       concurrently with writes. Except in that copy, a replica is never sent a key that it
+ *       already has in full.
  *   <li>Comparing replicas that are in sync costs one small message and no disk read.
  *   <li>Before anything is merged, both replicas must have applied the same rounds of garbage
  *       collection. A replica that missed one round applies it first. A replica that missed more is
- *       dropped and rebuilt.
+ *       dropped and rebuilt. A replica refuses siblings that were fetched before its last round, so
+ *       a slow transfer cannot resurrect a key.
  *   <li>A replica has caught up after exchanges with n − w + 1 other caught-up owners. They
  *       intersect every quorum, so together they hold every acknowledged write. If a disk was lost
  *       and the range is under-replicated, all members of the ring are asked as well, because an

@@ -119,57 +119,107 @@ public record RangeReads(TableId table, RowStore store, MerkleTree tree) {
           PeerMessage.Reason.NOT_OWNER,
           "leaf index out of range: this replica's Merkle tree has " + leaves + " leaves");
     }
-    Page page = new Page(request.id());
-    int[] wanted = request.leaves();
-    byte[] after = request.after();
-    for (int i = 0; i < wanted.length && !page.more; ) {
-      int first = i;
-      do {
-        i++;
-      } while (i < wanted.length && wanted[i] == wanted[i - 1] + 1);
-      read(wanted[first], after, wanted[i - 1], page);
-      after = NONE;
+    Page page = new Page();
+    byte[] start = RowNames.leafIndexRow(0, NONE);
+    // One scan serves all leaves, because opening a scan costs more than reading a leaf.
+    try (RowScan scan = store.scan(table, start, RowNames.endOfLeafIndex(leaves - 1))) {
+      for (int i = 0; i < request.leaves().length && !page.more; i++) {
+        listLeaf(scan, request.leaves()[i], i == 0 ? request.after() : NONE, page);
+      }
     }
-    return new RangeMessage.KeyList(page.id, page.keys, page.more);
+    return new RangeMessage.KeyList(request.id(), page.keys, page.more);
   }
 
   private static final class Page {
-    private final long id;
     private final List<RangeMessage.KeyHash> keys = new ArrayList<>();
-    private int read;
+    private long nameBytes;
+    private long readBytes;
     private boolean more;
 
-    private Page(long id) {
-      this.id = id;
-    }
-
     private boolean isFull() {
-      return keys.size() == RangeMessage.MAX_KEYS || read >= RangeMessage.MAX_LISTED_BYTES;
+      return keys.size() == RangeMessage.MAX_KEYS
+          || nameBytes >= RangeMessage.MAX_LISTED_NAME_BYTES
+          || readBytes >= RangeMessage.MAX_LISTED_BYTES;
     }
   }
 
+  /** A row of a leaf's index, with the hash that it holds. */
+  private record Listed(byte[] keyRow, long hash) {}
+
   /**
-   * Adds the keys of the Merkle leaves {@code first} to {@code last} to the page. One scan covers
-   * all of them, because opening a scan costs more than reading a leaf.
+   * Adds the keys of a Merkle leaf to the page, beginning after the row {@code after}.
+   *
+   * <p>Release 1.0.0 neither stores the hashes of keys nor updates them, and it may have written to
+   * this table before an upgrade or after a rollback. The stored hashes are therefore used only if
+   * they add up to the hash of the leaf. Otherwise they are computed from the keys' rows.
    */
-  private void read(int first, byte[] after, int last, Page page) {
-    byte[] from = RowNames.leafIndexRow(first, after);
-    byte[] start = after.length == 0 ? from : Arrays.copyOf(from, from.length + 1);
-    try (RowScan scan = store.scan(table, start, RowNames.endOfLeafIndex(last))) {
+  private void listLeaf(RowScan scan, int leaf, byte[] after, Page page) {
+    List<Listed> listed = new ArrayList<>();
+    long sum = 0;
+    byte[] from = RowNames.leafIndexRow(leaf, NONE);
+    byte[] end = RowNames.endOfLeafIndex(leaf);
+    while (scan.seekFirst(from, end)) {
+      byte[] row = scan.row();
+      Listed key =
+          new Listed(RowNames.keyRowOfLeafIndexRow(row), KeyIndex.listedHash(scan.value()));
+      sum += key.hash();
+      // One key more than a page can hold shows that the listing must continue.
+      if (listed.size() <= RangeMessage.MAX_KEYS
+          && Arrays.compareUnsigned(key.keyRow(), after) > 0) {
+        listed.add(key);
+      }
+      from = successor(row);
+    }
+    for (Listed key : listed) {
+      if (page.isFull()) {
+        page.more = true;
+        return;
+      }
+      long hash = sum == tree.leaf(leaf) ? key.hash() : computeHash(key.keyRow(), page);
+      page.keys.add(new RangeMessage.KeyHash(leaf, RowNames.keyOf(key.keyRow()), hash));
+      page.nameBytes += key.keyRow().length;
+    }
+  }
+
+  private long computeHash(byte[] keyRow, Page page) {
+    byte[] value = store.get(table, keyRow);
+    page.readBytes += value == null ? 0 : value.length;
+    return KeyIndex.hash(keyRow, decode(value));
+  }
+
+  private static byte[] successor(byte[] row) {
+    return Arrays.copyOf(row, row.length + 1);
+  }
+
+  /**
+   * Reads the next keys of the range with one sequential scan.
+   *
+   * @param collections the number of the last round of tombstone garbage collection
+   * @param maxBytes this node's own size limit for a piece with several keys
+   */
+  RangeMessage.Piece piece(RangeMessage.FetchPiece fetch, long collections, long maxBytes) {
+    List<RangeMessage.KeySiblings> keys = new ArrayList<>();
+    long room = Math.min(fetch.maxBytes(), maxBytes);
+    long lastBytes = 0;
+    boolean isStart = Arrays.compareUnsigned(fetch.after(), RowNames.FIRST_KEY) < 0;
+    byte[] from = isStart ? RowNames.FIRST_KEY : successor(fetch.after());
+    try (RowScan scan = store.scan(table, from, null)) {
       while (scan.next()) {
-        if (page.isFull()) {
-          page.more = true;
-          return;
+        // Neighbouring keys tend to have similar sizes, so a large value is seldom read in vain.
+        if (!keys.isEmpty() && lastBytes > room) {
+          return new RangeMessage.Piece(fetch.id(), collections, lastBytes, keys);
         }
-        byte[] listed = scan.row();
-        byte[] row = RowNames.keyRowOfLeafIndexRow(listed);
-        byte[] value = store.get(table, row);
-        page.read += value == null ? 0 : value.length;
-        page.keys.add(
-            new RangeMessage.KeyHash(
-                RowNames.leafOf(listed), RowNames.keyOf(row), KeyIndex.hash(row, decode(value))));
+        RangeMessage.KeySiblings key =
+            new RangeMessage.KeySiblings(RowNames.keyOf(scan.row()), decode(scan.value()));
+        lastBytes = RangeMessage.Piece.bytesOf(key);
+        if (lastBytes > (keys.isEmpty() ? fetch.maxBytes() : room)) {
+          return new RangeMessage.Piece(fetch.id(), collections, lastBytes, keys);
+        }
+        keys.add(key);
+        room -= lastBytes;
       }
     }
+    return new RangeMessage.Piece(fetch.id(), collections, 0, keys);
   }
 
   private RangeMessage.SiblingsPage siblings(RangeMessage.FetchSiblings fetch) {

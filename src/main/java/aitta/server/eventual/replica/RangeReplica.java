@@ -853,7 +853,8 @@ public final class RangeReplica
     try {
       if (rows.hasUncommittedEvents()) {
         rows.commit(state);
-        List<Key> changed = table.committed();
+        // A replica that catches up stores mostly keys that no client has asked for.
+        List<Key> changed = table.committed(tracker.recovery() != RecoveryState.CATCHING_UP);
         feed.committed(!changed.isEmpty());
         changed.forEach(key -> setup.published().signals().changed(range, key));
       }
@@ -900,7 +901,8 @@ public final class RangeReplica
             replicaSet,
             epoch.isSealed(),
             tracker.canVerifyPeer(),
-            tracker.predecessor());
+            tracker.predecessor(),
+            tracker.hasOnlyNewWrites());
     setup.published().statistics().put(range, summary);
   }
 

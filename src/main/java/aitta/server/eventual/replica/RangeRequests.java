@@ -95,7 +95,9 @@ final class RangeRequests {
     if (request instanceof RangeMessage.Compare compare) {
       compare(compare, statistics, replyTo);
     } else if (request instanceof RangeMessage.StoreSiblings store) {
-      storeSiblings(command.from(), store, replyTo);
+      storeSiblings(store, replyTo);
+    } else if (request instanceof RangeMessage.FetchPiece fetch) {
+      replyTo.tell(reads.piece(fetch, collections, RangeMessage.MAX_PIECE_BYTES));
     } else if (request instanceof RangeMessage.ApproveCollection approve) {
       replyTo.tell(approve(approve));
     } else if (request instanceof RangeMessage.ApplyCollection apply) {
@@ -143,10 +145,9 @@ final class RangeRequests {
     }
   }
 
-  private void storeSiblings(
-      NodeId from, RangeMessage.StoreSiblings store, ActorRef<PeerResponse> replyTo) {
+  private void storeSiblings(RangeMessage.StoreSiblings store, ActorRef<PeerResponse> replyTo) {
     adoptVotes(store.mine());
-    if (!from.equals(setup.self()) && store.mine().collections() != collections) {
+    if (store.mine().collections() != collections) {
       // Merging these siblings could resurrect garbage-collected keys.
       replyTo.tell(otherCollections(store.id()));
       return;

@@ -27,6 +27,7 @@ public final class ReplicaStatistics {
    * @param canVerifyPeer whether this replica, even while catching up, may confirm that the range's
    *     other owner lost no writes in a restart
    * @param predecessor a former owner that has all writes this replica may lack, or null
+   * @param isUnfilled whether the replica started empty and has received only new writes since
    */
   public record ReplicaSummary(
       TableId table,
@@ -37,7 +38,8 @@ public final class ReplicaStatistics {
       ReplicaSet replicaSet,
       boolean sealed,
       boolean canVerifyPeer,
-      @Nullable NodeId predecessor) {
+      @Nullable NodeId predecessor,
+      boolean isUnfilled) {
     /**
      * Returns the replica's incarnation, a random id that changes whenever the replica may have
      * lost data.

@@ -6,6 +6,7 @@ import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.antientropy.LocalReplicas;
 import aitta.server.eventual.antientropy.RepairScheduler;
+import aitta.server.eventual.antientropy.SharedTransfers;
 import aitta.server.eventual.antientropy.TombstoneCollector;
 import aitta.server.eventual.antientropy.VerificationResponse;
 import aitta.server.eventual.replica.PeerPositions;
@@ -28,6 +29,8 @@ public record RepairRequestHandler(
     ActorRef<RepairScheduler.Command> repairs,
     ActorRef<TombstoneCollector.Command> collector,
     LocalReplicas replicas,
+    SharedTransfers transfers,
+    NodeId self,
     PeerPositions positions,
     RaftRouter logs) {
   private static final Logger LOG = LoggerFactory.getLogger(RepairRequestHandler.class);
@@ -45,6 +48,11 @@ public record RepairRequestHandler(
     if (request instanceof RangeMessage.StartRepair start) {
       repairs.tell(new RepairScheduler.Begin(start.range()));
       replyTo.tell(new RangeMessage.Started(start.id()));
+    } else if (request instanceof RangeMessage.Compare compare
+        && !from.equals(self)
+        && transfers.isRedundant(compare)) {
+      String detail = "this node is fetching range " + compare.range() + " itself";
+      replyTo.tell(new PeerMessage.Refused(compare.id(), Reason.STARTING, detail));
     } else if (request instanceof RangeMessage.StartCollection start) {
       collector.tell(new TombstoneCollector.Collect(start.range()));
     } else if (request instanceof RangeMessage.FetchCaughtUp fetch) {

@@ -41,13 +41,26 @@ public final class RateLimiter {
     rate.sent(bytes);
   }
 
+  /** Returns the current limit. */
+  public long bytesPerSecond() {
+    return rate.bytesPerSecond();
+  }
+
   /**
    * Returns how long the caller must wait before it calls this method again, or 0 if it may send
    * more now.
    */
-  public synchronized long waitNanos(long nowNanos) {
+  public long waitNanos(long nowNanos) {
+    return waitNanos(0, nowNanos);
+  }
+
+  /**
+   * Like {@link #waitNanos(long)}, but lets the caller run ahead of the rate by a number of bytes.
+   * A caller that fetches data needs such a lead, or its round trips would add to its waits.
+   */
+  public synchronized long waitNanos(long leadBytes, long nowNanos) {
     settle(nowNanos);
-    long wait = Math.round(owedBytes * SECOND / rate.bytesPerSecond());
+    long wait = Math.round((owedBytes - leadBytes) * SECOND / rate.bytesPerSecond());
     return wait > SLACK_NANOS ? Math.min(wait, MAX_WAIT_NANOS) : 0;
   }
 

@@ -267,6 +267,8 @@ final class MessageSamples {
         new RangeMessage.KeyList(22, List.of(new RangeMessage.KeyHash(1023, KEY, -5)), true));
     all.put("fetch-sets", new RangeMessage.FetchSiblings(23, 17, List.of(KEY)));
     all.put("sets", new RangeMessage.SiblingsPage(23, sets));
+    all.put("fetch-piece", new RangeMessage.FetchPiece(23, 17, after, 65_536));
+    all.put("piece", new RangeMessage.Piece(23, 5, 700, sets));
     all.put("store-sets", new RangeMessage.StoreSiblings(24, 17, status, sets));
     all.put("fetch-reclaim", new RangeMessage.FetchCollection(25, 17));
     all.put("last-reclaim", new RangeMessage.LastCollection(25, 5, -6, dead));

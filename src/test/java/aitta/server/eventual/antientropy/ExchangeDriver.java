@@ -56,7 +56,9 @@ final class ExchangeDriver {
     for (ExchangeStep step : steps) {
       if (step instanceof ExchangeStep.SendRequest ask) {
         askedOfPeer += ask.side() == ExchangeSide.PEER ? 1 : 0;
-        if (ask.request().apply(0) instanceof RangeMessage.FetchSiblings) {
+        PeerMessage.PeerRequest request = ask.request().apply(0);
+        if (request instanceof RangeMessage.FetchSiblings
+            || request instanceof RangeMessage.FetchPiece) {
           onFetch.run();
         }
         waiting.add(new Waiting(ask, answer(ask)));

@@ -59,6 +59,17 @@ class ExchangeQueueTest {
     assertThat(queue.next()).isNull();
   }
 
+  @Test
+  void exchangesOfOneRangeRunSerially() {
+    Task withAnother = new Task(0, new NodeId("n3"), false);
+    queue.add(routine(0));
+    queue.add(withAnother);
+    assertThat(queue.next()).isEqualTo(routine(0));
+    assertThat(queue.next()).isNull();
+    queue.ended(routine(0));
+    assertThat(queue.next()).isEqualTo(withAnother);
+  }
+
   private static Task routine(int range) {
     return new Task(range, new NodeId("n2"), false);
   }

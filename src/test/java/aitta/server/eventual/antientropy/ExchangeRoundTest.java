@@ -69,13 +69,93 @@ class ExchangeRoundTest {
   void antiEntropyFillsAnEmptyReplicaWhicheverReplicaInitiatesIt(boolean ownIsEmpty) {
     SimulatedReplica full = ownIsEmpty ? peer : own;
     IntStream.range(0, KEYS).forEach(i -> full.join(key(i), Writes.set(9, i + 1, "v")));
-    ExchangeRound round = new ExchangeRound(SimulatedReplica.RANGE);
+    ExchangeRound round = new ExchangeRound(SimulatedReplica.RANGE, false);
     ExchangeDriver driver = new ExchangeDriver(round, own, peer, random);
     assertThat(driver.run()).isInstanceOfSatisfying(ExchangeStep.Completed.class, this::isInSync);
     assertThat(own.contents).isEqualTo(peer.contents).hasSize(KEYS);
     assertThat(full.stored).isEmpty();
     assertThat(round.keysRepaired()).isEqualTo(KEYS);
     assertThat(round.keysCompared()).isEqualTo(KEYS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void emptyReplicaIsFilledWithoutComparingKeysUnlessThePeerRunsAnOlderRelease(boolean isOlder) {
+    fillPeer();
+    peer.servesPieces = !isOlder;
+    ExchangeRound round = new ExchangeRound(SimulatedReplica.RANGE, true);
+    assertThat(new ExchangeDriver(round, own, peer, random).run())
+        .isInstanceOfSatisfying(ExchangeStep.Completed.class, this::isInSync);
+    assertThat(own.contents).isEqualTo(peer.contents);
+    assertThat(round.keysRepaired()).isEqualTo(KEYS);
+    assertThat(round.keysCompared()).isEqualTo(isOlder ? KEYS : 0);
+  }
+
+  @Test
+  void comparisonAfterACopyFindsTheWritesThatTheCopyHadPassed() {
+    fillPeer();
+    own.join(key(1), Writes.set(7, 1, "only here"));
+    ExchangeDriver driver = copyDriver();
+    driver.onFetch =
+        () ->
+            maybe(
+                own.stored.contains(key(0)) ? 1 : 0,
+                () -> peer.join(key(0), Writes.set(8, 1, "late")));
+    assertThat(driver.run()).isInstanceOfSatisfying(ExchangeStep.Completed.class, this::isInSync);
+    assertThat(own.contents).isEqualTo(peer.contents);
+    assertThat(Writes.values(own.get(key(0)))).contains("late");
+    assertThat(Writes.values(peer.get(key(1)))).contains("only here");
+  }
+
+  @Test
+  void exchangeAfterAnInterruptedCopyFetchesOnlyTheRemainingKeys() {
+    fillPeer();
+    ExchangeDriver driver = copyDriver();
+    driver.onFetch = () -> driver.lossOfReplies = own.contents.size() < KEYS / 2 ? 0 : 1;
+    assertThat(driver.run()).isInstanceOf(ExchangeStep.Failed.class);
+    int remaining = KEYS - own.contents.size();
+    own.stored.clear();
+    assertThat(driver().run()).isInstanceOfSatisfying(ExchangeStep.Completed.class, this::isInSync);
+    assertThat(own.stored).isNotEmpty().hasSize(remaining);
+  }
+
+  @Test
+  void copyStoresNothingFromAPeerThatWasRolledBackToBeforeATombstoneCollection() {
+    fillPeer();
+    own.collections = 5;
+    peer.collections = 5;
+    Key deleted = Key.of("b", "z");
+    ExchangeDriver driver = copyDriver();
+    driver.onFetch =
+        () -> {
+          peer.collections = 1;
+          peer.join(deleted, Writes.set(8, 1, "deleted long ago"));
+        };
+    assertThat(driver.run()).isEqualTo(new ExchangeStep.OldReplica(ExchangeSide.PEER, 1, 5));
+    assertThat(own.contents).doesNotContainKey(deleted);
+  }
+
+  @Test
+  void repairStartsOverIfTombstonesAreCollectedMeanwhile() {
+    fillPeer();
+    ExchangeDriver driver = driver();
+    driver.onFetch =
+        () -> {
+          if (own.collections == 0) {
+            own.collection(List.of());
+            peer.collection(List.of());
+          }
+        };
+    assertThat(driver.run()).isInstanceOfSatisfying(ExchangeStep.Completed.class, this::isInSync);
+    assertThat(own.contents).isEqualTo(peer.contents);
+  }
+
+  private void fillPeer() {
+    IntStream.range(0, KEYS).forEach(i -> peer.join(key(i), Writes.set(9, i + 1, "v")));
+  }
+
+  private ExchangeDriver copyDriver() {
+    return new ExchangeDriver(new ExchangeRound(SimulatedReplica.RANGE, true), own, peer, random);
   }
 
   @Test
@@ -94,7 +174,7 @@ class ExchangeRoundTest {
     fillAlike(KEYS);
     Siblings written = own.get(key(5)).join(Writes.set(8, 1, "new"));
     own.join(key(5), written);
-    ExchangeRound round = new ExchangeRound(SimulatedReplica.RANGE);
+    ExchangeRound round = new ExchangeRound(SimulatedReplica.RANGE, false);
     ExchangeDriver driver = new ExchangeDriver(round, own, peer, random);
     driver.onFetch = () -> peer.join(key(5), written);
     assertThat(driver.run()).isInstanceOfSatisfying(ExchangeStep.Completed.class, this::isInSync);
@@ -160,7 +240,7 @@ class ExchangeRoundTest {
   @Test
   void abortedAntiEntropyExchangeReportsItsFailureOnlyOnce() {
     fillAlike(KEYS);
-    ExchangeRound round = new ExchangeRound(SimulatedReplica.RANGE);
+    ExchangeRound round = new ExchangeRound(SimulatedReplica.RANGE, false);
     ExchangeStep.SendRequest first = (ExchangeStep.SendRequest) round.start().get(0);
     assertThat(round.abort("gone")).containsExactly(new ExchangeStep.Failed("gone"));
     assertThat(round.abort("again")).isEmpty();
@@ -183,7 +263,8 @@ class ExchangeRoundTest {
     for (int i = 0; i < 12; i++) {
       int from = random.nextInt(3);
       SimulatedReplica to = replicas[(from + 1 + random.nextInt(2)) % 3];
-      ExchangeDriver driver = driver(replicas[from], to);
+      ExchangeRound round = new ExchangeRound(SimulatedReplica.RANGE, random.nextInt(3) == 0);
+      ExchangeDriver driver = new ExchangeDriver(round, replicas[from], to, random);
       driver.lossOfReplies = random.nextInt(3) * 0.05;
       driver.meanwhile = () -> maybe(0.05, () -> write(replicas[random.nextInt(3)], all));
       driver.run();
@@ -269,6 +350,6 @@ class ExchangeRoundTest {
   }
 
   private ExchangeDriver driver(SimulatedReplica from, SimulatedReplica to) {
-    return new ExchangeDriver(new ExchangeRound(SimulatedReplica.RANGE), from, to, random);
+    return new ExchangeDriver(new ExchangeRound(SimulatedReplica.RANGE, false), from, to, random);
   }
 }

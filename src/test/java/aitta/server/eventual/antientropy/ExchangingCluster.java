@@ -2,7 +2,9 @@ package aitta.server.eventual.antientropy;
 
 import aitta.VirtualTime;
 import aitta.core.model.NodeId;
+import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.support.clock.NodeClock;
+import aitta.server.support.memory.Account;
 import aitta.server.support.throttle.RateLimiter;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
@@ -89,6 +91,10 @@ final class ExchangingCluster implements AutoCloseable {
   /** Sets the wall clock of all nodes back. */
   void setBack(Duration duration) {
     wallMillis.addAndGet(-duration.toMillis());
+  }
+
+  SharedTransfers transfers() {
+    return new SharedTransfers(new Account("storing", 64 << 20), RangeMessage.MAX_PIECE_BYTES);
   }
 
   RateLimiter throttling(long bytesPerSecond) {

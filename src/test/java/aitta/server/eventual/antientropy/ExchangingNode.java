@@ -6,6 +6,7 @@ import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
 import aitta.server.cluster.peer.LocalHandlers;
+import aitta.server.cluster.peer.PeerFormat;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.PeerMessage;
@@ -19,6 +20,7 @@ import aitta.server.eventual.replica.ReplicaStatistics;
 import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.support.clock.NodeClock;
 import aitta.testing.DirectRef;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +33,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentMap;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
  * A test node with one simulated replica, which serves every range that the node owns. It records
@@ -106,6 +109,9 @@ final class ExchangingNode implements LocalHandlers {
   volatile boolean silent;
   volatile int epoch = FIRST_EPOCH; // All ranges have the same epoch.
   volatile int busy; // number of requests to refuse as overloaded
+  volatile int busyAfterEachResponse; // the value to which each served request resets the above
+  volatile long linkBytesPerSecond; // 0 for a link without delay
+  private long linkFreeNanos;
 
   ExchangingNode(ExchangingCluster cluster, NodeId id, NodeClock clock) {
     this.cluster = cluster;
@@ -169,9 +175,23 @@ final class ExchangingNode implements LocalHandlers {
     } else if (!(request instanceof RangeMessage.StartRepair
         || request instanceof RangeMessage.StartCollection)) {
       synchronized (replica) {
-        reply.tell(replica.answer(request));
+        busy = busyAfterEachResponse;
+        respond(replica.answer(request), reply);
       }
     }
+  }
+
+  /** Sends a response through the link, behind all earlier responses. */
+  private void respond(PeerMessage.PeerResponse response, ActorRef<PeerMessage.PeerResponse> to) {
+    if (linkBytesPerSecond == 0) {
+      to.tell(response);
+      return;
+    }
+    long nanos = 1_000_000_000L * PeerFormat.sizeOf(response) / linkBytesPerSecond;
+    linkFreeNanos = Math.max(linkFreeNanos, clock.nanos()) + nanos;
+    ActorSystem<Void> system = cluster.kit().system();
+    Duration delay = Duration.ofNanos(linkFreeNanos - clock.nanos());
+    system.scheduler().scheduleOnce(delay, () -> to.tell(response), system.executionContext());
   }
 
   private boolean holds(DeadKey key) {

@@ -5,11 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
+import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.antientropy.RangeExchanger.Ended;
 import aitta.server.eventual.antientropy.RangeExchanger.Event;
 import aitta.server.eventual.antientropy.RangeExchanger.Task;
 import aitta.server.eventual.replica.Writes;
+import aitta.server.support.memory.Account;
+import aitta.server.support.throttle.RateLimiter;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -18,6 +21,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RangeExchangerTest {
   private static final Task TASK = new Task(ExchangingNode.RANGE, new NodeId("n2"), true);
@@ -25,6 +30,9 @@ class RangeExchangerTest {
   private final ExchangingCluster cluster = new ExchangingCluster(2);
   private final ExchangingNode own = cluster.node("n1");
   private final ExchangingNode peer = cluster.node("n2");
+  private final Account storing = new Account("storing", 16 << 20); // as on the smallest heap
+  private final SharedTransfers transfers =
+      new SharedTransfers(storing, RangeMessage.MAX_PIECE_BYTES);
   private final Queue<Ended> ends = new ConcurrentLinkedQueue<>();
   private final ActorRef<Ended> ended =
       cluster.spawn(
@@ -75,6 +83,80 @@ class RangeExchangerTest {
   }
 
   @Test
+  void exchangeThatMakesProgressSurvivesAnyNumberOfRefusals() {
+    fill(peer, 60);
+    peer.busyAfterEachResponse = 2;
+    start(TASK, 1 << 30);
+    cluster.pass(Duration.ofMinutes(1));
+    assertThat(end().end()).isInstanceOf(ExchangeStep.Completed.class);
+    assertThat(own.replica.contents).hasSize(60);
+  }
+
+  @Test
+  void repairOfAValueThatNeedsAMinuteOnTheLinkFinishesAfterAFewExchanges() {
+    peer.replica.join(Key.of("b", "large"), Writes.set(9, 1, "v".repeat(1 << 20)));
+    peer.linkBytesPerSecond = (1 << 20) / 60;
+    for (int exchange = 0; exchange < 4; exchange++) {
+      start(TASK, 1 << 30);
+      cluster.pass(Duration.ofMinutes(2));
+    }
+    assertThat(own.replica.contents).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {20_000, 1 << 20, 6 << 20})
+  void concurrentCopiesFinishOnASlowLinkWithinTheirShareOfTheMemory(int valueBytes) {
+    fillPeerForCopy(Math.max(2, (2 << 20) / valueBytes), valueBytes);
+    peer.linkBytesPerSecond = 40_000;
+    RateLimiter limiter = cluster.throttling(32 << 20);
+    for (int range = 0; range < 8; range++) {
+      start(new Task(range, TASK.peer(), true), limiter, true);
+    }
+    for (int minute = 0; minute < 60 && ends.size() < 8; minute++) {
+      long requested = 0;
+      for (PeerMessage.PeerRequest request : peer.asked) {
+        if (request instanceof RangeMessage.FetchPiece fetch) {
+          requested = Math.max(requested, fetch.maxBytes());
+        }
+      }
+      assertThat(requested).isLessThan(Math.max(storing.capacity() / 16, valueBytes) + 1000);
+      cluster.pass(Duration.ofMinutes(1));
+    }
+    assertThat(ends).hasSize(8).allMatch(end -> end.end() instanceof ExchangeStep.Completed);
+    assertThat(own.replica.contents.keySet()).isEqualTo(peer.replica.contents.keySet());
+    assertThat(storing.used()).isZero();
+  }
+
+  @Test
+  void copyRunsAtTheRateLimitAlthoughItsRoundTripsTakeTime() {
+    fillPeerForCopy(1000, 20_000);
+    // The link takes half as long for a piece as the rate limit does.
+    peer.linkBytesPerSecond = 2_000_000;
+    start(TASK, cluster.throttling(1_000_000), true);
+    cluster.pass(Duration.ofSeconds(19));
+    expectNoEnd();
+    cluster.pass(Duration.ofSeconds(2));
+    assertThat(end().end()).isInstanceOf(ExchangeStep.Completed.class);
+  }
+
+  @Test
+  void copyThatLosesItsPeerFreesItsMemoryForTheNextCopy() {
+    fillPeerForCopy(3, 6 << 20);
+    peer.linkBytesPerSecond = 40_000;
+    start(TASK, cluster.throttling(32 << 20), true);
+    cluster.pass(Duration.ofSeconds(1));
+    own.unreachable.add(TASK.peer());
+    cluster.pass(LinkProgress.TIMEOUT);
+    assertThat(end().end()).isEqualTo(new ExchangeStep.Failed("the peer is unreachable"));
+
+    own.unreachable.clear();
+    peer.linkBytesPerSecond = 0;
+    start(TASK, cluster.throttling(1 << 30), true);
+    cluster.pass(Duration.ofSeconds(1));
+    assertThat(end().end()).isInstanceOf(ExchangeStep.Completed.class);
+  }
+
+  @Test
   void antiEntropyExchangeFailsIfAReplicaStaysOverloaded() {
     peer.busy = Integer.MAX_VALUE;
     start(TASK, 1 << 30);
@@ -102,7 +184,7 @@ class RangeExchangerTest {
   void raisingTheRateLimitSpeedsUpARunningAntiEntropyExchange() {
     fill(peer, 12);
     AtomicLong rate = new AtomicLong(1);
-    cluster.spawn(RangeExchanger.create(own.shared(), cluster.throttling(rate::get), TASK, ended));
+    start(TASK, cluster.throttling(rate::get), false);
     for (int second = 0; second < 30; second++) {
       // At one byte per second, the exchange needs far more time than this.
       cluster.pass(Duration.ofSeconds(1));
@@ -149,8 +231,21 @@ class RangeExchangerTest {
   }
 
   private ActorRef<Event> start(Task task, long rate) {
+    return start(task, cluster.throttling(rate), false);
+  }
+
+  private ActorRef<Event> start(Task task, RateLimiter limiter, boolean copies) {
+    ExchangeRound round = new ExchangeRound(task.range(), copies);
     return cluster.spawn(
-        RangeExchanger.create(own.shared(), cluster.throttling(rate), task, ended));
+        RangeExchanger.create(own.shared(), limiter, transfers, task, round, ended));
+  }
+
+  private void fillPeerForCopy(int keys, int valueBytes) {
+    String value = "v".repeat(valueBytes);
+    for (int i = 0; i < keys; i++) {
+      peer.replica.join(Key.of("b", "k" + i), Writes.set(9, i + 1, value));
+    }
+    peer.replica.keysPerPiece = Integer.MAX_VALUE;
   }
 
   private static void fill(ExchangingNode node, int keys) {

@@ -120,6 +120,7 @@ class RecoverySupervisorTest {
                     new RepairScheduler.Lane(cluster.throttling(1 << 30), () -> 2),
                     own.replicas(),
                     new ComparedEpochs(),
+                    cluster.transfers(),
                     Duration.ofHours(1))));
     cluster.spawn(
         RecoverySupervisor.create(

@@ -5,13 +5,17 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
+import aitta.core.ring.AcceptorState;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.RangeRepair;
+import aitta.server.cluster.peer.message.ReplicaStatus;
+import aitta.server.eventual.replica.KnownReplicas;
 import aitta.server.eventual.replica.Writes;
 import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.testing.DirectRef;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -27,6 +31,7 @@ class RepairSchedulerTest {
   private static final Duration INTERVAL = Duration.ofSeconds(10);
   private static final NodeId N2 = new NodeId("n2");
   private final ExchangingCluster cluster = new ExchangingCluster(3);
+  private final SharedTransfers transfers = cluster.transfers();
 
   @AfterEach
   void close() {
@@ -174,6 +179,51 @@ class RepairSchedulerTest {
         .hasSize(1);
   }
 
+  @Test
+  void emptyReplicaCopiesFromOneOwnerAndThenOnlyComparesWithTheOther() {
+    for (String full : List.of("n2", "n3")) {
+      for (int i = 0; i < 20; i++) {
+        cluster.node(full).replica.join(Key.of("b", "k" + i), Writes.set(9, i + 1, "v"));
+      }
+    }
+    cluster.node("n1").replicas.put(RANGE, KnownReplicas.unfilled());
+    ActorRef<RepairScheduler.Command> scheduler = cluster.spawn(scheduler("n1", 2));
+    TestProbe<RangeExchanger.Ended> ended = cluster.kit().createTestProbe();
+    for (String peer : List.of("n2", "n3")) {
+      RangeExchanger.Task task = new RangeExchanger.Task(RANGE, new NodeId(peer), true);
+      scheduler.tell(new RepairScheduler.CatchUp(task, ended.ref()));
+    }
+    cluster.settle();
+    assertThat(ended.receiveSeveralMessages(2))
+        .extracting(RangeExchanger.Ended::keysRepaired)
+        .containsExactly(20L, 0L);
+    assertThat(cluster.node("n2").asked)
+        .hasAtLeastOneElementOfType(RangeMessage.FetchPiece.class)
+        .doesNotHaveAnyElementsOfTypes(RangeMessage.ListKeys.class);
+    assertThat(cluster.node("n3").asked)
+        .doesNotHaveAnyElementsOfTypes(RangeMessage.FetchPiece.class, RangeMessage.ListKeys.class);
+  }
+
+  @Test
+  void exchangesOfCaughtUpOwnersAreRedundantOnlyWhileThisNodeFetchesTheRangeItself() {
+    cluster.node("n2").silent = true;
+    TestProbe<RangeExchanger.Ended> ended = cluster.kit().createTestProbe();
+    start("n1")
+        .tell(new RepairScheduler.CatchUp(new RangeExchanger.Task(RANGE, N2, true), ended.ref()));
+    cluster.settle();
+    assertThat(transfers.isRedundant(compare(RANGE, true))).isTrue();
+    assertThat(transfers.isRedundant(compare(RANGE, false))).isFalse();
+    assertThat(transfers.isRedundant(compare(RANGE + 1, true))).isFalse();
+    cluster.pass(LinkProgress.TIMEOUT);
+    assertThat(ended.receiveMessage().end()).isInstanceOf(ExchangeStep.Failed.class);
+    assertThat(transfers.isRedundant(compare(RANGE, true))).isFalse();
+  }
+
+  private static RangeMessage.Compare compare(int range, boolean isCaughtUp) {
+    return new RangeMessage.Compare(
+        1, range, new ReplicaStatus(7, 1, 0, isCaughtUp, 1, AcceptorState.NONE), 0);
+  }
+
   private RangeRepair report(ActorRef<RepairScheduler.Command> scheduler) {
     CompletableFuture<PeerMessage.PeerResponse> report = new CompletableFuture<>();
     scheduler.tell(new RepairScheduler.Report(1, DirectRef.of(report::complete)));
@@ -224,6 +274,7 @@ class RepairSchedulerTest {
             new RepairScheduler.Lane(cluster.throttling(1 << 30), () -> concurrency),
             cluster.node(node).replicas(),
             new ComparedEpochs(),
+            transfers,
             INTERVAL));
   }
 }

@@ -40,6 +40,8 @@ final class SimulatedReplica {
   long incarnation = 1;
   long collections;
   boolean caughtUp = true;
+  boolean servesPieces = true;
+  int keysPerPiece = KEYS_PER_PAGE;
   AcceptorState state = AcceptorState.NONE;
   final List<AcceptorState> heard = new ArrayList<>();
   final Set<Key> stored = new TreeSet<>();
@@ -109,7 +111,15 @@ final class SimulatedReplica {
               .map(key -> new RangeMessage.KeySiblings(key, get(key)))
               .toList());
     }
+    if (request instanceof RangeMessage.FetchPiece fetch) {
+      return servesPieces
+          ? piece(fetch)
+          : new PeerMessage.Refused(id, Reason.NOT_UNDERSTOOD, "1.0.0");
+    }
     if (request instanceof RangeMessage.StoreSiblings store) {
+      if (store.mine().collections() != collections) {
+        return new PeerMessage.Refused(id, Reason.OTHER_COLLECTIONS, "another round");
+      }
       store.siblings().forEach(set -> join(set.key(), set.siblings()));
       store.siblings().forEach(set -> stored.add(set.key()));
       return new PeerMessage.Stored(id, 0);
@@ -179,6 +189,24 @@ final class SimulatedReplica {
   private ReplicaStatus status() {
     return new ReplicaStatus(
         incarnation, 1, collections, caughtUp, ExchangingNode.FIRST_EPOCH, state);
+  }
+
+  private RangeMessage.Piece piece(RangeMessage.FetchPiece fetch) {
+    List<RangeMessage.KeySiblings> keys = new ArrayList<>();
+    long room = fetch.maxBytes();
+    for (Map.Entry<Key, Siblings> entry : contents.entrySet()) {
+      if (Arrays.compareUnsigned(RowNames.of(entry.getKey()), fetch.after()) > 0) {
+        RangeMessage.KeySiblings key =
+            new RangeMessage.KeySiblings(entry.getKey(), entry.getValue());
+        long bytes = RangeMessage.Piece.bytesOf(key);
+        if (bytes > room || keys.size() == keysPerPiece) {
+          return new RangeMessage.Piece(fetch.id(), collections, bytes, keys);
+        }
+        keys.add(key);
+        room -= bytes;
+      }
+    }
+    return new RangeMessage.Piece(fetch.id(), collections, 0, keys);
   }
 
   private RangeMessage.KeyList list(long id, RangeMessage.ListKeys list) {

@@ -15,6 +15,7 @@ public final class CountedRows implements RowStore {
   volatile RowStore inner;
   private final RowStore first;
   private final AtomicInteger read = new AtomicInteger();
+  private final AtomicInteger gets = new AtomicInteger();
   final AtomicInteger refusedWrites = new AtomicInteger();
   volatile boolean isFull;
 
@@ -32,8 +33,14 @@ public final class CountedRows implements RowStore {
     return read.get();
   }
 
+  /** Returns how many of the reads were lookups of single rows. */
+  public int gets() {
+    return gets.get();
+  }
+
   @Override
   public byte[] get(TableId table, byte[] row) {
+    gets.incrementAndGet();
     return (read.getAndIncrement() == 0 ? first : inner).get(table, row);
   }
 

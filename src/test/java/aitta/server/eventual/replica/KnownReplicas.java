@@ -25,7 +25,23 @@ public final class KnownReplicas {
             replicaSet,
             sealed,
             false,
-            null));
+            null,
+            false));
+  }
+
+  /** Creates the summary of a fake replica that has started empty. */
+  public static ReplicaStatistics.ReplicaSummary unfilled() {
+    return new ReplicaStatistics.ReplicaSummary(
+        null,
+        RangeStatistics.NONE,
+        ReplicaStatus.NONE,
+        RecoveryState.CATCHING_UP,
+        0,
+        null,
+        false,
+        false,
+        null,
+        true);
   }
 
   /** Creates the summary of a fake replica that has no table and no replica set. */
@@ -43,6 +59,7 @@ public final class KnownReplicas {
         null,
         false,
         canVerifyPeer,
-        null);
+        null,
+        false);
   }
 }

@@ -32,7 +32,8 @@ class ReplicaStatisticsTest {
             replicaSet,
             false,
             false,
-            null));
+            null,
+            false));
   }
 
   @Test

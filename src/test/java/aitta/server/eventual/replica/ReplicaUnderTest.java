@@ -259,12 +259,22 @@ public final class ReplicaUnderTest {
     return ask(request, clock.nanos() + TIMEOUT.toNanos());
   }
 
+  /** Sends a request as the replica's own node does. */
+  public CompletableFuture<PeerMessage.PeerResponse> askLocally(PeerMessage.PeerRequest request) {
+    return ask(SELF, request, clock.nanos() + TIMEOUT.toNanos());
+  }
+
   CompletableFuture<PeerMessage.PeerResponse> ask(
       PeerMessage.PeerRequest request, long deadlineNanos) {
+    return ask(PEER, request, deadlineNanos);
+  }
+
+  private CompletableFuture<PeerMessage.PeerResponse> ask(
+      NodeId from, PeerMessage.PeerRequest request, long deadlineNanos) {
     CompletableFuture<PeerMessage.PeerResponse> reply = new CompletableFuture<>();
     requests.tell(
         new ReplicaGuardian.HandleReplicaRequest(
-            PEER, request, deadlineNanos, DirectRef.of(reply::complete)));
+            from, request, deadlineNanos, DirectRef.of(reply::complete)));
     return reply;
   }
 

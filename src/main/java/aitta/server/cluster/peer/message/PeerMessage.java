@@ -57,6 +57,7 @@ public sealed interface PeerMessage {
           RangeMessage.Leaves,
           RangeMessage.KeyList,
           RangeMessage.SiblingsPage,
+          RangeMessage.Piece,
           RangeMessage.LastCollection,
           RangeMessage.Approved,
           RangeMessage.Confirmed,

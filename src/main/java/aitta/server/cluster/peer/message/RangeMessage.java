@@ -5,6 +5,7 @@ import aitta.core.model.Key;
 import aitta.core.quorum.ListEntry;
 import aitta.core.version.Digest;
 import aitta.core.version.Siblings;
+import aitta.core.version.SiblingsFormat;
 import java.util.List;
 
 /**
@@ -17,13 +18,22 @@ public final class RangeMessage {
    * The maximum number of keys in one {@link KeyList}. Reading more would delay other requests to
    * the same replica.
    */
-  public static final int MAX_KEYS = 128;
+  public static final int MAX_KEYS = 2048;
+
+  /** The size of the keys' names at which a {@link KeyList} ends. */
+  public static final int MAX_LISTED_NAME_BYTES = 64 * 1024;
 
   /**
-   * The maximum number of bytes read for one {@link KeyList}. The siblings of a single key may
-   * exceed it.
+   * The maximum number of bytes read for one {@link KeyList}, from keys without a stored hash. The
+   * siblings of a single key may exceed it.
    */
   public static final int MAX_LISTED_BYTES = 1 << 20;
+
+  /**
+   * The maximum size of a {@link Piece} with several keys. Both replicas serve no writes while they
+   * read or merge a piece.
+   */
+  public static final int MAX_PIECE_BYTES = 2 << 20;
 
   /**
    * The maximum size of one {@link SiblingsPage}. A key whose siblings exceed it is sent in a page
@@ -122,6 +132,44 @@ public final class RangeMessage {
       implements PeerMessage.PeerResponse {
     public SiblingsPage {
       siblings = List.copyOf(siblings);
+    }
+  }
+
+  /**
+   * Requests the next keys of the range with their siblings, in the order of their rows. The
+   * response is {@link Piece}.
+   *
+   * @param after the row after which to resume; empty to start at the first key
+   * @param maxBytes the size that the piece must not exceed; see {@link Piece#bytesOf}
+   */
+  public record FetchPiece(long id, int range, byte[] after, long maxBytes)
+      implements RangeMaintenanceRequest {}
+
+  /**
+   * The response to {@link FetchPiece}.
+   *
+   * @param collections the number of the last round of tombstone garbage collection that the
+   *     replica has applied
+   * @param nextBytes the expected size of the next key, or 0 if no key is left
+   * @param siblings empty if no key is left, or if the next key exceeds the requested size
+   */
+  public record Piece(long id, long collections, long nextBytes, List<KeySiblings> siblings)
+      implements PeerMessage.PeerResponse {
+    private static final int KEY_OVERHEAD_BYTES = 512;
+
+    public Piece {
+      siblings = List.copyOf(siblings);
+    }
+
+    /** Returns the size of a key in a piece, which is an estimate of the heap that it occupies. */
+    public static long bytesOf(KeySiblings key) {
+      return KEY_OVERHEAD_BYTES
+          + key.key().name().length
+          + (long) SiblingsFormat.sizeBound(key.siblings());
+    }
+
+    public long bytes() {
+      return siblings.stream().mapToLong(Piece::bytesOf).sum();
     }
   }
 

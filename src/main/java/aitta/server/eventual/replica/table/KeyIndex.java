@@ -17,9 +17,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Derives index rows from changed keys: the leaf hashes of the Merkle tree, the keys of each leaf,
- * the deleted or expiring ("dead") keys, and the keys with several siblings. The index rows are
- * committed together with the keys and never rebuilt. Not thread-safe.
+ * Derives index rows from changed keys: the leaf hashes of the Merkle tree, the keys of each leaf
+ * with their hashes, the deleted or expiring ("dead") keys, and the keys with several siblings. The
+ * index rows are committed together with the keys and never rebuilt. Not thread-safe.
  */
 public final class KeyIndex {
   /** The result of {@link #deadFrom} for a key that has a value without an expiry time. */
@@ -59,11 +59,11 @@ public final class KeyIndex {
       Siblings before = change.before().siblings();
       Siblings after = change.after().siblings();
       int leaf = MerkleTree.leafOf(change.key().token(), ranges, tree.leafCount());
-      leaves.put(leaf, tree.change(leaf, hash(row, before), hash(row, after)));
-      if (before.isEmpty() != after.isEmpty()) {
-        rows.stage(
-            new RowChange(RowNames.leafIndexRow(leaf, row), after.isEmpty() ? null : LISTED));
-      }
+      long hash = hash(row, after);
+      leaves.put(leaf, tree.change(leaf, hash(row, before), hash));
+      rows.stage(
+          new RowChange(
+              RowNames.leafIndexRow(leaf, row), after.isEmpty() ? null : RowNames.hash(hash)));
       if (hasSiblings(before) != hasSiblings(after)) {
         rows.stage(new RowChange(RowNames.conflict(row), hasSiblings(after) ? LISTED : null));
       }
@@ -72,6 +72,11 @@ public final class KeyIndex {
     leaves.forEach(
         (leaf, hash) ->
             rows.stage(new RowChange(RowNames.leaf(leaf), hash == 0 ? null : RowNames.hash(hash))));
+  }
+
+  /** Returns the hash in the value of a leaf index row, or 0 if release 1.0.0 wrote the row. */
+  public static long listedHash(byte[] value) {
+    return value.length == 0 ? 0 : RowNames.hash(value);
   }
 
   private static boolean hasSiblings(Siblings siblings) {

@@ -195,11 +195,13 @@ public final class ReplicaTable {
   /**
    * Caches the siblings that the last commit wrote, and returns their keys. Must be called before
    * the writes are acknowledged.
+   *
+   * @param caches false to evict the keys from the cache instead
    */
-  public List<Key> committed() {
+  public List<Key> committed(boolean caches) {
     List<Key> keys = new ArrayList<>(uncommitted.size());
     for (KeyChange change : uncommitted) {
-      cache.put(change.key(), change.after());
+      cache.put(change.key(), caches ? change.after() : StoredSiblings.NONE);
       remembered.remove(change.key());
       keys.add(change.key());
     }

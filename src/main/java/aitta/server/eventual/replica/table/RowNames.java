@@ -21,8 +21,8 @@ import java.util.Arrays;
  *   <li>{@code d} lists a deleted or expiring key. The suffix is the time from which the key has no
  *       live version, followed by the key's row name.
  *   <li>{@code f} holds the directory id and the epoch in which the replica was caught up.
- *   <li>{@code k} lists a key under its Merkle tree leaf. The suffix is the leaf number, followed
- *       by the key's row name.
+ *   <li>{@code k} lists a key under its Merkle tree leaf, and holds the key's hash. The suffix is
+ *       the leaf number, followed by the key's row name.
  *   <li>{@code m} holds the hash of a Merkle tree leaf, unless the hash is 0. The suffix is the
  *       leaf number.
  *   <li>{@code n} is an entry of the change index, and holds a key's row name. The suffix is the

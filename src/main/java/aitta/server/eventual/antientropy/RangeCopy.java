@@ -1,0 +1,96 @@
+package aitta.server.eventual.antientropy;
+
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.PeerMessage.Reason;
+import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.cluster.peer.message.ReplicaStatus;
+import aitta.server.eventual.replica.table.RowNames;
+
+/**
+ * Copies all keys of the peer's replica into the local replica, in large pieces and in the order of
+ * their rows. No keys are compared. The next piece is fetched while the previous one is stored.
+ *
+ * <p>The pieces are not a snapshot, and the copy proves nothing. The local replica merges them like
+ * any repair, and the comparison that follows finds whatever the copy has missed.
+ */
+final class RangeCopy {
+  private static final int MAX_HELD_PIECES = 2;
+
+  private final ExchangeRequests requests;
+  private final int range;
+  private final ReplicaStatus own;
+  private final Runnable done;
+  private byte[] after = new byte[0];
+  private long nextBytes = 1; // The value 0 means that no key is left.
+  private boolean isFetching;
+  private int storing;
+  private long copied;
+
+  /**
+   * Creates a copy, which starts with {@link #resume}.
+   *
+   * @param own status of this node's replica, which accompanies the pieces
+   * @param done called when all pieces are stored, or when the peer cannot supply more of them
+   */
+  RangeCopy(ExchangeRequests requests, int range, ReplicaStatus own, Runnable done) {
+    this.requests = requests;
+    this.range = range;
+    this.own = own;
+    this.done = done;
+  }
+
+  void resume() {
+    if (nextBytes == 0 && storing == 0) {
+      done.run();
+    } else if (nextBytes > 0 && !isFetching && storing < MAX_HELD_PIECES) {
+      isFetching = true;
+      byte[] from = after;
+      long bytes = nextBytes;
+      requests.requestAny(
+          ExchangeSide.PEER,
+          id -> new RangeMessage.FetchPiece(id, range, from, bytes),
+          this::fetched);
+    }
+  }
+
+  private void fetched(PeerMessage.PeerResponse reply) {
+    isFetching = false;
+    if (reply instanceof RangeMessage.Piece piece && piece.collections() == own.collections()) {
+      store(piece);
+    } else if (reply instanceof RangeMessage.Piece || isFromOlderRelease(reply)) {
+      // A piece from another round of tombstone garbage collection could resurrect deleted keys.
+      nextBytes = 0;
+    } else {
+      requests.fail(ExchangeSide.PEER, reply);
+      return;
+    }
+    resume();
+  }
+
+  private static boolean isFromOlderRelease(PeerMessage.PeerResponse reply) {
+    return reply instanceof PeerMessage.Refused refused
+        && refused.reason() == Reason.NOT_UNDERSTOOD;
+  }
+
+  private void store(RangeMessage.Piece piece) {
+    nextBytes = piece.nextBytes();
+    int keys = piece.siblings().size();
+    if (keys > 0) {
+      after = RowNames.of(piece.siblings().get(keys - 1).key());
+      storing++;
+      requests.store(
+          ExchangeSide.OWN,
+          id -> new RangeMessage.StoreSiblings(id, range, own, piece.siblings()),
+          () -> {
+            storing--;
+            copied += keys;
+            resume();
+          });
+    }
+  }
+
+  /** Returns the number of keys that the local replica has acknowledged. */
+  long copied() {
+    return copied;
+  }
+}
