@@ -93,7 +93,10 @@ public record EngineLimits(
           () -> node.view().get().level().number() < FeatureLevel.SECOND.number() ? inHeap : onDisk;
       int ranges = node.view().get().knownRing().ranges();
       // The four snapshot chunks that a node can hold may take a quarter of the account.
-      long batchBytes = Math.min(MAX_BATCH_BYTES, node.accounts().storing().capacity() / 16);
+      long inMemory = node.accounts().storing().capacity() / 16;
+      // A batch becomes one event, which must fit into a segment of the journal.
+      long inJournal = node.settings().journal().segmentBytes() / 4;
+      long batchBytes = Math.min(MAX_BATCH_BYTES, Math.min(inMemory, inJournal));
       return new Raft(
           new RaftDiskBudget(logBytes, ranges, storage::isFull), MIN_BATCH_BYTES, (int) batchBytes);
     }

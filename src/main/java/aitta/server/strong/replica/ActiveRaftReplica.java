@@ -163,7 +163,15 @@ final class ActiveRaftReplica {
       setup.lost().noted(range);
     }
     Runnable wake = () -> self.tell(Resume.INSTANCE);
-    loader = new EntryLoader(rows, setup, wake, cause -> self.tell(new DamageFound(cause)));
+    loader =
+        new EntryLoader(
+            rows,
+            setup.transfers(),
+            setup.peers(),
+            setup.clock(),
+            () -> committed.commitIndex(),
+            wake,
+            cause -> self.tell(new DamageFound(cause)));
     raft =
         new RaftProtocol(
             setup.self(), members, isLost ? stored.lost() : stored, loader, setup.random());
@@ -433,7 +441,7 @@ final class ActiveRaftReplica {
         "entry %d would be applied after entry %d",
         entry.at().index(),
         committed.commitIndex());
-    EntryEffects changes = entry.content() instanceof Change change ? change.takeEffects() : null;
+    EntryEffects changes = entry.content() instanceof Change change ? change.effects() : null;
     committed.add(entry.at().index(), changes);
     if (changes != null) {
       clock.committed(changes.millis());

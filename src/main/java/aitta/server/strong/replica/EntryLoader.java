@@ -4,14 +4,17 @@ import aitta.core.model.NodeId;
 import aitta.core.raft.Entry;
 import aitta.core.raft.Message;
 import aitta.core.raft.StoredEntries;
+import aitta.server.cluster.peer.Peers;
 import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.strong.table.RaftTable;
+import aitta.server.support.clock.NodeClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,8 +45,8 @@ final class EntryLoader implements StoredEntries {
     boolean isSlotInUse; // by the append in sent
 
     Follower(NodeId id) {
-      slot = setup.transfers().appendsTo(id).newSlot(wake);
-      size = setup.transfers().appendSizeFor(id);
+      slot = transfers.appendsTo(id).newSlot(wake);
+      size = transfers.appendSizeFor(id);
     }
 
     void releaseSlot() {
@@ -64,7 +67,10 @@ final class EntryLoader implements StoredEntries {
   }
 
   private final RaftTable rows;
-  private final RaftSetup setup;
+  private final RaftTransfers transfers;
+  private final Peers peers;
+  private final NodeClock clock;
+  private final LongSupplier applied;
   private final Runnable wake;
   private final Consumer<CorruptionException> damageFound;
   private final LoadPermit applying;
@@ -76,21 +82,31 @@ final class EntryLoader implements StoredEntries {
   /**
    * Creates the loader of one replica.
    *
+   * @param applied returns the index of the last entry that the protocol has emitted to be applied
    * @param wake called on any thread when the protocol should ask for entries again
    */
   EntryLoader(
-      RaftTable rows, RaftSetup setup, Runnable wake, Consumer<CorruptionException> damageFound) {
+      RaftTable rows,
+      RaftTransfers transfers,
+      Peers peers,
+      NodeClock clock,
+      LongSupplier applied,
+      Runnable wake,
+      Consumer<CorruptionException> damageFound) {
     this.rows = rows;
-    this.setup = setup;
+    this.transfers = transfers;
+    this.peers = peers;
+    this.clock = clock;
+    this.applied = applied;
     this.wake = wake;
     this.damageFound = damageFound;
-    applying = new LoadPermit(setup.transfers().memory(), wake);
-    sending = new LoadPermit(setup.transfers().memory(), wake);
+    applying = new LoadPermit(transfers.memory(), wake);
+    sending = new LoadPermit(transfers.memory(), wake);
   }
 
   @Override
   public List<Entry> loadToApply(Request request) {
-    long room = setup.transfers().maxBatchBytes() - applying.held();
+    long room = transfers.maxBatchBytes() - applying.held();
     if (room <= 0 || applying.isWakeDue()) {
       applying.wakeWhenFreed();
       return List.of();
@@ -105,8 +121,7 @@ final class EntryLoader implements StoredEntries {
   /** Returns whether the loaded entries should be applied without delay, to free their memory. */
   boolean isApplyUrgent() {
     return applying.isWakeDue()
-        || (applying.held() > 0
-            && setup.transfers().memory().used() > setup.transfers().memory().capacity() / 4);
+        || (applying.held() > 0 && transfers.memory().used() > transfers.memory().capacity() / 4);
   }
 
   /** Records that a batch of events will apply all entries that have been loaded so far. */
@@ -125,7 +140,7 @@ final class EntryLoader implements StoredEntries {
     if (follower.isSlotInUse) {
       follower.releaseSlot(); // The follower has rejected the previous batch.
     }
-    if (weightOf(request) > setup.transfers().minBatchBytes()) {
+    if (weightOf(request) > transfers.minBatchBytes()) {
       follower.isSlotAsked = true;
       follower.isSlotNeeded = true;
       if (!follower.slot.acquire()) {
@@ -137,8 +152,11 @@ final class EntryLoader implements StoredEntries {
       follower.isSlotInUse = follower.isSlotNeeded && !loaded.isEmpty();
       return loaded;
     } catch (CorruptionException e) {
+      if (request.after() >= applied.getAsLong()) {
+        throw e; // No snapshot can replace an entry that has not been applied.
+      }
       sending.loaded(0);
-      damagedIndex = request.upTo();
+      damagedIndex = applied.getAsLong();
       damageFound.accept(e);
       wake.run();
       return List.of();
@@ -203,7 +221,7 @@ final class EntryLoader implements StoredEntries {
         bytes += weightOf(entry);
       }
       long before = append.before().index();
-      RetransmissionFilter filter = new RetransmissionFilter(setup.peers(), id, bytes);
+      RetransmissionFilter filter = new RetransmissionFilter(peers, id, bytes);
       followers.computeIfAbsent(id, Follower::new).sent =
           new Sent(before + 1, before + append.entries().size(), bytes, nowMillis(), filter);
     }
@@ -255,7 +273,7 @@ final class EntryLoader implements StoredEntries {
   }
 
   private long nowMillis() {
-    return TimeUnit.NANOSECONDS.toMillis(setup.clock().nanos());
+    return TimeUnit.NANOSECONDS.toMillis(clock.nanos());
   }
 
   void close() {

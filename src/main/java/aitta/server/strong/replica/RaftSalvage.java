@@ -123,7 +123,7 @@ final class RaftSalvage {
     long millis = RaftTable.millisIn(readable(RaftTable.MILLIS));
     for (byte[] entry; (entry = readable(RaftTable.row(last + 1))) != null; last++) {
       if (RaftFormat.readEntry(new Input(entry)).content() instanceof Change change) {
-        EntryEffects effects = change.takeEffects();
+        EntryEffects effects = change.effects();
         rows.apply(effects);
         millis = effects.millis();
       }

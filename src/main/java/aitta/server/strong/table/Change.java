@@ -9,7 +9,6 @@ import aitta.core.strong.row.EntryEffects;
  */
 public final class Change implements Entry.Content {
   private final byte[] bytes;
-  private EntryEffects effects;
 
   public Change(byte[] bytes) {
     this.bytes = bytes;
@@ -17,18 +16,15 @@ public final class Change implements Entry.Content {
 
   public Change(EntryEffects effects) {
     this(effects.encode());
-    this.effects = effects;
   }
 
   public byte[] bytes() {
     return bytes;
   }
 
-  /** Returns the decoded row changes. Any cached decoded form is released to save memory. */
-  public EntryEffects takeEffects() {
-    EntryEffects taken = effects == null ? EntryEffects.decode(bytes) : effects;
-    effects = null;
-    return taken;
+  /** Decodes the row changes. */
+  public EntryEffects effects() {
+    return EntryEffects.decode(bytes);
   }
 
   @Override

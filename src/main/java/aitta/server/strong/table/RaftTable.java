@@ -110,7 +110,7 @@ public final class RaftTable {
    * Reads the row changes of a stored entry. Returns null for the no-op entry that begins a term.
    */
   public @Nullable EntryEffects effectsOf(long index) {
-    return entry(index).content() instanceof Change change ? change.takeEffects() : null;
+    return entry(index).content() instanceof Change change ? change.effects() : null;
   }
 
   public boolean hasRecordedLoss(long loss) {

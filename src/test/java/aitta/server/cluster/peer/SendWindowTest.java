@@ -36,6 +36,17 @@ class SendWindowTest {
   }
 
   @Test
+  void backlogIsClearedByAProbeHoweverFewBytesAreInFlight() {
+    send(1);
+    Backlog backlog = window.backlog();
+    nanos += 1_000_000_000;
+    assertThat(backlog.isCleared()).isFalse();
+    send(1);
+    probes.get(probes.size() - 1).complete(null);
+    assertThat(backlog.isCleared()).isTrue();
+  }
+
+  @Test
   void lateResponseToAnEarlierProbeDoesNotShrinkTheWindow() {
     send(100);
     assertThat(send(5000)).isTrue();
