@@ -23,7 +23,7 @@ import org.apache.pekko.actor.ActorInitializationException;
 final class RaftStorage {
   private static final long KEEP_NANOS = 3_000_000_000L;
   private static final long[] MAX_BYTES = {0, 400, 3_000, 1 << 20};
-  private static final int FAULTY_BATCH_DIVISOR = 512;
+  private static final int TINY_DIVISOR = 512;
 
   private final SimulatedNode node;
   private final SimulatedCluster cluster;
@@ -56,15 +56,16 @@ final class RaftStorage {
   }
 
   /**
-   * Returns the limits of the Raft replicas. In runs with storage faults, the disk budget is
-   * usually too small for the entries that a follower misses during an outage. Only a few entries
-   * or rows are then loaded at once, so that applying, catching up and snapshots take several
-   * steps.
+   * Returns the limits of the Raft replicas. In runs with storage faults, and in half of the other
+   * runs, the disk budget is usually too small for the entries that a follower misses during an
+   * outage. Only a few entries or rows are then loaded at once, so that applying, catching up and
+   * snapshots take several steps.
    */
   EngineLimits.Raft room() {
-    long faulty = MAX_BYTES[(int) (cluster.seed() >> 8 ^ cluster.seed() >> 2) & 3];
-    return hasFaults
-        ? ScaledLimits.raft(faulty, FAULTY_BATCH_DIVISOR, this::isFull)
+    long seed = cluster.seed();
+    return hasFaults || (seed >> 10 & 1) == 1
+        ? ScaledLimits.raft(
+            MAX_BYTES[(int) (seed >> 8 ^ seed >> 2) & 3], TINY_DIVISOR, this::isFull)
         : ScaledLimits.raft(1 << 30, 1, this::isFull);
   }
 
