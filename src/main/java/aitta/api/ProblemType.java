@@ -29,7 +29,7 @@ public enum ProblemType {
   INTERNAL_ERROR(500, "internal-error", "An internal error occurred on this node"),
   NOT_IMPLEMENTED(501, "not-implemented", "This node does not implement the requested feature"),
   QUORUM_NOT_MET(503, "quorum-not-met", "Too few replicas answered in time"),
-  BUSY(503, "busy", "A long-running script is blocking this key range"),
+  BUSY(503, "busy", "Long-running requests are blocking this key range"),
   NOT_READY(503, "not-ready", "This node is starting or leaving"),
   VERSION_NOT_SUPPORTED(505, "version-not-supported", "This version of HTTP is not supported");
 

@@ -31,6 +31,9 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
   /** Maximum total size of the values that one batch of requests may read. */
   static final long MAX_READ_BYTES = 12L << 20;
 
+  /** An upper bound on the memory of the outcome of a write, apart from its value. */
+  private static final int WRITE_OUTCOME_BYTES = 1 << 10;
+
   /** The page of fields that is returned when a batch reads a collection. */
   private static final FieldRange FIRST_PAGE =
       new FieldRange(FieldOrder.NAME, new byte[0], new byte[0], 1_000);
@@ -53,6 +56,7 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
             List<Outcome> outcomes = new ArrayList<>(several.requests().size());
             long bytes = 0;
             for (Request request : several.requests()) {
+              long mark = objects.meter().mark();
               Outcome outcome =
                   request instanceof Request.Read read ? readWhole(read) : run(request);
               bytes += bytesOf(outcome);
@@ -61,6 +65,11 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
               }
               if (bytes > MAX_READ_BYTES) {
                 throw new RefusedException(outcomes.size(), new Outcome.TooLarge(MAX_READ_BYTES));
+              }
+              if (outcome instanceof Outcome.WriteDone done) { // The replaced value is garbage now.
+                objects
+                    .meter()
+                    .discardSince(mark + WRITE_OUTCOME_BYTES + done.siblings().valueBytes());
               }
               outcomes.add(outcome);
             }

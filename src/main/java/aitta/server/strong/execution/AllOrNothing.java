@@ -59,7 +59,8 @@ record AllOrNothing(
       damage.accept(e);
       return refusal("the data on the leader of this key's range is damaged");
     } catch (RefusedError e) {
-      return new Outcome.Overloaded(e.getMessage() + "; split it into smaller requests");
+      return new Outcome.Overloaded(
+          e.getMessage() + ", so nothing was done; split it into smaller requests");
     } catch (RerunError | AtMostOnce.DoesNotFitException e) {
       throw e;
     } catch (RuntimeException | Error e) {

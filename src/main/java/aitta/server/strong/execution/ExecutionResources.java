@@ -30,6 +30,9 @@ public record ExecutionResources(
   /** The most memory of one request on any heap, because more would lengthen collector pauses. */
   private static final long LARGEST_REQUEST = 256L << 20;
 
+  /** The part of a large account that remains for brief requests while long-running ones grow. */
+  private static final long BRIEF_RESERVE = 8 << 20;
+
   private static final int LEAST_WORKERS = 4;
 
   /** Reads the JVM's allocation counter of the current thread, and the monotonic clock. */
@@ -60,7 +63,12 @@ public record ExecutionResources(
 
   /** Returns the most memory that one request may use, in bytes. */
   long maxBytes() {
-    return Math.min(LARGEST_REQUEST, memory.largestClaim());
+    return Math.min(LARGEST_REQUEST, longRunningBytes());
+  }
+
+  /** Returns the memory up to which long-running requests may fill the account. */
+  private long longRunningBytes() {
+    return Math.max(memory.largestClaim(), memory.capacity() - BRIEF_RESERVE);
   }
 
   /** Returns the meter for a batch of requests on a replica's own thread. */
@@ -72,8 +80,8 @@ public record ExecutionResources(
   }
 
   /**
-   * Returns the meter for a long-running request. Such requests do not grow into the last quarter
-   * of the account, which remains for the brief requests of other ranges.
+   * Returns the meter for a long-running request. Such requests leave room for the brief requests
+   * of other ranges.
    */
   Meter longMeter(Permit permit) {
     return new Meter(
@@ -81,7 +89,7 @@ public record ExecutionResources(
         new Meter.Limits(maxBytes(), timeLimit, false),
         bytes -> {
           long more = bytes - permit.bytes();
-          return more <= 0 || memory.used() + more <= memory.largestClaim() && permit.tryGrow(more);
+          return more <= 0 || memory.used() + more <= longRunningBytes() && permit.tryGrow(more);
         });
   }
 }

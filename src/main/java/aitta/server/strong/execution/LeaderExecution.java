@@ -350,8 +350,7 @@ public final class LeaderExecution {
       Outcome known = once.known(request.request(), objects);
       answers.add(answer(request, known == null ? BUSY : known, objects));
     }
-    return new ConfirmLeadership(
-        pending.holdUntilConfirmed(answers, resources.memory().newPermit()));
+    return new ConfirmLeadership(pending.holdUntilConfirmed(answers, null));
   }
 
   private List<LeaderRequest> removeSlowIf(Predicate<LeaderRequest> condition) {

@@ -44,10 +44,16 @@ public final class PendingResponses {
    * The responses to read-only requests that wait for one leadership confirmation.
    *
    * @param read the sequence number of that confirmation
-   * @param memory covers the responses
+   * @param memory covers the responses; null if they are refusals, which are no progress
    */
   private record Reading(
-      long read, List<PendingResponse> answers, Permit memory, long sinceNanos) {}
+      long read, List<PendingResponse> answers, @Nullable Permit memory, long sinceNanos) {
+    void release() {
+      if (memory != null) {
+        memory.release();
+      }
+    }
+  }
 
   private final RequestExecutor executor;
   private final IntSupplier n;
@@ -98,7 +104,7 @@ public final class PendingResponses {
    * Holds the responses of requests that changed nothing, until a majority has confirmed the
    * leadership. Returns the sequence number under which the caller must request that confirmation.
    */
-  long holdUntilConfirmed(List<PendingResponse> answers, Permit memory) {
+  long holdUntilConfirmed(List<PendingResponse> answers, @Nullable Permit memory) {
     reading.add(new Reading(++lastRead, answers, memory, clock.nanos()));
     return lastRead;
   }
@@ -157,8 +163,8 @@ public final class PendingResponses {
     while (!reading.isEmpty() && reading.peek().read() <= read) {
       Reading one = reading.remove();
       sendAll(one.answers(), one.sinceNanos());
-      one.memory().release();
-      completed++;
+      one.release();
+      completed += one.memory() == null ? 0 : 1;
     }
   }
 
@@ -182,7 +188,7 @@ public final class PendingResponses {
     while (!reading.isEmpty() && reading.peek().read() <= read) {
       Reading one = reading.remove();
       one.answers().forEach(answer -> answer.request().redirect(leader));
-      one.memory().release();
+      one.release();
     }
   }
 

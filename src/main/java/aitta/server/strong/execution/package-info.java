@@ -5,5 +5,6 @@
  *
  * <p>Invariants: a request is executed completely or not at all, a retried request is executed at
  * most once, and no response is sent before its entry is committed or the leadership is confirmed.
+ * No request holds the replica's thread for long, and none begins after its deadline.
  */
 package aitta.server.strong.execution;

@@ -3,7 +3,7 @@
  * runs the commands as part of one Raft entry, and encodes the replies. The Dynamo paper has no
  * counterpart.
  *
- * <p>The commands of a request run in order. A long-running script moves to another thread so that
- * it does not block Raft.
+ * <p>The commands of a request run in order. The meter of the Raft entry bounds their memory and
+ * time.
  */
 package aitta.server.frontend.redis.execution;

@@ -84,7 +84,7 @@ class ScriptLimitsTest {
         "local s = ('x'):rep(1e6) local t = {} for i = 1, 99 do t[i] = s end return"
             + " cmsgpack.pack(t)",
         "return cjson.decode('[' .. ('1,'):rep(2e6) .. '1]')",
-        "return cmsgpack.unpack(('x'):rep(2e6))",
+        "return cmsgpack.unpack(('\\145x'):rep(2e6))",
         "local f while true do local g = f f = function() return g end end",
         "local t = {} while true do t[#t + 1] = redis.call('GET', 'large') end",
       })
