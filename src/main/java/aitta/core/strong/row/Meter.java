@@ -323,9 +323,9 @@ public final class Meter {
     kept += bytes;
   }
 
-  /** Declares an array that outlives the current discarding scope, and returns it. */
-  public byte[] keep(byte[] array) {
-    kept += array.length + ARRAY_BYTES;
+  /** Declares an array or a null reference that outlives the current scope, and returns it. */
+  public byte @Nullable [] keep(byte @Nullable [] array) {
+    kept += array == null ? Integer.BYTES : array.length + ARRAY_BYTES;
     return array;
   }
 

@@ -263,6 +263,12 @@ class MeteredCommandsTest {
         "SDIFF fat-set fat-set",
         "ZREMRANGEBYRANK long-zset 0 2000",
         "LPOP long-list 5000",
+        "SPOP long-set 4900",
+        "XACK long-stream group 5000*1-0",
+        "XREADGROUP GROUP group consumer STREAMS long-stream 0",
+        "XAUTOCLAIM long-stream group other 0 - COUNT 5000",
+        "XINFO STREAM long-stream FULL COUNT 0",
+        "HMGET long-hash 20000*1",
         "RPUSH target 5000*a",
       })
   void garbageIsNotHeldAgainstACommand(String command) {

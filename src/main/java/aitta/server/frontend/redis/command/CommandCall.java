@@ -15,6 +15,7 @@ import aitta.core.strong.row.Meter;
 import aitta.core.strong.row.Notice;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
+import aitta.server.frontend.redis.protocol.RespWriter;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -28,6 +29,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
@@ -42,6 +44,12 @@ public final class CommandCall extends Arguments {
 
   /** The memory of a decoded {@link Field} beyond its arrays, in bytes. */
   private static final int FIELD_BYTES = 104;
+
+  /** The memory of a reply object in a list, in bytes. */
+  private static final int REPLY_BYTES = 24;
+
+  /** The memory of a {@link Key} beyond its name, in bytes. */
+  private static final int KEY_BYTES = 64;
 
   private static final int DIGITS = 38;
   private static final int DECIMALS = 17; // the precision of Redis's INCRBYFLOAT
@@ -212,7 +220,10 @@ public final class CommandCall extends Arguments {
    */
   public Key key(byte[] name) {
     meter().poll(name.length);
-    return Key.ofAnyLength(bucket, name);
+    long mark = meter().mark();
+    Key key = Key.ofAnyLength(bucket, name);
+    meter().discardSince(mark + KEY_BYTES + name.length);
+    return key;
   }
 
   /** Returns the arguments from the given index to the end as keys. */
@@ -357,16 +368,19 @@ public final class CommandCall extends Arguments {
     List<Field> read = new ArrayList<>();
     for (Iterator<Field> all = meter().discardingEach(fields).iterator();
         read.size() < most && all.hasNext(); ) {
-      Field field = all.next();
-      StoredValue value = field.value();
-      meter().keep(field.name());
-      meter().keep(value.bytes());
-      meter()
-          .keep(
-              (long) FIELD_BYTES + value.contentType().length() + value.contentEncoding().length());
-      read.add(field);
+      read.add(keep(all.next()));
     }
     return read;
+  }
+
+  /** Declares a field to the meter, so that it may outlive a discarding scope, and returns it. */
+  public Field keep(Field field) {
+    StoredValue value = field.value();
+    meter().keep(field.name());
+    meter().keep(value.bytes());
+    meter()
+        .keep((long) FIELD_BYTES + value.contentType().length() + value.contentEncoding().length());
+    return field;
   }
 
   /** Returns an order that polls the meter, so that a long sort can be stopped. */
@@ -375,6 +389,30 @@ public final class CommandCall extends Arguments {
       meter().poll(0);
       return order.compare(one, other);
     };
+  }
+
+  /**
+   * Encodes a part of a reply, which then takes far less memory, and declares it to the meter. The
+   * result may therefore outlive a discarding scope. The part must be the same in RESP2 and RESP3.
+   */
+  public Reply encoded(Reply part) {
+    long mark = meter().mark();
+    RespWriter out = new RespWriter();
+    part.writeTo(out);
+    byte[] bytes = meter().keep(out.takeAll());
+    meter().discardSince(mark);
+    meter().keep(REPLY_BYTES);
+    return writer -> writer.encoded(bytes);
+  }
+
+  /** Returns the {@linkplain #encoded encoded} replies for at most that many items. */
+  public <T> List<Reply> encodeEach(Iterable<T> items, long most, Function<T, Reply> reply) {
+    List<Reply> replies = new ArrayList<>();
+    for (Iterator<T> all = meter().discardingEach(items).iterator();
+        replies.size() < most && all.hasNext(); ) {
+      replies.add(encoded(reply.apply(all.next())));
+    }
+    return replies;
   }
 
   /** Reads only the field names. */

@@ -36,6 +36,9 @@ final class FieldCommands {
    */
   private static final long MAX_NAMES = 50_000;
 
+  /** The memory of an entry of a {@link TreeMap}, in bytes. */
+  private static final int SEEN_BYTES = 48;
+
   private FieldCommands() {}
 
   static void addTo(DataCommandTable table) {
@@ -104,11 +107,13 @@ final class FieldCommands {
       CommandCall call, Fields fields, Supplier<Field> any, int count) {
     List<Field> drawn = new ArrayList<>();
     TreeMap<byte[], Field> seen = new TreeMap<>(Arrays::compareUnsigned);
+    long mark = call.meter().mark();
     for (int i = 0; i < 2 * count && drawn.size() < count; i++) {
       Field next = any.get();
-      if (seen.put(next.name(), next) == null) {
-        drawn.add(next);
+      if (seen.putIfAbsent(next.name(), next) == null) {
+        drawn.add(call.keep(next));
       }
+      call.meter().discardSince(mark + (long) SEEN_BYTES * seen.size());
     }
     // Sampling hit too many duplicates, so take the rest from a shuffle of all fields.
     if (drawn.size() < count) {

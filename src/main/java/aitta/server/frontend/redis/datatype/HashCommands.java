@@ -5,6 +5,7 @@ import aitta.core.strong.ObjectType;
 import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.protocol.Reply;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Redis's hash commands. A hash is stored as an object of type {@code MAP}. */
@@ -24,13 +25,17 @@ final class HashCommands {
     table.write("HDEL", -3, call -> remove(call, ObjectType.MAP));
     table.write("HINCRBY", 4, NumberCommands::addToField);
     table.write("HINCRBYFLOAT", 4, NumberCommands::addDecimalToField);
-    table.read("HGET", 3, call -> Reply.of(get(call, call.bytes(2))));
+    table.read("HGET", 3, call -> Reply.of(call.fields(ObjectType.MAP).get(call.bytes(2))));
     table.read(
         "HMGET",
         -3,
         call -> {
-          call.fields(ObjectType.MAP);
-          return Reply.values(call.from(2).stream().map(name -> get(call, name)).toList());
+          Fields fields = call.fields(ObjectType.MAP);
+          List<byte[]> values = new ArrayList<>();
+          for (byte[] name : call.meter().discardingEach(call.from(2))) {
+            values.add(call.meter().keep(fields.get(name)));
+          }
+          return Reply.values(values);
         });
     table.read("HEXISTS", 3, call -> Reply.of(call.fields(ObjectType.MAP).has(call.bytes(2))));
     table.read("HSTRLEN", 3, HashCommands::length);
@@ -72,10 +77,6 @@ final class HashCommands {
       call.emitRemovalEvent(call.key(), letter, call.lowerCaseName());
     }
     return Reply.of(count);
-  }
-
-  private static byte[] get(CommandCall call, byte[] name) {
-    return call.fields(ObjectType.MAP).get(name);
   }
 
   private static Reply length(CommandCall call) {

@@ -82,8 +82,8 @@ final class ListEndCommands {
   }
 
   private static byte[] take(CommandCall call, StoredList list, boolean fromLeft) {
-    byte[] taken = call.meter().discarding(fromLeft ? list::removeFirst : list::removeLast);
-    return taken == null ? null : call.meter().keep(taken);
+    return call.meter()
+        .keep(call.meter().discarding(fromLeft ? list::removeFirst : list::removeLast));
   }
 
   /**

@@ -47,7 +47,9 @@ final class ScoreCommands {
     StoredSortedSet members = call.sortedSet();
     boolean isChanged = false;
     long count = 0;
+    long mark = call.meter().mark();
     for (int i = from; i < call.size(); i += 2) {
+      call.meter().discardSince(mark);
       double score = Score.parse(call.bytes(i));
       byte[] name = call.name(i + 1);
       Double before = members.score(name);

@@ -49,9 +49,12 @@ final class SortedSetCommands {
   }
 
   private static Reply pairs(List<Field> members, int nestsFrom) {
+    // Each score is parsed only when it is written, which keeps its garbage from the meter.
     return Reply.pairs(
         SetCommands.names(members),
-        members.stream().map(member -> Score.reply(Score.of(member))).toList(),
+        members.stream()
+            .<Reply>map(member -> out -> Score.reply(Score.of(member)).writeTo(out))
+            .toList(),
         nestsFrom);
   }
 

@@ -9,6 +9,7 @@ import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -79,16 +80,15 @@ final class StringCommands {
   }
 
   private static Reply several(CommandCall call) {
-    return Reply.values(
-        call.keysFrom(1).stream()
-            .map(
-                key -> {
-                  StoredObject found = call.objects().find(key);
-                  return found == null || found.kind() != ObjectType.VALUE
-                      ? null
-                      : found.value().bytes();
-                })
-            .toList());
+    List<byte[]> values = new ArrayList<>();
+    for (byte[] name : call.meter().discardingEach(call.from(1))) {
+      StoredObject found = call.objects().find(call.key(name));
+      values.add(
+          found == null || found.kind() != ObjectType.VALUE
+              ? null
+              : call.meter().keep(found.value().bytes()));
+    }
+    return Reply.values(values);
   }
 
   private static Reply setSeveral(CommandCall call) {

@@ -19,11 +19,13 @@ final class DeliveryBudget {
 
   private final Transaction rows;
   private final long changedBefore;
+  private final long usedBefore;
   private long read;
 
   DeliveryBudget(CommandCall call) {
     this.rows = call.objects().rows();
     this.changedBefore = rows.bytes();
+    this.usedBefore = rows.meter().used();
   }
 
   void spend(Entry entry) {
@@ -31,6 +33,9 @@ final class DeliveryBudget {
   }
 
   boolean isSpent() {
-    return read + rows.bytes() - changedBefore > MAX_BYTES;
+    // On a small heap, the meter would refuse a full delivery, and the consumer could never
+    // continue.
+    return read + rows.bytes() - changedBefore > MAX_BYTES
+        || rows.meter().used() - usedBefore > rows.meter().maxBytes() / 2;
   }
 }

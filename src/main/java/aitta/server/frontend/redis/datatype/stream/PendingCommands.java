@@ -39,7 +39,7 @@ public final class PendingCommands {
       GroupCommands.markSeen(call, call.key(), group, consumer);
       long count = deliveries >= 0 ? deliveries : earlierDeliveries + (idsOnly ? 0 : 1);
       group.assign(entry.id(), consumer, deliveredMillis, count);
-      return idsOnly ? StreamReads.reply(entry.id()) : StreamReads.reply(entry);
+      return call.encoded(idsOnly ? StreamReads.reply(entry.id()) : StreamReads.reply(entry));
     }
   }
 
@@ -68,7 +68,7 @@ public final class PendingCommands {
       return Reply.of(0);
     }
     long acknowledged = 0;
-    for (byte[] id : call.from(3)) {
+    for (byte[] id : call.meter().discardingEach(call.from(3))) {
       acknowledged += group.acknowledge(StreamIds.parse(id, 0)) ? 1 : 0;
     }
     return Reply.of(acknowledged);
@@ -114,21 +114,18 @@ public final class PendingCommands {
       range = group.pending(start, end);
     }
     List<Reply> found = new ArrayList<>();
-    long mark = call.meter().mark();
-    for (Iterator<Pending> all = range.iterator();
-        found.size() < count && all.hasNext();
-        mark = call.meter().mark()) {
+    for (Iterator<Pending> all = call.meter().discardingEach(range).iterator();
+        found.size() < count && all.hasNext(); ) {
       Pending entry = all.next();
       long idle = entry.idleMillis(call.now());
-      if (idle < minIdle) {
-        call.meter().discardSince(mark);
-      } else {
+      if (idle >= minIdle) {
         found.add(
-            Reply.array(
-                StreamReads.reply(entry.id()),
-                Reply.of(entry.consumer()),
-                Reply.of(idle),
-                Reply.of(entry.deliveries())));
+            call.encoded(
+                Reply.array(
+                    StreamReads.reply(entry.id()),
+                    Reply.of(entry.consumer()),
+                    Reply.of(idle),
+                    Reply.of(entry.deliveries()))));
       }
     }
     return Reply.all(found);
@@ -174,7 +171,7 @@ public final class PendingCommands {
     boolean isPlausible = delivered >= 0 && delivered <= call.now();
     Claim claim = new Claim(isPlausible ? delivered : call.now(), deliveries, idsOnly);
     List<Reply> claimed = new ArrayList<>();
-    for (StreamId id : ids) {
+    for (StreamId id : call.meter().discardingEach(ids)) {
       Entry entry = group.stream().entry(id);
       Pending pending = group.pending(id);
       if (entry == null) {
@@ -213,7 +210,7 @@ public final class PendingCommands {
     DeliveryBudget budget = new DeliveryBudget(call);
     long attempts = Math.min(Arguments.MAX_ELEMENTS, count * ATTEMPTS_PER_CLAIM);
     StreamId cursor = StreamId.ZERO;
-    for (Pending pending : group.pending(start, StreamId.MAX)) {
+    for (Pending pending : call.meter().discardingEach(group.pending(start, StreamId.MAX))) {
       if (attempts-- == 0 || claimed.size() + deleted.size() == count || budget.isSpent()) {
         cursor = pending.id();
         break;
@@ -221,7 +218,7 @@ public final class PendingCommands {
       Entry entry = group.stream().entry(pending.id());
       if (entry == null) {
         group.acknowledge(pending.id());
-        deleted.add(StreamReads.reply(pending.id()));
+        deleted.add(call.encoded(StreamReads.reply(pending.id())));
         continue;
       }
       budget.spend(entry);

@@ -36,7 +36,7 @@ final class StreamIds {
 
   /** Parses an unsigned 64-bit number. */
   static long number(String text) {
-    if (!text.matches("[0-9]{1,20}")) {
+    if (text.isEmpty() || text.length() > 20 || text.charAt(0) == '+') {
       throw new RedisError(INVALID);
     }
     try {

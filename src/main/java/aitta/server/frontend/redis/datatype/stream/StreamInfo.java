@@ -56,7 +56,7 @@ public final class StreamInfo {
       throw new RedisError("ERR no such key");
     }
     return switch (subcommand) {
-      case "GROUPS" -> list(stream.groups().all(), Long.MAX_VALUE, group -> group(call, group));
+      case "GROUPS" -> list(stream.groups().all(), Long.MAX_VALUE, StreamInfo::group);
       case "CONSUMERS" ->
           list(
               GroupCommands.namedGroup(call, stream).consumers(),
@@ -86,24 +86,24 @@ public final class StreamInfo {
     if (isFull) {
       long limit = count == 0 ? Long.MAX_VALUE : count < 0 ? DEFAULT_COUNT : count;
       Iterable<Entry> entries = stream.range(StreamId.ZERO, StreamId.MAX, false);
-      all.put("entries", list(entries, limit, entry -> StreamReads.reply(entry)));
+      all.put("entries", Reply.all(call.encodeEach(entries, limit, StreamReads::reply)));
       all.put(
           "groups",
           list(stream.groups().all(), Long.MAX_VALUE, group -> fullGroup(call, group, limit)));
     } else {
       all.put("groups", Reply.of(stream.groups().count()));
-      all.put("first-entry", edge(call, stream, false));
-      all.put("last-entry", edge(call, stream, true));
+      all.put("first-entry", edge(stream, false));
+      all.put("last-entry", edge(stream, true));
     }
     return Reply.map(all);
   }
 
-  private static Reply edge(CommandCall call, StreamEntries stream, boolean isLast) {
+  private static Reply edge(StreamEntries stream, boolean isLast) {
     Iterator<Entry> entries = stream.range(StreamId.ZERO, StreamId.MAX, isLast).iterator();
     return entries.hasNext() ? StreamReads.reply(entries.next()) : Reply.NIL;
   }
 
-  private static Reply group(CommandCall call, ConsumerGroup group) {
+  private static Reply group(ConsumerGroup group) {
     Group state = group.state();
     Map<String, Reply> all = named(state.group());
     all.put("consumers", Reply.of(state.consumers()));
@@ -118,7 +118,8 @@ public final class StreamInfo {
     addPosition(all, group);
     all.put("pel-count", Reply.of(state.pending().count()));
     Iterable<Pending> pending = group.pending(StreamId.ZERO, StreamId.MAX);
-    all.put("pending", list(pending, limit, entry -> pending(call, entry, true)));
+    all.put(
+        "pending", Reply.all(call.encodeEach(pending, limit, entry -> pending(call, entry, true))));
     all.put(
         "consumers",
         list(group.consumers(), Long.MAX_VALUE, one -> fullConsumer(call, group, one, limit)));
@@ -147,7 +148,9 @@ public final class StreamInfo {
     all.put("seen-time", Reply.of(call.time().toWall(consumer.seenMillis())));
     all.put("pel-count", Reply.of(consumer.pending().count()));
     Iterable<Pending> pending = group.pendingOf(consumer, StreamId.ZERO, StreamId.MAX);
-    all.put("pending", list(pending, limit, entry -> pending(call, entry, false)));
+    all.put(
+        "pending",
+        Reply.all(call.encodeEach(pending, limit, entry -> pending(call, entry, false))));
     return Reply.map(all);
   }
 

@@ -10,7 +10,6 @@ import aitta.core.strong.StoredObject;
 import aitta.core.strong.StreamEntries;
 import aitta.core.strong.StreamEntries.Entry;
 import aitta.core.strong.StreamId;
-import aitta.core.strong.row.Meter;
 import aitta.server.frontend.redis.command.Arguments;
 import aitta.server.frontend.redis.command.BlockTimeout;
 import aitta.server.frontend.redis.command.CommandCall;
@@ -19,10 +18,8 @@ import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
-import aitta.server.frontend.redis.protocol.RespWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 
 /** Commands that read stream entries: XLEN, XRANGE, XREVRANGE, XREAD and XREADGROUP. */
@@ -106,6 +103,9 @@ public final class StreamReads {
     }
   }
 
+  /** The memory of the reply for a deleted entry beyond its id, in bytes. */
+  private static final int DELETED_ENTRY_BYTES = 48;
+
   private StreamReads() {}
 
   public static void addTo(DataCommandTable table) {
@@ -133,23 +133,7 @@ public final class StreamReads {
   }
 
   private static List<Reply> read(CommandCall call, Iterable<Entry> entries, long most) {
-    List<Reply> read = new ArrayList<>();
-    Meter meter = call.meter();
-    for (Iterator<Entry> all = entries.iterator(); read.size() < most; ) {
-      byte[] encoded = meter.discarding(() -> all.hasNext() ? encode(all.next()) : null);
-      if (encoded == null) {
-        break;
-      }
-      read.add(Reply.encoded(meter.keep(encoded)));
-    }
-    return read;
-  }
-
-  /** Encodes an entry, which then takes far less memory. Both RESP versions encode it alike. */
-  private static byte[] encode(Entry entry) {
-    RespWriter out = new RespWriter();
-    reply(entry).writeTo(out);
-    return out.takeAll();
+    return call.encodeEach(entries, most, StreamReads::reply);
   }
 
   static Reply reply(Entry entry) {
@@ -243,12 +227,12 @@ public final class StreamReads {
   private static Reply deliverNew(
       CommandCall call, Read read, ConsumerGroup group, DeliveryBudget budget) {
     List<Reply> entries = new ArrayList<>();
-    for (Entry entry : group.undelivered()) {
+    for (Entry entry : call.meter().discardingEach(group.undelivered())) {
       group.advanceTo(entry.id());
       if (read.needsAck()) {
         group.assign(entry.id(), call.bytes(read.groupAt() + 1), call.now(), 1);
       }
-      entries.add(reply(entry));
+      entries.add(call.encoded(reply(entry)));
       budget.spend(entry);
       if (entries.size() == read.count() || budget.isSpent()) {
         break;
@@ -261,13 +245,15 @@ public final class StreamReads {
       CommandCall call, Read read, ConsumerGroup group, StreamId after, DeliveryBudget budget) {
     List<Reply> entries = new ArrayList<>();
     Consumer consumer = group.consumer(call.bytes(read.groupAt() + 1));
-    for (Pending pending : group.pendingOf(consumer, after.next(), StreamId.MAX)) {
+    for (Pending pending :
+        call.meter().discardingEach(group.pendingOf(consumer, after.next(), StreamId.MAX))) {
       Entry entry = group.stream().entry(pending.id());
       if (entry == null) {
-        entries.add(Reply.array(reply(pending.id()), Reply.NO_ARRAY));
+        entries.add(Reply.array(call.encoded(reply(pending.id())), Reply.NO_ARRAY));
+        call.meter().keep(DELETED_ENTRY_BYTES);
       } else {
         group.assign(entry.id(), consumer.name(), call.now(), pending.deliveries() + 1);
-        entries.add(reply(entry));
+        entries.add(call.encoded(reply(entry)));
         budget.spend(entry);
       }
       if (entries.size() == read.count() || budget.isSpent()) {
