@@ -16,6 +16,7 @@ import aitta.server.node.EngineWiring;
 import aitta.server.node.EventualWiring;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.TableId;
+import aitta.server.support.memory.Account;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
@@ -204,8 +205,10 @@ final class NodeState {
     if (open > 0) {
       return node.id + " is waiting for " + open + " responses";
     }
-    if (unwrittenBytes() != 0) {
-      return node.id + " has " + unwrittenBytes() + " bytes to write";
+    for (Account account : engines.get().accounts().all()) {
+      if (account.used() != 0 || account.waiting() != 0) {
+        return node.id + " still uses its account " + account;
+      }
     }
     return null;
   }

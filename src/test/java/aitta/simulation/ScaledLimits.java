@@ -32,20 +32,14 @@ final class ScaledLimits {
     TombstoneSettings tombstones =
         new TombstoneSettings(SimulatedCluster.GRACE, SimulatedCluster.SETTLE);
     return new EngineLimits(
-        new EngineLimits.Replicas(siblings, tombstones, BUDGET, ROW_CACHE_BYTES),
+        new EngineLimits.Replicas(siblings, tombstones, ROW_CACHE_BYTES),
         new EngineLimits.Hints(maxHintBytes, hintMaxAge, () -> SimulatedCluster.HINT_RATE),
         new EngineLimits.Repair(
             SimulatedCluster.REPAIR_INTERVAL, TRANSFERS, () -> 2, TRANSFERS, () -> 2, PIECE_BYTES),
         new EngineLimits.Requests(
-            1000,
-            1,
-            1 << 20,
-            BUDGET,
-            BUDGET,
-            SimulatedCluster.HEDGE_AFTER,
-            SimulatedCluster.FALLBACK_AFTER),
+            1000, 1, 1 << 20, SimulatedCluster.HEDGE_AFTER, SimulatedCluster.FALLBACK_AFTER),
         raft,
-        Accounts.of(new Accounts.Shares(BUDGET, BUDGET, BUDGET, BUDGET, BUDGET)));
+        Accounts.of(new Accounts.Shares(BUDGET, BUDGET, BUDGET, BUDGET, BUDGET, BUDGET, BUDGET)));
   }
 
   /** Returns limits under which a few dozen values need a snapshot of several chunks. */

@@ -6,6 +6,7 @@ import aitta.server.store.feed.FeedSetup;
 import aitta.server.store.feed.FeedStatistics;
 import aitta.server.store.feed.Feeds;
 import aitta.server.store.feed.Watchers;
+import aitta.server.support.memory.Account;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -37,7 +38,7 @@ record SimulatedFeeds(ActorRef<Feeds.Command> feeds, Watchers watchers) {
         });
   }
 
-  static Behavior<Feeds.Command> feedsOf(SimulatedNode node, SharedContext shared) {
+  static Behavior<Feeds.Command> feedsOf(SimulatedNode node, SharedContext shared, Account memory) {
     FeedSetup setup =
         new FeedSetup(
             shared,
@@ -49,7 +50,7 @@ record SimulatedFeeds(ActorRef<Feeds.Command> feeds, Watchers watchers) {
             SimulatedCluster::isStrong,
             bucket -> false,
             100,
-            1 << 20,
+            memory,
             Duration.ofSeconds(30),
             new FeedStatistics());
     return Feeds.create(setup);

@@ -181,7 +181,9 @@ final class SimulatedProcess {
       context.spawnAnonymous(SimulatedFeeds.ticking(watchers));
       feeds =
           new SimulatedFeeds(
-              context.spawnAnonymous(SimulatedFeeds.feedsOf(node, shared)), watchers);
+              context.spawnAnonymous(
+                  SimulatedFeeds.feedsOf(node, shared, parts.accounts().feeds())),
+              watchers);
     }
     answers.by(
         parts.requestHandlers(

@@ -79,6 +79,7 @@ import aitta.server.support.concurrent.Supervision;
 import aitta.server.support.config.Settings;
 import aitta.server.support.throttle.HeapPressure;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -148,7 +149,8 @@ final class DataWiring {
     PeerRequests peerRequests = new PeerRequests();
 
     ArteryTransport transport =
-        new ArteryTransport(self, system, settings.memory().peerBytes(), id -> address(views, id));
+        new ArteryTransport(self, system, node.accounts().sending(), id -> address(views, id));
+    Supervision.every(system, Duration.ofSeconds(10), transport::forgetDeparted);
     Relays relays =
         new Relays(
             self,
@@ -180,6 +182,7 @@ final class DataWiring {
         new FeedService(
             guardian,
             settings,
+            node.accounts().feeds(),
             shared,
             routes,
             () -> reports.staleness(views.get()),
@@ -239,8 +242,7 @@ final class DataWiring {
           }
         };
     guardian.spawn(
-        restarting(
-            PeerEndpoint.createBulk(bulkReceiver, clock, settings.memory().reassemblyBytes())),
+        restarting(PeerEndpoint.createBulk(bulkReceiver, clock, node.accounts().storing())),
         PeerEndpoint.BULK_NAME);
   }
 

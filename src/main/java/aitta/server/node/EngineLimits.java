@@ -42,10 +42,7 @@ public record EngineLimits(
 
   /** The limits of the replicas of eventual buckets. */
   public record Replicas(
-      SiblingLimits siblings,
-      TombstoneSettings tombstones,
-      long journalQueueBytes,
-      long rowCacheBytes) {}
+      SiblingLimits siblings, TombstoneSettings tombstones, long rowCacheBytes) {}
 
   /** The limits of the hint store. The delivery rate may change at runtime. */
   public record Hints(long maxBytes, Duration maxAge, Supplier<HintDelivery.Throttling> delivery) {}
@@ -69,8 +66,6 @@ public record EngineLimits(
       int maxInFlight,
       int actors,
       long writeWindowBytes,
-      long readBytes,
-      long lingeringBytes,
       Duration hedgeAfter,
       Duration fallbackAfter) {}
 
@@ -113,7 +108,6 @@ public record EngineLimits(
                 memory.siblingsBytes(),
                 settings.limits().maxSiblingsBytes()),
             settings.tombstone(),
-            memory.journalQueueBytes(),
             memory.rowCacheBytes()),
         new Hints(
             settings.hint().maxBytes(),
@@ -137,8 +131,6 @@ public record EngineLimits(
             settings.http().maxRequestsInFlight(),
             ACTORS_PER_PROCESSOR * memory.resources().cores(),
             memory.writeWindowBytes(),
-            memory.readBytes(),
-            memory.lingeringBytes(),
             settings.request().hedgeAfterMin(),
             settings.request().fallbackAfter()),
         Raft.of(node, storage),

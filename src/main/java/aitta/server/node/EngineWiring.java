@@ -7,9 +7,7 @@ import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.request.CoordinatorStatistics;
 import aitta.server.cluster.request.PeerHealth;
 import aitta.server.eventual.coordinator.CoordinatorContext;
-import aitta.server.eventual.coordinator.ReadMemory;
 import aitta.server.node.Instrumentation.RandomUse;
-import aitta.server.persistence.ByteBudget;
 import aitta.server.store.Engines;
 import aitta.server.store.PeerRequests;
 import aitta.server.strong.replica.RaftRouter;
@@ -17,6 +15,7 @@ import aitta.server.strong.replica.RaftStatistics;
 import aitta.server.strong.routing.LeaderCache;
 import aitta.server.strong.table.LostRaftLogs;
 import aitta.server.support.concurrent.Spawner;
+import aitta.server.support.memory.Accounts;
 import aitta.server.support.throttle.ResponseThrottle;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
@@ -90,8 +89,7 @@ public final class EngineWiring {
             limits.hedgeAfter(),
             limits.fallbackAfter(),
             new CoordinatorStatistics(),
-            ReadMemory.Budgets.of(limits.readBytes()),
-            new ByteBudget(limits.lingeringBytes())),
+            setup.limits().accounts()),
         new LeaderCache(shared.owners().ranges(), logs.states()::confirmation));
   }
 
@@ -114,6 +112,10 @@ public final class EngineWiring {
         served,
         onRemoteRequest,
         isNeededByBackup);
+  }
+
+  public Accounts accounts() {
+    return setup.limits().accounts();
   }
 
   public RouteTable routes() {

@@ -27,11 +27,11 @@ import aitta.server.eventual.replica.ReplicaStatistics;
 import aitta.server.eventual.replica.table.RangeStatistics;
 import aitta.server.eventual.replica.table.RowCache;
 import aitta.server.node.Instrumentation.RandomUse;
-import aitta.server.persistence.ByteBudget;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.replica.RaftRouter;
 import aitta.server.strong.table.RaftTables;
 import aitta.server.support.concurrent.Supervision;
+import aitta.server.support.memory.Permit;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -48,7 +48,7 @@ public final class EventualWiring {
   private final EngineDisk storage;
   private final EngineLimits.Replicas limits;
   private final SharedContext shared;
-  private final ByteBudget unwritten;
+  private final Permit unwritten;
   private final LocalDisk disk;
   private final RowCache rowCache;
   private final ReplicaRouter router;
@@ -67,7 +67,7 @@ public final class EventualWiring {
     this.storage = setup.disk();
     this.limits = setup.limits().replicas();
     this.shared = setup.shared();
-    unwritten = new ByteBudget(limits.journalQueueBytes());
+    unwritten = setup.limits().accounts().storing().newPermit();
     disk = new LocalDisk(storage.store(), unwritten, storage::isFull, storage::drop);
     rowCache = new RowCache(limits.rowCacheBytes());
     router =
@@ -153,7 +153,7 @@ public final class EventualWiring {
 
   /** Returns the size of the writes that wait for the event journal. */
   public long unwrittenBytes() {
-    return unwritten.used();
+    return unwritten.bytes();
   }
 
   /** Returns the signals that wake up change feeds whenever data changes on this node. */

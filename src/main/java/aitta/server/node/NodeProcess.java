@@ -44,6 +44,13 @@ public final class NodeProcess {
             settings.node().dataDir(), settings.node().id(), settings.cluster().name())) {
       Ports.requireFree(settings);
       LOG.info(settings.memory().describe());
+      long planned = settings.memory().plannedHeapBytes();
+      if (planned > settings.memory().resources().heapBytes()) {
+        LOG.warn(
+            "The memory limits add up to {} MiB, which is more than the Java heap, so a flood of"
+                + " requests can stop this node. Raise -Xmx, or leave the limits at their defaults.",
+            planned >> 20);
+      }
       logWarnings(settings);
       if (settings.security().auditFile().isPresent()) {
         AuditFile.open(settings.security().auditFile().get(), settings.log());

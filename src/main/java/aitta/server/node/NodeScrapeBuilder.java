@@ -26,6 +26,8 @@ import aitta.server.persistence.state.table.StorageException;
 import aitta.server.store.admin.Reports;
 import aitta.server.store.feed.FeedStatistics;
 import aitta.server.strong.replica.RaftStatistics;
+import aitta.server.support.memory.Account;
+import aitta.server.support.memory.Accounts;
 import aitta.server.support.metrics.ScrapeBuilder;
 import java.time.Duration;
 import java.util.List;
@@ -55,6 +57,7 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
         "Share of all requests that go to the most requested key; 0 if none stands out",
         data.activity().traffic().hottestKeyShare());
     redis(redis);
+    accounts(node.accounts());
     cluster(view);
     JournalMonitor.get(system).statistics().ifPresent(this::journal);
     store(data.store());
@@ -100,6 +103,20 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
         "aitta_backup_age_seconds",
         "Time since the continuous backup last saved all of this node's data",
         saved == null ? Double.NaN : saved.toMillis() / 1000.0);
+  }
+
+  private void accounts(Accounts accounts) {
+    Map<String, Long> used = new TreeMap<>();
+    Map<String, Long> capacities = new TreeMap<>();
+    Map<String, Long> waiting = new TreeMap<>();
+    for (Account account : accounts.all()) {
+      used.put(account.name(), account.used());
+      capacities.put(account.name(), account.capacity());
+      waiting.put(account.name(), (long) account.waiting());
+    }
+    gauges("aitta_memory_used_bytes", "Memory in use in each account, bytes", "account", used);
+    gauges("aitta_memory_capacity_bytes", "Size of each account, bytes", "account", capacities);
+    gauges("aitta_memory_waiting", "Requests that wait for each account", "account", waiting);
   }
 
   private void redis(RedisTraffic redis) {

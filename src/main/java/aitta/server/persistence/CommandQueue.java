@@ -1,5 +1,6 @@
 package aitta.server.persistence;
 
+import aitta.server.support.memory.Permit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -15,7 +16,7 @@ public final class CommandQueue<C> {
 
   private record Entry<C>(C command, long bytes) {}
 
-  private final ByteBudget budget;
+  private final Permit budget;
   private final List<Entry<C>> entries = new ArrayList<>();
 
   /**
@@ -23,7 +24,7 @@ public final class CommandQueue<C> {
    *
    * @param budget the memory budget that is charged for commands while they are queued
    */
-  public CommandQueue(ByteBudget budget) {
+  public CommandQueue(Permit budget) {
     this.budget = budget;
   }
 
@@ -38,7 +39,7 @@ public final class CommandQueue<C> {
 
   public void add(C command, long bytes) {
     entries.add(new Entry<>(command, bytes));
-    budget.use(bytes);
+    budget.adjust(bytes);
   }
 
   /** Returns the waiting commands, oldest first. */
@@ -59,7 +60,7 @@ public final class CommandQueue<C> {
           boolean isRemoved = matches.test(entry.command());
           if (isRemoved) {
             removed.add(entry.command());
-            budget.use(-entry.bytes());
+            budget.adjust(-entry.bytes());
           }
           return isRemoved;
         });

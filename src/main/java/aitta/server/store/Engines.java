@@ -8,7 +8,6 @@ import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.CoordinatorStatistics;
 import aitta.server.cluster.request.RequestActor;
 import aitta.server.cluster.request.RequestPool;
-import aitta.server.cluster.request.WriteWindow;
 import aitta.server.eventual.coordinator.CoordinatorActor;
 import aitta.server.eventual.coordinator.CoordinatorContext;
 import aitta.server.strong.routing.BlockingCommandTracker;
@@ -16,6 +15,7 @@ import aitta.server.strong.routing.LeaderCache;
 import aitta.server.strong.routing.LeaderRouter;
 import aitta.server.strong.routing.RoutingContext;
 import aitta.server.support.concurrent.Spawner;
+import aitta.server.support.memory.Account;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -38,7 +38,7 @@ public final class Engines {
    * @param isStrong whether a bucket is strong
    * @param isClosed whether a bucket is switching engines, in which case no request to it may start
    * @param maxRunning maximum number of requests in progress, across both engines
-   * @param windowBytes the size of the {@link WriteWindow} of each engine
+   * @param windowBytes how many bytes of large writes each engine replicates at once
    * @param poolSize number of actors per engine
    */
   public record Setup(
@@ -107,7 +107,7 @@ public final class Engines {
         eventual.peers(),
         eventual.clock(),
         admission,
-        new WriteWindow(setup.windowBytes()),
+        new Account("write window", setup.windowBytes()),
         bucket -> !setup.isClosed().test(bucket) && setup.isStrong().test(bucket) == strong);
   }
 

@@ -2,6 +2,8 @@ package aitta.server.cluster.peer;
 
 import aitta.core.codec.Rope;
 import aitta.core.model.NodeId;
+import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.support.memory.Account;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Map;
@@ -46,7 +48,7 @@ public final class ArteryTransport implements PeerTransport {
       SendWindow bulkWindow) {}
 
   private final NodeId self;
-  private final long windowBytes;
+  private final Account sending;
   private final ActorRefResolver resolver;
   private final Executor executor;
   private final Function<NodeId, Optional<Address>> addresses;
@@ -61,15 +63,15 @@ public final class ArteryTransport implements PeerTransport {
   /**
    * Creates a transport for the node {@code self}.
    *
-   * @param windowBytes the size of the {@link SendWindow} of each of the two channels to a peer
+   * @param sending the account from which the {@link SendWindow} of each channel draws
    * @param addresses returns the current address of a node, or empty if it is unknown
    */
   public ArteryTransport(
       NodeId self,
       ActorSystem<?> system,
-      long windowBytes,
+      Account sending,
       Function<NodeId, Optional<Address>> addresses) {
-    this.windowBytes = windowBytes;
+    this.sending = sending;
     this.self = self;
     this.resolver = ActorRefResolver.get(system);
     this.executor = system.executionContext();
@@ -86,10 +88,14 @@ public final class ArteryTransport implements PeerTransport {
     if (bytes.size() <= MAX_CONTROL_BYTES) {
       return route.outbox().add(bytes);
     }
+    boolean isAwaited =
+        envelope.message() instanceof PeerMessage.ForwardToLeader
+            || envelope.message() instanceof PeerMessage.Forwarded
+            || envelope.message() instanceof PeerMessage.DataReply;
     if (bytes.size() <= MAX_WHOLE_BYTES) {
-      return route.window().send(bytes.size(), () -> route.outbox().add(bytes));
+      return route.window().send(bytes.size(), isAwaited, () -> route.outbox().add(bytes));
     }
-    return route.bulkWindow().send(bytes.size(), () -> sendChunks(route.bulk(), bytes));
+    return route.bulkWindow().send(bytes.size(), isAwaited, () -> sendChunks(route.bulk(), bytes));
   }
 
   @Override
@@ -128,15 +134,31 @@ public final class ArteryTransport implements PeerTransport {
       ActorRef<Chunk> bulk = resolver.resolveActorRef(address + "/user/" + PeerEndpoint.BULK_NAME);
       PeerOutbox outbox = new PeerOutbox(executor, endpoint::tell, MAX_WHOLE_BYTES);
       route = new Route(address, outbox, windowFor(endpoint), bulk, windowFor(bulk));
-      routes.put(to, route);
+      close(routes.put(to, route));
     }
     return route;
+  }
+
+  private static void close(Route route) {
+    if (route != null) {
+      route.window().close();
+      route.bulkWindow().close();
+    }
+  }
+
+  /** Frees the memory that is counted for nodes that have left the cluster. */
+  public void forgetDeparted() {
+    for (NodeId peer : routes.keySet()) {
+      if (addresses.apply(peer).isEmpty()) {
+        close(routes.remove(peer));
+      }
+    }
   }
 
   /** Every Pekko actor responds to {@link Identify} when it reaches that message in its mailbox. */
   private SendWindow windowFor(ActorRef<?> endpoint) {
     return new SendWindow(
-        windowBytes,
+        sending,
         () -> Patterns.ask(Adapter.toClassic(endpoint), new Identify(0), PROBE_TIMEOUT),
         System::nanoTime);
   }

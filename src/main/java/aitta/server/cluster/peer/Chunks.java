@@ -2,6 +2,7 @@ package aitta.server.cluster.peer;
 
 import aitta.core.codec.Rope;
 import aitta.core.model.NodeId;
+import aitta.server.support.memory.Permit;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -27,20 +28,21 @@ public final class Chunks {
     }
   }
 
-  private final long maxBytes;
+  /** This many messages may be incomplete at any size, so that every message can arrive. */
+  private static final int ALWAYS_KEPT = 2;
+
+  private final Permit held;
   private final long maxAgeNanos;
   private final Map<TransferId, Partial> partials = new LinkedHashMap<>(); // oldest first
-  private long held;
 
   /**
    * Creates an empty reassembly buffer.
    *
-   * @param maxBytes the size limit for all incomplete messages together; the oldest are dropped
-   *     first
+   * @param held counts the incomplete messages. While they fill its account, the oldest are dropped
    * @param maxAgeNanos the age at which an incomplete message is dropped
    */
-  public Chunks(long maxBytes, long maxAgeNanos) {
-    this.maxBytes = maxBytes;
+  public Chunks(Permit held, long maxAgeNanos) {
+    this.held = held;
     this.maxAgeNanos = maxAgeNanos;
   }
 
@@ -75,23 +77,25 @@ public final class Chunks {
     partial.pieces[chunk.index()] = chunk.bytes();
     partial.present++;
     partial.bytes += chunk.bytes().size();
-    held += chunk.bytes().size();
+    held.forceGrow(chunk.bytes().size());
     if (partial.present < chunk.count()) {
       return null;
     }
     partials.remove(id);
-    held -= partial.bytes;
+    held.adjust(-partial.bytes);
     return Rope.concat(List.of(partial.pieces)).toBytes();
   }
 
-  private void dropOld(long nowNanos) {
+  /** Drops the incomplete messages that are too old, or for which there is no memory. */
+  void dropOld(long nowNanos) {
     Iterator<Partial> oldest = partials.values().iterator();
     while (oldest.hasNext()) {
       Partial partial = oldest.next();
-      if (nowNanos - partial.startedNanos < maxAgeNanos && held < maxBytes) {
+      boolean hasRoom = partials.size() <= ALWAYS_KEPT || held.bytes() < held.account().capacity();
+      if (nowNanos - partial.startedNanos < maxAgeNanos && hasRoom) {
         return;
       }
-      held -= partial.bytes;
+      held.adjust(-partial.bytes);
       oldest.remove();
     }
   }

@@ -2,7 +2,9 @@ package aitta.server.cluster.peer;
 
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Rope;
+import aitta.core.model.NodeId;
 import aitta.server.support.clock.NodeClock;
+import aitta.server.support.memory.Account;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.Behavior;
@@ -18,6 +20,12 @@ public final class PeerEndpoint {
   public static final String BULK_NAME = "bulk";
 
   private static final Duration MAX_UNFINISHED_AGE = Duration.ofSeconds(60);
+
+  private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(10);
+
+  private enum Sweep {
+    INSTANCE
+  }
 
   private PeerEndpoint() {}
 
@@ -41,26 +49,40 @@ public final class PeerEndpoint {
     }
   }
 
-  /** Creates the actor that reassembles chunked messages and passes them to {@code receiver}. */
+  /**
+   * Creates the actor that reassembles chunked messages and passes them to {@code receiver}.
+   *
+   * @param storing the account that counts the incomplete messages
+   */
   public static Behavior<Chunk> createBulk(
-      Consumer<Envelope> receiver, NodeClock clock, long maxUnfinishedBytes) {
-    Chunks chunks = new Chunks(maxUnfinishedBytes, MAX_UNFINISHED_AGE.toNanos());
-    return Behaviors.receive(
-        (context, chunk) -> {
-          byte[] whole = chunks.add(chunk, clock.nanos());
-          if (whole != null) {
-            try {
-              receiver.accept(PeerFormat.decode(whole));
-            } catch (MalformedException e) {
-              context
-                  .getLog()
-                  .error(
-                      "Dropped a malformed chunked message from {}: {}",
-                      chunk.from(),
-                      e.getMessage());
-            }
-          }
-          return Behaviors.same();
-        });
+      Consumer<Envelope> receiver, NodeClock clock, Account storing) {
+    Chunks chunks = new Chunks(storing.newPermit(), MAX_UNFINISHED_AGE.toNanos());
+    Behavior<Object> reassembly =
+        Behaviors.withTimers(
+            timers -> {
+              timers.startTimerWithFixedDelay(Sweep.INSTANCE, SWEEP_INTERVAL);
+              return Behaviors.receive(
+                  (context, message) -> {
+                    if (message instanceof Chunk chunk) {
+                      byte[] whole = chunks.add(chunk, clock.nanos());
+                      if (whole != null) {
+                        takeChunked(receiver, whole, chunk.from(), context.getLog());
+                      }
+                    } else {
+                      chunks.dropOld(clock.nanos());
+                    }
+                    return Behaviors.same();
+                  });
+            });
+    return reassembly.narrow();
+  }
+
+  private static void takeChunked(
+      Consumer<Envelope> receiver, byte[] message, NodeId from, Logger log) {
+    try {
+      receiver.accept(PeerFormat.decode(message));
+    } catch (MalformedException e) {
+      log.error("Dropped a malformed chunked message from {}: {}", from, e.getMessage());
+    }
   }
 }

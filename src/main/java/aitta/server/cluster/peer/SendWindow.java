@@ -1,5 +1,7 @@
 package aitta.server.cluster.peer;
 
+import aitta.server.support.memory.Account;
+import aitta.server.support.memory.Permit;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -14,15 +16,23 @@ import java.util.function.Supplier;
  * has a slow link, quorum writes continue at the speed of A and B, and without this limit their
  * copies for C would fill the heap.
  *
+ * <p>All windows draw from the account for sending. A window is full when it holds twice as much as
+ * the account has left, so a frozen peer cannot take the room that the others need (Choudhury and
+ * Hahne, <i>Dynamic Queue Length Thresholds for Shared-Memory Packet Switches</i>, 1998).
+ *
  * <p>The window sends a probe through the channel from time to time. A channel is ordered, so the
  * response to a probe shows that every earlier message has been received or lost. A lost probe does
  * no harm, because the next one covers the same bytes.
  */
 final class SendWindow {
-  private static final int PROBES_PER_WINDOW = 8;
+  /** A probe follows whenever this fraction of the account has been sent. */
+  private static final int PROBES_PER_ACCOUNT = 64;
+
   private static final long REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  private final long maxBytes;
+  private final Account account;
+  private final Permit permit;
+  private final long step;
   private final Supplier<CompletionStage<?>> probe;
   private final LongSupplier nanos;
   // These three positions count the bytes since the window was created.
@@ -36,8 +46,10 @@ final class SendWindow {
    *
    * @param probe sends a probe without blocking; its stage completes normally if the peer responds
    */
-  SendWindow(long maxBytes, Supplier<CompletionStage<?>> probe, LongSupplier nanos) {
-    this.maxBytes = maxBytes;
+  SendWindow(Account account, Supplier<CompletionStage<?>> probe, LongSupplier nanos) {
+    this.account = account;
+    this.permit = account.newPermit();
+    this.step = account.capacity() / PROBES_PER_ACCOUNT;
     this.probe = probe;
     this.nanos = nanos;
   }
@@ -46,12 +58,17 @@ final class SendWindow {
    * Sends a message unless the window is full. The last message may exceed the limit, so a message
    * of any size can be sent.
    *
+   * @param isAwaited whether a client waits for this very message, which no node would send again.
+   *     Such a message is dropped only if this window alone has filled the account
    * @param transmit queues the message without blocking, and returns whether it did
    * @return whether the message was queued
    */
-  synchronized boolean send(int bytes, BooleanSupplier transmit) {
-    boolean isSent = sent - acknowledged < maxBytes && transmit.getAsBoolean();
+  synchronized boolean send(int bytes, boolean isAwaited, BooleanSupplier transmit) {
+    long share = Math.max(2 * step, 2 * (account.capacity() - account.used()));
+    long limit = isAwaited ? Math.max(share, account.capacity()) : share;
+    boolean isSent = sent - acknowledged < limit && transmit.getAsBoolean();
     if (isSent) {
+      permit.forceGrow(bytes);
       sent += bytes;
     }
     probeIfDue();
@@ -59,12 +76,11 @@ final class SendWindow {
   }
 
   /**
-   * Sends a probe if enough new bytes are in flight, or if earlier probes may have been lost. Call
-   * this method whenever the peer is heard, so that the window reopens soon after an outage.
+   * Sends a probe if enough new bytes are in flight, or if the last probe is a while ago. Call this
+   * method whenever the peer is heard, so that the window reopens soon after an outage.
    */
   void probeIfDue() {
-    long step = maxBytes / PROBES_PER_WINDOW;
-    if (sent - acknowledged < step) {
+    if (sent == acknowledged) {
       return;
     }
     synchronized (this) {
@@ -96,5 +112,11 @@ final class SendWindow {
 
   private synchronized void acknowledge(long position) {
     acknowledged = Math.max(acknowledged, position);
+    permit.shrinkTo(sent - acknowledged);
+  }
+
+  /** Frees the memory of a window that is no longer used. */
+  void close() {
+    permit.release();
   }
 }

@@ -2,6 +2,8 @@ package aitta.server.cluster.request;
 
 import aitta.api.ClientName;
 import aitta.core.model.NodeId;
+import aitta.server.support.memory.Permit;
+import aitta.server.support.memory.ReplySizes;
 import java.util.Arrays;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
@@ -17,12 +19,14 @@ import org.jspecify.annotations.Nullable;
  * @param deadlineNanos when the request's timeout ends, on the node's monotonic clock. If it is
  *     empty, the timeout starts when an actor receives the request
  * @param client describes the client for reports; null if the request is not to be reported
+ * @param reply takes over the memory of a large result from the engine, if the caller needs that
  */
 public record Caller(
     RequestTrace trace,
     BooleanSupplier isWaiting,
     OptionalLong deadlineNanos,
-    @Nullable Supplier<ClientName> client) {
+    @Nullable Supplier<ClientName> client,
+    @Nullable Permit reply) {
   /** The caller of requests that this node issues itself. It always waits for the outcome. */
   public static final Caller THIS_NODE = new Caller(RequestTrace.NONE, () -> true);
 
@@ -32,17 +36,32 @@ public record Caller(
 
   public Caller(
       RequestTrace trace, BooleanSupplier isWaiting, @Nullable Supplier<ClientName> client) {
-    this(trace, isWaiting, OptionalLong.empty(), client);
+    this(trace, isWaiting, OptionalLong.empty(), client, null);
   }
 
   /** Returns a copy with the given trace. */
   public Caller with(RequestTrace other) {
-    return new Caller(other, isWaiting, deadlineNanos, client);
+    return new Caller(other, isWaiting, deadlineNanos, client, reply);
   }
 
   /** Returns a copy with the given deadline. */
   public Caller until(long nanos) {
-    return new Caller(trace, isWaiting, OptionalLong.of(nanos), client);
+    return new Caller(trace, isWaiting, OptionalLong.of(nanos), client, reply);
+  }
+
+  /** Returns a copy that keeps a large result under a permit of the account for replies. */
+  public Caller keepingReplyIn(Permit permit) {
+    return new Caller(trace, isWaiting, deadlineNanos, client, permit);
+  }
+
+  /**
+   * Counts a result for the caller. An engine calls this method before it frees its own
+   * reservation, which would otherwise go to the next read while the result is still in memory.
+   */
+  public void keepReply(long bytes) {
+    if (reply != null && bytes > ReplySizes.FREE) {
+      reply.forceGrow(bytes);
+    }
   }
 
   /**

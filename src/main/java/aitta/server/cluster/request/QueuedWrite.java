@@ -4,14 +4,29 @@ import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.support.memory.Account;
+import aitta.server.support.memory.Permit;
+import java.time.Duration;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * The first phase of a large write, in which it waits for the {@link WriteWindow}. The write is
+ * The first phase of a large write, in which it waits for room in the write window. The write is
  * refused after half of its timeout, so that a write that starts has time to complete.
+ *
+ * <p>The window paces writes whose values the account for requests holds already. A value that
+ * waits here is stored once, but while it is replicated, every owner holds several copies of it. If
+ * nodes A, B and C each started all their writes at once, the owners would have to refuse most.
+ *
+ * <p>A write leaves the window when a majority of its owners has it, or after {@link #LEASE}. A
+ * write that waits for a slow owner therefore does not hold up the writes that do not need it.
  */
-final class QueuedWrite implements Coordinator {
+public final class QueuedWrite implements Coordinator {
+  /** A write up to this size bypasses the window, because the number of requests is limited. */
+  public static final int SMALL_WRITE_BYTES = 4 << 10;
+
+  private static final Duration LEASE = Duration.ofMillis(250);
+
   private static final Outcome OVERLOADED =
       new Outcome.Overloaded(
           "this node is still replicating earlier large writes, so nothing was done; retry later"
@@ -23,20 +38,36 @@ final class QueuedWrite implements Coordinator {
   private final Supplier<Coordinator> nextPhase;
   private final long id;
 
-  QueuedWrite(
-      WriteWindow window, Request write, RunningRequest running, Supplier<Coordinator> nextPhase) {
+  private QueuedWrite(RunningRequest running, Supplier<Coordinator> nextPhase) {
     this.running = running;
     this.nextPhase = nextPhase;
     this.id = running.open();
+  }
+
+  /** Starts the next phase of a request, at once unless it is a large write that has to wait. */
+  static Coordinator start(
+      Account window, Request request, RunningRequest running, Supplier<Coordinator> nextPhase) {
+    long bytes = request.writtenBytes();
+    if (bytes <= SMALL_WRITE_BYTES) {
+      return nextPhase.get();
+    }
+    QueuedWrite queued = new QueuedWrite(running, nextPhase);
     ActorRef<LocalResponse> replyTo = running.localReplyTo();
-    Granted granted = new Granted(id);
-    running.hold(window.request(write.writtenBytes(), () -> replyTo.tell(granted)));
-    running.wakeAt(running.deadlineNanos() - write.timeout().toNanos() / 2);
+    Granted granted = new Granted(queued.id);
+    Permit claim = window.newPermit();
+    running.hold(claim);
+    if (claim.acquireOrWait(bytes, () -> replyTo.tell(granted))) {
+      queued.close();
+      return queued.onLocalResponse(granted);
+    }
+    running.wakeAt(running.deadlineNanos() - request.timeout().toNanos() / 2);
+    return queued;
   }
 
   @Override
   public Coordinator onLocalResponse(LocalResponse granted) {
     running.wakeAt(RunningRequest.NEVER);
+    running.leaveWindowAfter(LEASE);
     return nextPhase.get();
   }
 

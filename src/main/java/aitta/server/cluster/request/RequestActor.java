@@ -6,6 +6,7 @@ import aitta.core.quorum.Request;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.support.clock.NodeClock;
+import aitta.server.support.memory.Account;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -66,8 +67,8 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
   /**
    * The dependencies that all request actors of one engine share.
    *
-   * @param window separate for each engine, so that strong writes without a leader do not delay
-   *     eventual writes
+   * @param window limits the large writes in replication; see {@link QueuedWrite}. Each engine has
+   *     its own, so that strong writes without a leader do not delay eventual writes
    * @param serves whether this engine currently accepts requests for a bucket; false while the
    *     bucket is migrating between engines
    */
@@ -75,7 +76,7 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
       Peers peers,
       NodeClock clock,
       Admission admission,
-      WriteWindow window,
+      Account window,
       Predicate<String> serves) {}
 
   /**
@@ -163,9 +164,7 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
   }
 
   private Coordinator beginOrQueue(Request request, RunningRequest running) {
-    return request.writtenBytes() <= WriteWindow.SMALL_WRITE_BYTES
-        ? begin(request, running)
-        : new QueuedWrite(setup.window(), request, running, () -> begin(request, running));
+    return QueuedWrite.start(setup.window(), request, running, () -> begin(request, running));
   }
 
   /**
@@ -229,7 +228,7 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
         request.end();
       }
     }
-    long wakeAt = request.wakeAtNanos();
+    long wakeAt = request.nextAlarmNanos();
     if (wakeAt != RunningRequest.NEVER && wakeAt - sweepAtNanos < -SWEEP_NANOS) {
       sweepAfter(SWEEP_NANOS);
     }
@@ -244,7 +243,7 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
 
   private void release(RunningRequest request) {
     setup.admission().leave();
-    request.releasePermit();
+    request.leaveWindow();
   }
 
   private void abort(RunningRequest request) {
@@ -290,6 +289,7 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
 
   private Behavior<Command> onSweep() {
     long now = nanos();
+    running.forEach(request -> request.leaveWindowIfDue(now));
     for (RunningRequest due : running.stream().filter(request -> request.isDue(now)).toList()) {
       advance(due, Coordinator::onWake);
     }
@@ -304,8 +304,8 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
     long now = nanos();
     long least = MAX_SWEEP_NANOS;
     for (RunningRequest request : running) {
-      if (request.wakeAtNanos() != RunningRequest.NEVER) {
-        least = Math.min(least, request.wakeAtNanos() - now);
+      if (request.nextAlarmNanos() != RunningRequest.NEVER) {
+        least = Math.min(least, request.nextAlarmNanos() - now);
       }
     }
     return Math.max(least, SWEEP_NANOS);

@@ -3,6 +3,8 @@ package aitta.server.cluster.request;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.support.memory.Permit;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -24,7 +26,8 @@ public final class RunningRequest {
   private Coordinator coordinator = Coordinator.ENDED;
   private long wakeAtNanos = NEVER;
   private boolean answered;
-  private WriteWindow.@Nullable Permit permit;
+  private @Nullable Permit window;
+  private long windowUntilNanos = NEVER;
 
   RunningRequest(RequestActor actor, Caller caller, long deadlineNanos, Consumer<Outcome> respond) {
     this.actor = actor;
@@ -112,20 +115,36 @@ public final class RunningRequest {
     return answered;
   }
 
-  /** Keeps the permit of a large write until {@link #releasePermit}. */
-  void hold(WriteWindow.Permit permit) {
-    this.permit = permit;
+  /** Keeps the claim of a large write on the write window until {@link #leaveWindow}. */
+  void hold(Permit claim) {
+    window = claim;
   }
 
-  void releasePermit() {
-    if (permit != null) {
-      permit.release();
-      permit = null;
+  /** Limits how long the write may keep its claim, counted from now. */
+  void leaveWindowAfter(Duration time) {
+    windowUntilNanos = actor.nanos() + time.toNanos();
+  }
+
+  void leaveWindowIfDue(long nowNanos) {
+    if (windowUntilNanos != NEVER && nowNanos - windowUntilNanos >= 0) {
+      leaveWindow();
     }
   }
 
-  long wakeAtNanos() {
-    return wakeAtNanos;
+  /** Lets the next large write start. This method is idempotent. */
+  public void leaveWindow() {
+    windowUntilNanos = NEVER;
+    if (window != null) {
+      window.release();
+      window = null;
+    }
+  }
+
+  /** Returns when the actor must look at this request again, or {@link #NEVER}. */
+  long nextAlarmNanos() {
+    boolean isWindowFirst =
+        windowUntilNanos != NEVER && (wakeAtNanos == NEVER || windowUntilNanos - wakeAtNanos < 0);
+    return isWindowFirst ? windowUntilNanos : wakeAtNanos;
   }
 
   /** Returns whether the timer is due, and clears it if so. */

@@ -5,8 +5,8 @@ import aitta.core.ring.Route;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.request.CoordinatorStatistics;
 import aitta.server.cluster.request.PeerHealth;
-import aitta.server.persistence.ByteBudget;
 import aitta.server.support.clock.NodeClock;
+import aitta.server.support.memory.Accounts;
 import java.time.Duration;
 
 /**
@@ -16,9 +16,7 @@ import java.time.Duration;
  *     more node
  * @param fallbackAfter time without a response from an owner before a write sends a hint to a
  *     fallback node
- * @param reads memory budgets for the values of all reads in progress
- * @param lingering memory budget for the values of writes that still wait for a slow owner after
- *     the client has its response
+ * @param accounts the memory for the values of reads, and of writes that wait for a slow owner
  */
 public record CoordinatorContext(
     NodeId self,
@@ -30,5 +28,4 @@ public record CoordinatorContext(
     Duration hedgeAfterMin,
     Duration fallbackAfter,
     CoordinatorStatistics statistics,
-    ReadMemory.Budgets reads,
-    ByteBudget lingering) {}
+    Accounts accounts) {}

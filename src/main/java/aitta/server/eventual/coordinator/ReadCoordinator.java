@@ -8,6 +8,7 @@ import aitta.core.ring.Route;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.Coordinator;
+import aitta.server.cluster.request.LocalResponse;
 import aitta.server.cluster.request.RunningRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * Coordinates one read. It sends the requests that {@link ReadRound} selects, responds to the
@@ -30,8 +32,7 @@ import java.util.concurrent.TimeUnit;
 final class ReadCoordinator implements Coordinator {
   private static final int REPAIR_BUDGET_MILLIS = 5_000;
 
-  /** How long a read waits before it tries again to reserve memory. */
-  private static final long MEMORY_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private record Granted(long id) implements LocalResponse {}
 
   private final CoordinatorContext shared;
   private final Request.Read request;
@@ -59,13 +60,19 @@ final class ReadCoordinator implements Coordinator {
     this.running = running;
     this.route = shared.routes().of(request.key());
     this.round = new ReadRound(plan(), shared.clock().millis());
-    this.memory = new ReadMemory(shared.reads());
     this.id = running.open();
+    this.memory = new ReadMemory(shared.accounts().replies());
   }
 
   static Coordinator create(
       CoordinatorContext shared, Request.Read request, RunningRequest running) {
-    return new ReadCoordinator(shared, request, running).followInTime();
+    ReadCoordinator read = new ReadCoordinator(shared, request, running);
+    try {
+      return read.followInTime();
+    } catch (RuntimeException e) {
+      read.close(); // The actor does not know this coordinator yet, so it cannot free the memory.
+      throw e;
+    }
   }
 
   private ReadRound.Plan plan() {
@@ -166,7 +173,12 @@ final class ReadCoordinator implements Coordinator {
   public Coordinator onWake() {
     long now = shared.clock().nanos();
     if (!waiting.isEmpty()) {
-      return onWakeWithoutMemory(now);
+      running.answer(
+          new Outcome.Overloaded(
+              "this node has no memory left to read a large object, because other large reads are in"
+                  + " progress; retry later"));
+      close();
+      return ENDED;
     }
     long least = shared.hedgeAfterMin().toNanos();
     askedNanos.forEach(
@@ -185,15 +197,9 @@ final class ReadCoordinator implements Coordinator {
     return followInTime();
   }
 
-  private Coordinator onWakeWithoutMemory(long now) {
-    if (now - running.deadlineNanos() >= 0) {
-      running.answer(
-          new Outcome.Overloaded(
-              "this node has no memory left to read a large object, because other large reads are in"
-                  + " progress; retry later"));
-      close();
-      return ENDED;
-    }
+  @Override
+  public Coordinator onLocalResponse(LocalResponse granted) {
+    memory.granted();
     List<ReadRound.ReplicaRequest> again = List.copyOf(waiting);
     waiting.clear();
     again.forEach(this::ask);
@@ -211,7 +217,7 @@ final class ReadCoordinator implements Coordinator {
   private void setTimer() {
     long now = shared.clock().nanos();
     if (!waiting.isEmpty()) {
-      return; // the timer is already set to retry the memory reservation
+      return; // While the read waits for memory, the timer is set to the deadline.
     }
     long least = shared.hedgeAfterMin().toNanos();
     long usual = TimeUnit.MICROSECONDS.toNanos(shared.health().usualMicros(askedNanos.keySet()));
@@ -226,6 +232,7 @@ final class ReadCoordinator implements Coordinator {
       return this;
     }
     if (step instanceof ReadRound.Respond answer) {
+      running.caller().keepReply(answer.merged().valueBytes());
       running.answer(
           new Outcome.ReadDone(answer.merged(), answer.answered(), route.owners().size(), false));
       if (sealed.isEmpty() && shared.clock().nanos() - running.deadlineNanos() < 0) {
@@ -249,11 +256,10 @@ final class ReadCoordinator implements Coordinator {
    * for its hints.
    */
   private void ask(ReadRound.ReplicaRequest ask) {
-    int maxBytes = ask.full() && !ask.fallback() ? memory.reserve(ask.node()) : 0;
+    int maxBytes = ask.full() && !ask.fallback() ? reserve(ask.node()) : 0;
     if (maxBytes == 0 && ask.full() && !ask.fallback()) {
       waiting.add(ask);
-      long soon = shared.clock().nanos() + MEMORY_RETRY_NANOS;
-      running.wakeAt(soon - running.deadlineNanos() < 0 ? soon : running.deadlineNanos());
+      running.wakeAt(running.deadlineNanos());
       return;
     }
 
@@ -268,6 +274,11 @@ final class ReadCoordinator implements Coordinator {
         ask.fallback()
             ? new PeerMessage.FetchHint(id, request.key(), route.owners(), ask.full())
             : new PeerMessage.Fetch(id, request.key(), maxBytes, epoch));
+  }
+
+  private int reserve(NodeId node) {
+    ActorRef<LocalResponse> replyTo = running.localReplyTo();
+    return memory.reserve(node, () -> replyTo.tell(new Granted(id)));
   }
 
   private void repair(NodeId stale, Siblings merged) {
@@ -296,6 +307,6 @@ final class ReadCoordinator implements Coordinator {
   public void close() {
     running.close(id);
     running.close(hintsId);
-    memory.releaseAll();
+    memory.release();
   }
 }

@@ -2,121 +2,72 @@ package aitta.server.eventual.coordinator;
 
 import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.persistence.ByteBudget;
+import aitta.server.support.memory.Account;
+import aitta.server.support.memory.Permit;
+import aitta.server.support.memory.ReplySizes;
 import java.util.HashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the memory that one read has reserved from the node's budget for reads. Not thread-safe.
+ * Reserves the memory for the values of one read in the account for replies. Not thread-safe.
  *
- * <p>The size of a value is not known in advance. The first request therefore has a size limit that
- * fits ordinary values, and an owner with a larger value returns a digest instead. The read then
- * raises the limit in steps, and waits at each step until it can reserve that much memory.
+ * <p>The size of a value is not known in advance. Each request therefore has a size limit, and an
+ * owner with a larger value returns a digest instead. The read then waits for the next of the
+ * {@link ReplySizes}. It reserves room for one response, and counts further ones as they arrive.
  */
-public final class ReadMemory {
-  /**
-   * The memory budgets that all reads of a node share.
-   *
-   * @param first budget for the initial requests of reads; when it is exhausted, new requests use a
-   *     smaller size limit
-   * @param more budget for requests that are repeated with a larger size limit; when it is
-   *     exhausted, these requests wait
-   */
-  public record Budgets(ByteBudget first, ByteBudget more) {
-    /** Creates the two budgets, each with half of {@code bytes}. */
-    public static Budgets of(long bytes) {
-      return new Budgets(new ByteBudget(bytes / 2), new ByteBudget(bytes / 2));
-    }
-  }
+final class ReadMemory {
+  private final Permit permit;
+  private final Map<NodeId, Integer> asked = new HashMap<>(); // the size limit of each open request
+  private long reserved;
+  private long received;
+  private boolean isExceeded; // whether a value is larger than the reservation
+  private boolean isWaiting;
 
-  /** The size limit, in bytes, for the response to an initial request. */
-  static final int FIRST = 1 << 20;
-
-  /**
-   * The size limit, in bytes, for the response to an initial request when the memory budget is
-   * exhausted. Responses up to this size need no memory reservation.
-   */
-  static final int SMALL = 64 << 10;
-
-  private static final int STEP = 4;
-  private static final int LARGEST_STEP = 16 << 20;
-
-  /**
-   * Merged siblings can reach three times the size limit of a write, if owners A, B and C each
-   * accepted a maximal write while partitioned.
-   */
-  private static final int MERGED_FACTOR = 3;
-
-  /**
-   * The size limit for one owner's response, and the memory reserved for that response.
-   *
-   * @param budget null if nothing is reserved
-   */
-  private record Reservation(int maxBytes, @Nullable ByteBudget budget, long bytes) {
-    /** Shrinks the reservation to the actual size of the response, and releases the rest. */
-    Reservation shrunk(long size) {
-      long kept = budget == null ? 0 : Math.min(size, bytes);
-      release(bytes - kept);
-      return new Reservation(maxBytes, budget, kept);
-    }
-
-    void release(long some) {
-      if (budget != null && some > 0) {
-        budget.use(-some);
-      }
-    }
-  }
-
-  private final Budgets budgets;
-  private final Map<NodeId, Reservation> reservations = new HashMap<>();
-  private int exceededBytes; // The largest size limit that a value has exceeded in this read, or 0.
-
-  ReadMemory(Budgets budgets) {
-    this.budgets = budgets;
+  ReadMemory(Account replies) {
+    permit = replies.newPermit();
+    reserved = ReplySizes.reserveFirst(permit);
   }
 
   /**
    * Reserves memory for the next response of a node.
    *
-   * @return the size limit for the response in bytes, or 0 if not enough memory is available now
+   * @param onGranted called on any thread when a wait has ended; the read must then call {@link
+   *     #granted}
+   * @return the size limit for the response in bytes, or 0 if the read has to wait
    */
-  int reserve(NodeId node) {
-    Reservation reservation;
-    if (exceededBytes == 0) {
-      boolean hasRoom = budgets.first().reserve(FIRST);
-      reservation =
-          hasRoom
-              ? new Reservation(FIRST, budgets.first(), FIRST)
-              : new Reservation(SMALL, null, 0);
-    } else {
-      boolean isLast = exceededBytes >= LARGEST_STEP;
-      int most = isLast ? Integer.MAX_VALUE : Math.min(LARGEST_STEP, exceededBytes * STEP);
-      long room = isLast ? (long) MERGED_FACTOR * LARGEST_STEP : most;
-      if (!budgets.more().reserve(room)) {
-        return 0;
-      }
-      reservation = new Reservation(most, budgets.more(), room);
+  int reserve(NodeId node, Runnable onGranted) {
+    if (isExceeded) {
+      isExceeded = false;
+      reserved = ReplySizes.next(permit.account(), reserved);
+      permit.shrinkTo(0);
+      isWaiting = !permit.acquireOrWait(reserved, onGranted);
     }
-    Reservation before = reservations.put(node, reservation);
-    if (before != null) {
-      before.release(before.bytes());
+    if (isWaiting) {
+      return 0;
     }
-    return reservation.maxBytes();
+    asked.put(node, limit());
+    return limit();
   }
 
-  /**
-   * Shrinks a node's reservation to the size of its response, and records whether the value
-   * exceeded the size limit.
-   */
+  private int limit() {
+    boolean isLast = reserved >= permit.account().largestClaim();
+    return isLast ? Integer.MAX_VALUE : (int) Math.min(reserved, Integer.MAX_VALUE);
+  }
+
+  void granted() {
+    isWaiting = false;
+  }
+
+  /** Counts a node's response, and records whether its value exceeded the size limit. */
   void replied(NodeId from, PeerMessage.PeerResponse reply) {
-    Reservation reservation = reservations.get(from);
-    if (reservation != null) {
-      long size = reply instanceof PeerMessage.DataReply data ? data.siblings().valueBytes() : 0;
-      reservations.put(from, reservation.shrunk(size));
-      if (reply instanceof PeerMessage.DigestReply || isTooLarge(reply)) {
-        exceededBytes = Math.max(exceededBytes, reservation.maxBytes());
+    Integer limit = asked.remove(from);
+    if (reply instanceof PeerMessage.DataReply data) {
+      received += data.siblings().valueBytes();
+      if (received > reserved && !isWaiting) {
+        permit.forceGrow(Math.max(0, received - permit.bytes()));
       }
+    } else if (limit != null && limit == limit()) {
+      isExceeded |= reply instanceof PeerMessage.DigestReply || isTooLarge(reply);
     }
   }
 
@@ -127,8 +78,7 @@ public final class ReadMemory {
   }
 
   /** Releases all memory that this read has reserved. This method is idempotent. */
-  void releaseAll() {
-    reservations.values().forEach(reservation -> reservation.release(reservation.bytes()));
-    reservations.clear();
+  void release() {
+    permit.release();
   }
 }

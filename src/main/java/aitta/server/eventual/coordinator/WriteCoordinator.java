@@ -17,10 +17,14 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.ReplicaStatus;
 import aitta.server.cluster.request.Coordinator;
 import aitta.server.cluster.request.LocalResponse;
+import aitta.server.cluster.request.QueuedWrite;
 import aitta.server.cluster.request.RunningRequest;
 import aitta.server.eventual.hint.HintStore;
 import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.VersionRequester;
+import aitta.server.support.memory.Permit;
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +62,7 @@ class WriteCoordinator implements Coordinator {
    * @param hintId id of the requests to fallback nodes
    * @param localId id of the request that assigned and stored the version on this node; 0 if this
    *     node instead receives the version in an ordinary store request
+   * @param holders the owners that have acknowledged a large version so far
    */
   private record Sent(
       AssignedVersion version,
@@ -65,7 +70,8 @@ class WriteCoordinator implements Coordinator {
       ReplicaStatus own,
       long storeId,
       long hintId,
-      long localId) {}
+      long localId,
+      Set<NodeId> holders) {}
 
   /** What the coordinator holds in each phase of the write. */
   private sealed interface Phase {}
@@ -86,9 +92,9 @@ class WriteCoordinator implements Coordinator {
   /**
    * The client has its response, and the write still waits for a slow owner.
    *
-   * @param reservedBytes what the write has reserved of the budget for lingering writes
+   * @param memory covers the values in the account for lingering writes
    */
-  private record Lingering(Sent sent, long reservedBytes) implements Sending {}
+  private record Lingering(Sent sent, Permit memory) implements Sending {}
 
   private static final int HINT_BUDGET_MILLIS = 5_000;
 
@@ -199,9 +205,19 @@ class WriteCoordinator implements Coordinator {
     }
     if (!isReading()) {
       closeReader();
-      running.wakeAt(write.wakeAt());
+      long checkAt = now() + shared.fallbackAfter().toNanos();
+      boolean checksFirst = waitsForMinority() && checkAt - write.wakeAt() < 0;
+      running.wakeAt(checksFirst ? checkAt : write.wakeAt());
     }
     return this;
+  }
+
+  /** Returns whether a majority of the owners has a large write whose client waits for more. */
+  private boolean waitsForMinority() {
+    return phase instanceof Replicating replicating
+        && !running.isAnswered()
+        && request.writtenBytes() > QueuedWrite.SMALL_WRITE_BYTES
+        && replicating.sent().holders().size() > replicating.sent().route().owners().size() / 2;
   }
 
   /**
@@ -212,10 +228,11 @@ class WriteCoordinator implements Coordinator {
   private boolean mayLinger() {
     if (phase instanceof Replicating replicating) {
       long bytes = replicating.sent().version().siblings().valueBytes();
-      if (!shared.lingering().reserve(bytes)) {
+      Permit memory = shared.accounts().lingering().newPermit();
+      if (!memory.tryAcquire(bytes)) {
         return false;
       }
-      phase = new Lingering(replicating.sent(), bytes);
+      phase = new Lingering(replicating.sent(), memory);
     }
     return true;
   }
@@ -396,7 +413,8 @@ class WriteCoordinator implements Coordinator {
             shared.assigner().ownReplica(route.range()),
             running.open(),
             running.open(),
-            isStored ? assignId : 0);
+            isStored ? assignId : 0,
+            new HashSet<>());
     phase = new Replicating(sent);
     earlierAttempts =
         earlierAttempts.join(new ClientContext(Context.ofDot(version.dot()), version.timestamp()));
@@ -465,6 +483,12 @@ class WriteCoordinator implements Coordinator {
   private Coordinator count(NodeId from, PeerMessage.PeerResponse reply, boolean isHint) {
     WriteRound.Reply counted;
     if (reply instanceof PeerMessage.Stored stored) {
+      if (request.writtenBytes() > QueuedWrite.SMALL_WRITE_BYTES) {
+        sent().holders().add(from);
+      }
+      if (waitsForMinority()) {
+        running.leaveWindow();
+      }
       shared.clock().observe(stored.newestTimestamp());
       shared
           .assigner()
@@ -501,6 +525,15 @@ class WriteCoordinator implements Coordinator {
       reader.wake();
       return onceContextIsRead(reader);
     }
+    if (waitsForMinority() && !isLate) {
+      if (shared.accounts().requests().waiting() > 0) {
+        // The value occupies memory that other requests need, and they may not need the slow owner.
+        running.answer(WriteOutcomes.gaveWay(write.route(), request, sent().holders().size()));
+        return end();
+      } else if (now() - write.wakeAt() < 0) {
+        return executeSteps();
+      }
+    }
     write.at(now()).wake(shared.routes().of(request.key()));
     return executeSteps();
   }
@@ -528,7 +561,7 @@ class WriteCoordinator implements Coordinator {
       running.close(sending.sent().localId());
     }
     if (phase instanceof Lingering lingering) {
-      shared.lingering().use(-lingering.reservedBytes());
+      lingering.memory().release();
     }
     phase = Preparing.INSTANCE;
   }

@@ -63,6 +63,19 @@ final class WriteOutcomes {
             + "; the write may still take effect: repeat it with the same context");
   }
 
+  /** Returns the outcome of a write that stopped waiting for a slow owner to free its memory. */
+  static Outcome gaveWay(Route route, Request.Write write, int received) {
+    int required = write.w().of(route.owners().size());
+    return new Outcome.QuorumNotMet(
+        required,
+        received,
+        String.format(
+            "a write to range %s needs %s of its owners %s to store it on disk, but only %s have,"
+                + " and this node needs the write's memory for other requests; the write may still"
+                + " take effect: repeat it with the same context",
+            route.range(), required, route.owners(), received));
+  }
+
   /**
    * Returns the outcome of a forwarded write whose result is unknown.
    *

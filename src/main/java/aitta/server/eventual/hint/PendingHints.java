@@ -8,7 +8,7 @@ import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.eventual.hint.HintStore.Event;
 import aitta.server.eventual.hint.HintStore.StoredHint;
-import aitta.server.persistence.ByteBudget;
+import aitta.server.support.memory.Permit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -38,7 +38,7 @@ final class PendingHints {
    */
   private record Change(Hint hint, long growth) {}
 
-  private final ByteBudget budget;
+  private final Permit budget;
   private final Map<NodeId, Long> counts;
   private final HintWriters writers = new HintWriters();
   private final Map<HintId, Change> changes = new LinkedHashMap<>();
@@ -52,7 +52,7 @@ final class PendingHints {
    * @param stored the number of committed hints for each target
    * @param budget the memory budget against which pending hints count until they are durable
    */
-  PendingHints(Map<NodeId, Long> stored, ByteBudget budget) {
+  PendingHints(Map<NodeId, Long> stored, Permit budget) {
     this.counts = new HashMap<>(stored);
     this.budget = budget;
   }
@@ -106,7 +106,7 @@ final class PendingHints {
     growth += bytes;
     long charge = hint.sizeBound() - (earlier == null ? 0 : earlier.hint().sizeBound());
     chargedBytes += charge;
-    budget.use(charge);
+    budget.adjust(charge);
   }
 
   boolean hasChanges() {
@@ -170,7 +170,7 @@ final class PendingHints {
   }
 
   private List<Response> release() {
-    budget.use(-chargedBytes);
+    budget.adjust(-chargedBytes);
     chargedBytes = 0;
     List<Response> waiting = List.copyOf(responses);
     responses.clear();

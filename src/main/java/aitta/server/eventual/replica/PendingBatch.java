@@ -13,7 +13,7 @@ import aitta.server.eventual.replica.PeerPositions.PeerPosition;
 import aitta.server.eventual.replica.RangeReplica.Event;
 import aitta.server.eventual.replica.table.ReplicaTable;
 import aitta.server.eventual.replica.table.TombstoneCollection;
-import aitta.server.persistence.ByteBudget;
+import aitta.server.support.memory.Permit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -46,7 +46,7 @@ final class PendingBatch {
   private record Response(PeerResponse reply, Consumer<PeerResponse> send) {}
 
   private final ReplicaTable table;
-  private final ByteBudget budget;
+  private final Permit budget;
   private final Deque<Change> changes = new ArrayDeque<>();
   private final Map<Key, Siblings> newest = new HashMap<>();
   private final List<Response> responses = new ArrayList<>();
@@ -59,7 +59,7 @@ final class PendingBatch {
    *
    * @param budget the memory budget against which pending siblings count until they are durable
    */
-  PendingBatch(ReplicaTable table, ByteBudget budget) {
+  PendingBatch(ReplicaTable table, Permit budget) {
     this.table = table;
     this.budget = budget;
   }
@@ -120,7 +120,7 @@ final class PendingBatch {
         SiblingsFormat.sizeBound(siblings)
             - (replaced == null ? 0 : SiblingsFormat.sizeBound(replaced));
     bytes += growth;
-    budget.use(growth);
+    budget.adjust(growth);
   }
 
   /**
@@ -241,7 +241,7 @@ final class PendingBatch {
     newest.clear();
     acceptor = null;
     isMarked = false;
-    budget.use(-bytes);
+    budget.adjust(-bytes);
     bytes = 0;
     table.forgetReads();
     return waiting;

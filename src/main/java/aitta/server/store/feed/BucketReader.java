@@ -3,6 +3,7 @@ package aitta.server.store.feed;
 import aitta.core.feed.FeedCursors.FeedCursor;
 import aitta.core.feed.FeedPosition;
 import aitta.server.cluster.peer.message.RangeMessage.Changed;
+import aitta.server.support.memory.Permit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -52,7 +53,7 @@ final class BucketReader {
   record Failure(RangeFetcher.StopReason trouble, int range) {}
 
   private final FeedRequest request;
-  private final FeedMemoryBudget memory;
+  private final Permit memory;
 
   // by range, the fetchers that serve only this client
   private final Map<Integer, RangeFetcher> own = new HashMap<>();
@@ -74,7 +75,7 @@ final class BucketReader {
   private long cursorNanos;
   private long changedNanos; // when the feed was opened or last received a change
 
-  BucketReader(FeedRequest request, FeedMemoryBudget memory) {
+  BucketReader(FeedRequest request, Permit memory) {
     this.request = request;
     this.memory = memory;
   }
@@ -161,7 +162,9 @@ final class BucketReader {
     }
     if (isOpen()) {
       boolean mayAsk =
-          inFlight < (request.values() ? 1 : MAX_IN_FLIGHT) && !isFull() && !memory.isFull();
+          inFlight < (request.values() ? 1 : MAX_IN_FLIGHT)
+              && !isFull()
+              && !memory.account().isFull();
       return mayAsk ? queue.poll() : null;
     }
     // The client reads nothing until an owner of every range has responded. Until then, send
@@ -179,12 +182,12 @@ final class BucketReader {
 
   void onRequestSent(FetchRequest fetch) {
     inFlight++;
-    memory.hold(fetch.bytes(request.values()));
+    memory.adjust(fetch.bytes(request.values()));
   }
 
   void onRequestCompleted(FetchRequest fetch) {
     inFlight--;
-    memory.release(fetch.bytes(request.values()));
+    memory.adjust(-fetch.bytes(request.values()));
   }
 
   /**
@@ -193,7 +196,7 @@ final class BucketReader {
    */
   void close() {
     lines = new ArrayList<>();
-    memory.release(bytes);
+    memory.adjust(-bytes);
     bytes = 0;
   }
 
@@ -234,7 +237,7 @@ final class BucketReader {
     lines.add(new Feed.Change(change));
     changesSinceCursor++;
     bytes += change.entry().bytes();
-    memory.hold(change.entry().bytes());
+    memory.adjust(change.entry().bytes());
     changedNanos = nowNanos;
     hasMoved = true;
   }
@@ -257,7 +260,7 @@ final class BucketReader {
   }
 
   boolean isFull() {
-    return bytes >= MAX_BYTES || bytes > 0 && memory.isFull();
+    return bytes >= MAX_BYTES || bytes > 0 && memory.account().isFull();
   }
 
   void opened(long nowNanos) {

@@ -13,6 +13,7 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.settings.BucketRegistry;
 import aitta.server.support.concurrent.Stages;
 import aitta.server.support.config.Settings;
+import aitta.server.support.memory.Account;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -59,6 +60,7 @@ public final class FeedService {
   public FeedService(
       ActorContext<?> guardian,
       Settings settings,
+      Account memory,
       SharedContext shared,
       RouteTable routes,
       Supplier<Map<NodeId, Long>> lacking,
@@ -81,7 +83,7 @@ public final class FeedService {
             bucket -> buckets.propertiesOf(bucket).strong(),
             bucket -> buckets.propertiesOf(bucket).latest(),
             settings.memory().maxFeeds(),
-            settings.memory().feedBytes(),
+            memory,
             settings.http().streamTimeout(),
             statistics);
     feeds = guardian.spawn(restarting(Feeds.create(setup)), "feeds");

@@ -3,6 +3,7 @@ package aitta.server.store.feed;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.support.memory.Account;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -25,7 +26,7 @@ import java.util.function.Supplier;
  * @param strong whether a bucket is strong
  * @param latest whether the conflict policy of a bucket is {@code latest}
  * @param max maximum number of open feeds
- * @param maxBytes memory budget for changes that have not yet been delivered to clients
+ * @param memory the account for changes that have not yet been delivered to clients
  * @param stall how long a range may have no responding owner before its feeds are aborted
  */
 public record FeedSetup(
@@ -38,7 +39,7 @@ public record FeedSetup(
     Predicate<String> strong,
     Predicate<String> latest,
     int max,
-    long maxBytes,
+    Account memory,
     Duration stall,
     FeedStatistics statistics) {
   /**

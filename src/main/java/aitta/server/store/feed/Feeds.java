@@ -6,6 +6,7 @@ import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.support.concurrent.Stages;
+import aitta.server.support.memory.Permit;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -123,13 +124,13 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
   private final Map<BucketReader, Client> clients = new HashMap<>();
   private final Map<Long, Client> clientsById = new HashMap<>();
   private final WatchedNodes watched = new WatchedNodes();
-  private final FeedMemoryBudget memory;
+  private final Permit memory;
 
   private Feeds(ActorContext<Command> context, TimerScheduler<Command> timers, FeedSetup setup) {
     super(context);
     this.timers = timers;
     this.setup = setup;
-    this.memory = new FeedMemoryBudget(setup.maxBytes());
+    this.memory = setup.memory().newPermit();
     timers.startTimerWithFixedDelay(Tick.LOOK, LOOK);
   }
 
@@ -438,8 +439,8 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
       followed.bucket().checkOwners(range -> known.computeIfAbsent(range, owners::apply), now());
       applyEffects(followed);
     }
-    if (memory.hasRoomAgain()) {
-      each(bucket -> bucket.resume(now()));
+    if (!setup.memory().isFull()) {
+      each(bucket -> bucket.resume(now())); // Some readers may have waited for memory.
     }
     for (Followed followed : List.copyOf(buckets.values())) {
       if (setup.strong().test(followed.name().bucket()) == followed.name().strong()) {
@@ -456,6 +457,7 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
   private Behavior<Command> onEnd() {
     List.copyOf(clients.values())
         .forEach(client -> end(client, new FeedOutcome.Incomplete("this node is stopping")));
+    memory.release();
     return this;
   }
 

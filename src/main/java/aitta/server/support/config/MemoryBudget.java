@@ -8,14 +8,16 @@ import java.util.Locale;
  * Resources}; an explicit setting is used as it is, or refused if it cannot fit.
  *
  * <p>The process consists of the Java heap, the JVM's own overhead, and RocksDB's memtables and
- * block cache. The operating system uses any remaining memory to cache files. The other limits
- * apply within the heap. They are ceilings for different kinds of load, not reservations.
+ * block cache. The operating system uses any remaining memory to cache files.
  *
- * @param bodyBytes the limit for request and response bodies, and separately for Redis commands and
- *     replies
- * @param journalQueueBytes the limit for writes that wait for a replica or for the event journal
+ * <p>The heap is divided among the node's {@link Accounts}, the row cache, the actors and the
+ * clients' connections. With the default settings, these parts add up to at most the heap.
+ *
+ * @param bodyBytes the limit for the commands of one connection, and for the replies of all ports
+ * @param journalQueueBytes the capacity of the account for storing
  * @param siblingsBytes the total size to which a client's write may grow the versions of one key
  * @param maxConnections the limit for the connections of each client port
+ * @param bytesPerConnectionSlot the heap that one connection on each open client port uses
  * @param maxFeeds the limit for open change feeds
  */
 public record MemoryBudget(
@@ -27,6 +29,7 @@ public record MemoryBudget(
     long rowCacheBytes,
     long siblingsBytes,
     int maxConnections,
+    long bytesPerConnectionSlot,
     int maxFeeds) {
   private static final long MIB = 1L << 20;
 
@@ -45,6 +48,9 @@ public record MemoryBudget(
   /** The part of the heap that is left to actors, the row cache and the garbage collector. */
   private static final long BASE_HEAP = 128 * MIB;
 
+  /** The heap that a node uses without clients. */
+  private static final long IDLE_HEAP = 24 * MIB;
+
   /** The size of the largest request body, which must fit even on a small heap. */
   private static final long LARGEST_BODY = 16 * MIB;
 
@@ -54,7 +60,11 @@ public record MemoryBudget(
   /** A heap from this size gets the highest. {@code -Xmx512m} yields slightly more than this. */
   private static final long AMPLE_HEAP = 448 * MIB;
 
-  private static final long CONNECTION_BYTES = 30 << 10;
+  private static final long HTTP_CONNECTION_BYTES = 30 << 10;
+  private static final long REDIS_CONNECTION_BYTES = 10 << 10;
+  private static final int DEFAULT_ROW_CACHE_PERCENT = 10;
+  private static final int FEWEST_CONNECTIONS = 512;
+  private static final int MOST_CONNECTIONS = 4096;
 
   private static final String MEMTABLES = "aitta.storage.memtable-size";
   private static final String BLOCK_CACHE = "aitta.storage.block-cache-size";
@@ -64,7 +74,8 @@ public record MemoryBudget(
   private static final String CONNECTIONS = "aitta.http.max-connections";
   private static final String FEEDS = "aitta.http.max-feeds";
 
-  static MemoryBudget read(SettingReader reader, Resources resources, LimitSettings limits) {
+  static MemoryBudget read(
+      SettingReader reader, Resources resources, LimitSettings limits, RedisSettings redis) {
     long heap = resources.heapBytes();
     long forStorage = resources.memoryBytes() - heap - overheadBytes(resources);
     InvalidSettingException.unless(
@@ -82,6 +93,24 @@ public record MemoryBudget(
         reader.isAuto(MEMTABLES)
             ? within(storage / 4, 4 * MIB, 256 * MIB)
             : reader.size(MEMTABLES, "1MiB", "1GiB");
+    long bodies =
+        reader.isAuto(BODIES)
+            ? bodyBytesFor(heap)
+            : reader.size(BODIES, Sizes.format(LARGEST_BODY), "64GiB");
+    long queue =
+        reader.isAuto(QUEUE)
+            ? within(heap / 10, limits.maxSiblingsBytes(), 64 * MIB)
+            : reader.size(QUEUE, Sizes.format(limits.maxSiblingsBytes()), "4GiB");
+    long rowCache = heap / 100 * reader.integer(ROW_CACHE, 0, 50);
+    int redisPorts = (redis.port() == 0 ? 0 : 1) + (redis.clusterPort() == 0 ? 0 : 1);
+    long slot = HTTP_CONNECTION_BYTES + redisPorts * REDIS_CONNECTION_BYTES;
+    // The connections get what the defaults of the other parts leave, so that setting one of those
+    // parts does not change this limit.
+    long forConnections =
+        heap
+            - IDLE_HEAP
+            - heap / 100 * DEFAULT_ROW_CACHE_PERCENT
+            - shares(heap, bodyBytesFor(heap), within(heap / 10, LARGEST_BODY, 64 * MIB)).total();
     MemoryBudget budget =
         new MemoryBudget(
             resources,
@@ -89,25 +118,27 @@ public record MemoryBudget(
             reader.isAuto(BLOCK_CACHE)
                 ? Math.max(8 * MIB, storage - memtables)
                 : reader.size(BLOCK_CACHE, "1MiB", "1TiB"),
-            reader.isAuto(BODIES)
-                ? within(spareHeap(resources) / 3, LARGEST_BODY, 128 * MIB)
-                : reader.size(BODIES, Sizes.format(LARGEST_BODY), "64GiB"),
-            reader.isAuto(QUEUE)
-                ? within(heap / 8, limits.maxSiblingsBytes(), 64 * MIB)
-                : reader.size(QUEUE, Sizes.format(limits.maxSiblingsBytes()), "4GiB"),
-            heap / 100 * reader.integer(ROW_CACHE, 0, 50),
+            bodies,
+            queue,
+            rowCache,
             reader.isAuto(LimitSettings.SIBLINGS_SIZE)
                 ? Math.max(limits.maxValueBytes(), scaled(heap, 4 * MIB, limits.maxSiblingsBytes()))
                 : limits.maxSiblingsBytes(),
             reader.isAuto(CONNECTIONS)
-                ? (int) Math.min(4096, heap / 3 / CONNECTION_BYTES)
+                ? (int) within(forConnections / slot, FEWEST_CONNECTIONS, MOST_CONNECTIONS)
                 : reader.integer(CONNECTIONS, 1, 100_000),
+            slot,
             reader.isAuto(FEEDS)
                 ? (int) scaled(heap, 200, 2000)
                 : reader.integer(FEEDS, 1, 100_000));
     budget.requireStorageFits(reader, forStorage);
     budget.requireHeapLimitsFit();
     return budget;
+  }
+
+  /** Returns an eleventh of the heap, but at least 16 MiB, and 128 MiB on a heap of 1 GiB. */
+  private static long bodyBytesFor(long heap) {
+    return Math.max(heap / 11, within((heap - 320 * MIB) / 5, LARGEST_BODY, 128 * MIB));
   }
 
   private void requireStorageFits(SettingReader reader, long forStorage) {
@@ -151,13 +182,19 @@ public record MemoryBudget(
 
   /** Returns the capacities of the node's accounts. */
   public Accounts.Shares shares() {
-    long percent = resources.heapBytes() / 100;
-    return new Accounts.Shares(8 * percent, 8 * percent, 16 * percent, 8 * percent, 10 * percent);
+    return shares(resources.heapBytes(), bodyBytes, journalQueueBytes);
   }
 
-  /** Returns the limit for the values that coordinators have requested from replicas. */
-  public long readBytes() {
-    return resources.heapBytes() / 8;
+  private static Accounts.Shares shares(long heap, long bodies, long queue) {
+    long requests = bodies + bodies / 2; // The turn of an account covers two thirds of it.
+    long execution = heap / 100 * 16;
+    return new Accounts.Shares(
+        requests, bodies, execution, Math.max(8 * MIB, heap / 20), queue, heap / 40, heap / 40);
+  }
+
+  /** Returns the heap that the node uses if all accounts, caches and client ports are full. */
+  public long plannedHeapBytes() {
+    return IDLE_HEAP + rowCacheBytes + shares().total() + maxConnections * bytesPerConnectionSlot;
   }
 
   /**
@@ -168,26 +205,6 @@ public record MemoryBudget(
     return resources.heapBytes() / 64;
   }
 
-  /** Returns the limit for the values of acknowledged writes that still wait for a slow owner. */
-  public long lingeringBytes() {
-    return within(spareHeap(resources) / 6, 8 * MIB, 512 * MIB);
-  }
-
-  /** Returns the limit for the messages that are in flight on each channel to a peer. */
-  public long peerBytes() {
-    return within(spareHeap(resources) / 3, 12 * MIB, 128 * MIB);
-  }
-
-  /** Returns the limit for the large messages that have partly arrived. */
-  public long reassemblyBytes() {
-    return Math.max(peerBytes(), LARGEST_BODY + 4 * MIB);
-  }
-
-  /** Returns the limit for the changes that are buffered for the readers of change feeds. */
-  public long feedBytes() {
-    return resources.heapBytes() / 16;
-  }
-
   /** Returns the limit for the cache of compiled Lua scripts. */
   public long scriptCacheBytes() {
     return within(spareHeap(resources) / 8, 8 * MIB, 32 * MIB);
@@ -195,28 +212,28 @@ public record MemoryBudget(
 
   /** Describes the budget in one line, for the log. */
   public String describe() {
+    Accounts.Shares shares = shares();
     return String.format(
         Locale.ROOT,
         "Memory budget for %s and %d cores: heap %s, JVM overhead and direct buffers %s, memtables"
-            + " %s, block cache %s. Limits within the heap: bodies %s, reads %s, journal queue %s,"
-            + " row cache %s, feeds %s, queue per peer %s, siblings of a key %s,"
-            + " writes in replication %s, writes for slow owners %s, %d connections per port,"
-            + " %d open feeds",
+            + " %s, block cache %s. Accounts within the heap: requests %s, replies %s, execution"
+            + " %s, sending %s, storing %s, lingering %s, feeds %s. Other limits: row cache %s,"
+            + " siblings of a key %s, %d connections per port, %d open feeds",
         mebibytes(resources.memoryBytes()),
         resources.cores(),
         mebibytes(resources.heapBytes()),
         mebibytes(overheadBytes(resources)),
         mebibytes(memtableBytes),
         mebibytes(blockCacheBytes),
-        mebibytes(bodyBytes),
-        mebibytes(readBytes()),
-        mebibytes(journalQueueBytes),
+        mebibytes(shares.requests()),
+        mebibytes(shares.replies()),
+        mebibytes(shares.execution()),
+        mebibytes(shares.sending()),
+        mebibytes(shares.storing()),
+        mebibytes(shares.lingering()),
+        mebibytes(shares.feeds()),
         mebibytes(rowCacheBytes),
-        mebibytes(feedBytes()),
-        mebibytes(peerBytes()),
         mebibytes(siblingsBytes),
-        mebibytes(writeWindowBytes()),
-        mebibytes(lingeringBytes()),
         maxConnections,
         maxFeeds);
   }

@@ -93,17 +93,18 @@ public record Settings(
   static Settings read(
       SettingReader reader, Config merged, Map<String, String> environment, Resources resources) {
     LimitSettings limits = LimitSettings.read(reader);
+    RedisSettings redis = RedisSettings.read(reader);
     return new Settings(
         NodeSettings.read(reader),
         ClusterSettings.read(reader),
         RingSettings.read(reader),
         HttpSettings.read(reader),
-        RedisSettings.read(reader),
+        redis,
         limits,
         RequestSettings.read(reader),
         StorageSettings.read(reader),
         JournalSettings.read(reader),
-        MemoryBudget.read(reader, resources, limits),
+        MemoryBudget.read(reader, resources, limits, redis),
         HintSettings.read(reader),
         RepairSettings.read(reader),
         HandoffSettings.read(reader),

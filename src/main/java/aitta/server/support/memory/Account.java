@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A share of the heap, from which one kind of work draws {@link Permit}s. All sizes are in bytes.
@@ -16,16 +18,42 @@ import java.util.Set;
  * <p>A claim that exceeds the capacity is granted once it has the account to itself, apart from
  * that quarter. This lets a node store whatever a node with a larger heap has accepted. Code that
  * takes sizes from clients must check them against a size limit first.
+ *
+ * <p>Work that learns its size only as its data arrives cannot claim it in advance, and uses {@link
+ * Permit#continueOrWait} instead. All such work may grow while a third of the account is in use at
+ * most. Beyond that, one permit at a time has the turn and grows to completion. If all of them kept
+ * growing, they would fill the account with incomplete data and fail together.
  */
 public final class Account {
+  /**
+   * Counts how an account has fared. Two samples show what has happened between them.
+   *
+   * @param shortages how often a permit had to wait or was refused
+   * @param served how often the oldest waiting permit was let through
+   * @param isAwaited whether a permit waits now
+   */
+  public record Contention(long shortages, long served, boolean isAwaited) {}
+
+  /**
+   * An account lets one permit wait for its turn per this many bytes of its capacity. The limit
+   * exists because the socket of each waiting client has buffers that no permit covers.
+   */
+  private static final int BYTES_PER_PAUSED_PERMIT = 384 << 10;
+
+  private static final int MIN_PAUSED_PERMITS = 8;
+
   private final String name;
   private final long capacity;
 
   // The monitor of the account guards these fields and those of its permits.
   private final Set<Permit> waiting = new LinkedHashSet<>();
   private final Set<Permit> waitingToOvertake = new LinkedHashSet<>();
-  private long used;
+  private final Set<Permit> waitingForTurn = new LinkedHashSet<>();
+  private @Nullable Permit turn;
+  private final AtomicLong used = new AtomicLong(); // also read without the monitor
   private long overtaken;
+  private long shortages;
+  private long served;
 
   /**
    * Creates an empty account.
@@ -54,14 +82,32 @@ public final class Account {
     return capacity - capacity / 4;
   }
 
+  /** Returns the size to which the permit that has the turn may grow. */
+  public long largestTurn() {
+    return capacity - capacity / 3;
+  }
+
   /** Returns the sum of all permits. */
-  public synchronized long used() {
-    return used;
+  public long used() {
+    return used.get();
+  }
+
+  public boolean isFull() {
+    return used() >= capacity;
+  }
+
+  /** Returns whether less than half of the account is in use, so that optional work may start. */
+  public boolean hasSpareRoom() {
+    return used() < capacity / 2;
+  }
+
+  public synchronized Contention contention() {
+    return new Contention(shortages, served, waiting() > 0);
   }
 
   /** Returns the number of permits that wait. */
   public synchronized int waiting() {
-    return waiting.size();
+    return waiting.size() + waitingForTurn.size();
   }
 
   /** Returns a permit that holds nothing yet. It need not be released unless it grows or waits. */
@@ -73,14 +119,18 @@ public final class Account {
     requireSize(more);
     if (permit.isReleased || permit.onGranted != null) {
       return false;
-    } else if (waiting.isEmpty()) {
-      if (more > capacity - used) {
-        return false;
-      }
+    } else if (waiting.isEmpty() && more <= capacity - used()) {
       add(permit, more);
       return true;
+    } else if (more == 0 || (!waiting.isEmpty() && tryOvertake(permit, more))) {
+      return true;
     }
-    return more == 0 || tryOvertake(permit, more);
+    shortages++;
+    return false;
+  }
+
+  synchronized boolean tryGrowSpare(Permit permit, long more) {
+    return waiting.isEmpty() && more <= capacity / 2 - used() && tryGrow(permit, more);
   }
 
   synchronized void forceGrow(Permit permit, long more) {
@@ -93,7 +143,7 @@ public final class Account {
   synchronized boolean tryAcquire(Permit permit, long bytes) {
     if (tryGrow(permit, bytes)) {
       return true;
-    } else if (permit.isReleased || used > 0 || !waiting.isEmpty()) {
+    } else if (permit.isReleased || used() > 0 || !waiting.isEmpty()) {
       return false;
     }
     add(permit, bytes);
@@ -118,8 +168,41 @@ public final class Account {
     return false;
   }
 
+  synchronized Permit.Progress continueOrWait(Permit permit, Runnable onResumed) {
+    if (permit.isReleased) {
+      return Permit.Progress.REFUSED;
+    } else if (waitingForTurn.contains(permit)) {
+      return Permit.Progress.WAIT;
+    } else if (permit.bytes == 0 || turn == permit || used() <= capacity / 3) {
+      return Permit.Progress.CONTINUE;
+    } else if (turn == null) {
+      turn = permit;
+      return Permit.Progress.CONTINUE;
+    }
+    shortages++;
+    if (waitingForTurn.size() >= Math.max(MIN_PAUSED_PERMITS, capacity / BYTES_PER_PAUSED_PERMIT)) {
+      return Permit.Progress.REFUSED;
+    }
+    permit.onGranted = onResumed;
+    waitingForTurn.add(permit);
+    return Permit.Progress.WAIT;
+  }
+
+  synchronized boolean hasTurn(Permit permit) {
+    return turn == permit;
+  }
+
+  void endTurn(Permit permit) {
+    List<Runnable> granted;
+    synchronized (this) {
+      turn = turn == permit ? null : turn;
+      granted = grant();
+    }
+    granted.forEach(Runnable::run);
+  }
+
   /** Ends the permit's wait, and returns to the account what the permit holds beyond a size. */
-  void shrink(Permit permit, long kept, boolean isFinal) {
+  void shrinkTo(Permit permit, long kept, boolean isFinal) {
     requireSize(kept);
     List<Runnable> granted;
     synchronized (this) {
@@ -127,29 +210,53 @@ public final class Account {
       if (permit.onGranted != null) {
         stopWaiting(permit);
       }
-      long freed = Math.max(0, permit.bytes - kept);
-      long freedOvertaken = Math.min(freed, permit.overtaken);
-      permit.bytes -= freed;
-      used -= freed;
-      permit.overtaken -= freedOvertaken;
-      overtaken -= freedOvertaken;
-      if (waiting.isEmpty()) {
-        return;
-      }
-      granted = grant();
+      granted = free(permit, Math.max(0, permit.bytes - kept));
     }
     granted.forEach(Runnable::run);
   }
 
+  void adjust(Permit permit, long change) {
+    List<Runnable> granted = List.of();
+    synchronized (this) {
+      if (change >= 0) {
+        forceGrow(permit, change);
+      } else if (!permit.isReleased) {
+        requireSize(permit.bytes + change);
+        granted = free(permit, -change);
+      }
+    }
+    granted.forEach(Runnable::run);
+  }
+
+  private List<Runnable> free(Permit permit, long freed) {
+    long freedOvertaken = Math.min(freed, permit.overtaken);
+    permit.bytes -= freed;
+    permit.overtaken -= freedOvertaken;
+    overtaken -= freedOvertaken;
+    used.addAndGet(-freed);
+    if (permit.bytes == 0 && turn == permit) {
+      turn = null;
+    }
+    return waiting() == 0 ? List.of() : grant();
+  }
+
   private List<Runnable> grant() {
     List<Runnable> granted = new ArrayList<>();
+    while (!waitingForTurn.isEmpty() && (turn == null || used() <= capacity / 3)) {
+      Permit oldest = waitingForTurn.iterator().next();
+      turn = used() <= capacity / 3 || oldest.bytes == 0 ? turn : oldest;
+      granted.add(oldest.onGranted);
+      stopWaiting(oldest);
+      served++;
+    }
     while (!waiting.isEmpty()) {
       Permit oldest = waiting.iterator().next();
-      if (oldest.wanted <= capacity - used
-          || (oldest.wanted > largestClaim() && used == overtaken)) {
+      if (oldest.wanted <= capacity - used()
+          || (oldest.wanted > largestClaim() && used() == overtaken)) {
         add(oldest, oldest.wanted);
         granted.add(oldest.onGranted);
         stopWaiting(oldest);
+        served++;
         continue;
       }
       Permit small = waitingToOvertake.isEmpty() ? null : waitingToOvertake.iterator().next();
@@ -163,7 +270,7 @@ public final class Account {
   }
 
   private boolean tryOvertake(Permit permit, long more) {
-    if (more > capacity - used || more > capacity / 4 - overtaken) {
+    if (more > capacity - used() || more > capacity / 4 - overtaken) {
       return false;
     }
     add(permit, more);
@@ -174,12 +281,13 @@ public final class Account {
 
   private void add(Permit permit, long more) {
     permit.bytes += more;
-    used += more;
+    used.addAndGet(more);
   }
 
   private void stopWaiting(Permit permit) {
     waiting.remove(permit);
     waitingToOvertake.remove(permit);
+    waitingForTurn.remove(permit);
     permit.onGranted = null;
   }
 
@@ -191,6 +299,6 @@ public final class Account {
 
   @Override
   public synchronized String toString() {
-    return name + ": " + used + " of " + capacity + " bytes, " + waiting.size() + " waiting";
+    return name + ": " + used() + " of " + capacity + " bytes, " + waiting() + " waiting";
   }
 }

@@ -11,14 +11,29 @@ import java.util.List;
  * @param execution what the leaders of ranges allocate to run requests
  * @param sending what other nodes have not acknowledged yet
  * @param storing what is on its way to or from the local disk
+ * @param lingering the values of acknowledged writes that still wait for a slow owner
+ * @param feeds the changes that the readers of change feeds have not taken yet
  */
 public record Accounts(
-    Account requests, Account replies, Account execution, Account sending, Account storing) {
+    Account requests,
+    Account replies,
+    Account execution,
+    Account sending,
+    Account storing,
+    Account lingering,
+    Account feeds) {
 
   /** The capacities of the accounts, in bytes. */
-  public record Shares(long requests, long replies, long execution, long sending, long storing) {
+  public record Shares(
+      long requests,
+      long replies,
+      long execution,
+      long sending,
+      long storing,
+      long lingering,
+      long feeds) {
     public long total() {
-      return requests + replies + execution + sending + storing;
+      return requests + replies + execution + sending + storing + lingering + feeds;
     }
   }
 
@@ -29,10 +44,12 @@ public record Accounts(
         new Account("replies", shares.replies()),
         new Account("execution", shares.execution()),
         new Account("sending", shares.sending()),
-        new Account("storing", shares.storing()));
+        new Account("storing", shares.storing()),
+        new Account("lingering", shares.lingering()),
+        new Account("feeds", shares.feeds()));
   }
 
   public List<Account> all() {
-    return List.of(requests, replies, execution, sending, storing);
+    return List.of(requests, replies, execution, sending, storing, lingering, feeds);
   }
 }

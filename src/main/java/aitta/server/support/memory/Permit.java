@@ -7,6 +7,15 @@ import org.jspecify.annotations.Nullable;
  * method blocks. A negative size causes an {@link IllegalArgumentException}.
  */
 public final class Permit {
+  /** What work that grows as its data arrives must do next. */
+  public enum Progress {
+    CONTINUE,
+    /** The work must take no more data until its callback runs. */
+    WAIT,
+    /** Too many permits wait already, so the work must be given up. */
+    REFUSED
+  }
+
   private final Account account;
 
   // The monitor of the account guards these fields.
@@ -18,6 +27,10 @@ public final class Permit {
 
   Permit(Account account) {
     this.account = account;
+  }
+
+  public Account account() {
+    return account;
   }
 
   /** Returns the bytes that this permit holds. */
@@ -34,6 +47,11 @@ public final class Permit {
    */
   public boolean tryGrow(long more) {
     return account.tryGrow(this, more);
+  }
+
+  /** Adds bytes for optional work, if no permit waits and half of the account stays free. */
+  public boolean tryGrowSpare(long more) {
+    return account.tryGrowSpare(this, more);
   }
 
   /** Acts like {@link #tryGrow}, except that an unused account grants a claim of any size. */
@@ -62,13 +80,44 @@ public final class Permit {
     return account.acquireOrWait(this, bytes, onGranted);
   }
 
+  /**
+   * Asks whether work that has counted its data so far may take more. The work may be given the
+   * account's turn, which ends with {@link #endTurn} or when this permit becomes empty. It must not
+   * grow beyond {@link Account#largestTurn}.
+   *
+   * @param onResumed called once after {@link Progress#WAIT}, like the callback of {@link
+   *     #acquireOrWait}. The work must then ask again
+   */
+  public Progress continueOrWait(Runnable onResumed) {
+    return account.continueOrWait(this, onResumed);
+  }
+
+  public boolean hasTurn() {
+    return account.hasTurn(this);
+  }
+
+  /** Passes the account's turn on, if this permit has it. */
+  public void endTurn() {
+    account.endTurn(this);
+  }
+
+  /**
+   * Acts like {@link #forceGrow} for a positive change, and frees bytes for a negative one. It does
+   * not end a wait.
+   *
+   * @throws IllegalArgumentException if the permit holds fewer bytes than the change would free
+   */
+  public void adjust(long change) {
+    account.adjust(this, change);
+  }
+
   /** Ends any wait, and frees what the permit holds beyond {@code kept}. It may grow again. */
   public void shrinkTo(long kept) {
-    account.shrink(this, kept, false);
+    account.shrinkTo(this, kept, false);
   }
 
   /** Ends any wait, and frees all bytes for good. This method is idempotent. */
   public void release() {
-    account.shrink(this, 0, true);
+    account.shrinkTo(this, 0, true);
   }
 }

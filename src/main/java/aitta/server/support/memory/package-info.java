@@ -7,9 +7,9 @@
  *
  * <ul>
  *   <li>No thread blocks to wait for memory.
- *   <li>A permit holds nothing while it waits, and work waits only for accounts that {@link
- *       aitta.server.support.memory.Accounts} lists after those it holds. Waiting therefore cannot
- *       deadlock.
+ *   <li>Waiting cannot deadlock. A permit holds nothing while it waits for bytes, the permit that
+ *       has an account's turn never waits for that account, and work waits only for accounts that
+ *       {@link aitta.server.support.memory.Accounts} lists after those it holds.
  *   <li>All accounts are empty on a node that has no work.
  * </ul>
  */

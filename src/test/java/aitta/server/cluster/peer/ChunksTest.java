@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.codec.Rope;
 import aitta.core.model.NodeId;
+import aitta.server.support.memory.Account;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,8 @@ import org.junit.jupiter.api.Test;
 class ChunksTest {
   private static final NodeId A = new NodeId("a");
   private static final NodeId B = new NodeId("b");
-  private final Chunks chunks = new Chunks(4L * Chunk.BYTES, 1000);
+  private final Account storing = new Account("storing", 4L * Chunk.BYTES);
+  private final Chunks chunks = new Chunks(storing.newPermit(), 1000);
 
   private static byte[] message(int length, long seed) {
     byte[] message = new byte[length];
@@ -62,6 +64,18 @@ class ChunksTest {
     assertThat(chunks.add(cut(A, 10, oldest).get(1), 3000))
         .as("evicted by newer messages")
         .isNull();
+  }
+
+  @Test
+  void messageLargerThanTheAccountArrives() {
+    byte[] message = message(9 * Chunk.BYTES, 1);
+    byte[] whole = null;
+    for (Chunk chunk : cut(A, 1, message)) {
+      whole = chunks.add(chunk, 0);
+    }
+
+    assertThat(whole).isEqualTo(message);
+    assertThat(storing.used()).isZero();
   }
 
   @Test

@@ -2,6 +2,7 @@ package aitta.server.cluster.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.server.support.memory.Account;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -13,7 +14,9 @@ import org.junit.jupiter.api.Test;
 class SendWindowTest {
   private final List<CompletableFuture<Void>> probes = new ArrayList<>();
   private long nanos;
-  private final SendWindow window = new SendWindow(800, this::probe, () -> nanos);
+  // A single window is full at two thirds of the account, which is 800 bytes.
+  private final Account account = new Account("sending", 1200);
+  private final SendWindow window = new SendWindow(account, this::probe, () -> nanos);
 
   private CompletionStage<?> probe() {
     CompletableFuture<Void> response = new CompletableFuture<>();
@@ -22,7 +25,7 @@ class SendWindowTest {
   }
 
   private boolean send(int bytes) {
-    return window.send(bytes, () -> true);
+    return window.send(bytes, false, () -> true);
   }
 
   @Test
@@ -68,16 +71,41 @@ class SendWindowTest {
   }
 
   @Test
-  void nearlyEmptyWindowSendsNoProbes() {
-    send(99);
+  void windowIsProbedUntilItIsEmpty() {
+    send(9);
+    assertThat(probes).isEmpty();
+
     nanos += TimeUnit.HOURS.toNanos(1);
     window.probeIfDue();
-    assertThat(probes).isEmpty();
+    probes.get(0).complete(null);
+    nanos += TimeUnit.HOURS.toNanos(1);
+    window.probeIfDue();
+
+    assertThat(probes).hasSize(1);
+    assertThat(account.used()).isZero();
+  }
+
+  @Test
+  void frozenPeerLeavesRoomForAnotherPeer() {
+    SendWindow other = new SendWindow(account, this::probe, () -> nanos);
+    assertThat(send(5000)).isTrue();
+
+    assertThat(other.send(100, false, () -> true)).isTrue();
+    window.close();
+    assertThat(account.used()).isEqualTo(100);
+  }
+
+  @Test
+  void awaitedMessageIsSentUntilTheWindowHasFilledTheAccount() {
+    send(800);
+
+    assertThat(window.send(400, true, () -> true)).isTrue();
+    assertThat(window.send(1, true, () -> true)).isFalse();
   }
 
   @Test
   void messageThatCouldNotBeQueuedTakesNoRoom() {
-    assertThat(window.send(800, () -> false)).isFalse();
+    assertThat(window.send(800, false, () -> false)).isFalse();
     assertThat(send(1)).isTrue();
   }
 }

@@ -22,15 +22,15 @@ import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.CoordinatorStatistics;
 import aitta.server.cluster.request.PeerHealth;
 import aitta.server.cluster.request.RequestActor;
-import aitta.server.cluster.request.WriteWindow;
 import aitta.server.eventual.hint.HintStore;
 import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.VersionRequester;
-import aitta.server.persistence.ByteBudget;
 import aitta.server.strong.routing.LeaderCache;
 import aitta.server.strong.routing.LeaderRouter;
 import aitta.server.strong.routing.RoutingContext;
 import aitta.server.support.clock.NodeClock;
+import aitta.server.support.memory.Account;
+import aitta.server.support.memory.Accounts;
 import aitta.testing.DirectRef;
 import com.typesafe.config.ConfigFactory;
 import java.nio.charset.StandardCharsets;
@@ -66,6 +66,7 @@ final class FakeReplicas implements AutoCloseable {
   // A generous timeout for requests that should succeed.
   static final Duration TIMEOUT = Duration.ofSeconds(20);
   static final int WINDOW_BYTES = 1 << 20;
+  private static final long ACCOUNT = 40 << 20;
 
   /** The outcome that the fake leader returns for every request on a strong bucket. */
   static final Outcome LEADERS_OUTCOME = new Outcome.PreconditionFailed(Siblings.EMPTY);
@@ -90,8 +91,10 @@ final class FakeReplicas implements AutoCloseable {
     private volatile Admission admission;
     volatile CoordinatorContext shared;
     volatile PeerHealth health;
-    final ReadMemory.Budgets reads = ReadMemory.Budgets.of(40 << 20);
-    final ByteBudget lingering = new ByteBudget(40 << 20);
+    final Accounts accounts =
+        Accounts.of(
+            new Accounts.Shares(ACCOUNT, ACCOUNT, ACCOUNT, ACCOUNT, ACCOUNT, ACCOUNT, ACCOUNT));
+    final Account window = new Account("write window", WINDOW_BYTES);
 
     Node(NodeId id, Random random) {
       this.id = id;
@@ -162,13 +165,12 @@ final class FakeReplicas implements AutoCloseable {
               Duration.ofMillis(20),
               fallbackAfter,
               new CoordinatorStatistics(),
-              reads,
-              lingering);
+              accounts);
       leaders = new LeaderCache(1, range -> null);
       admission = new Admission(maxRunning);
       RequestActor.Setup setup =
           new RequestActor.Setup(
-              peers, clock, admission, new WriteWindow(WINDOW_BYTES), bucket -> isOpen);
+              peers, clock, admission, window, bucket -> isOpen);
       coordinators = kit.spawn(CoordinatorActor.create(setup, shared));
       leaderRouter =
           kit.spawn(

@@ -11,53 +11,105 @@ import aitta.core.model.NodeId;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
+import aitta.server.support.memory.Account;
+import aitta.server.support.memory.Permit;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Each test begins while a write that waits for the silent owner C fills the window of node A. */
 class QueuedWriteTest {
   private static final Duration BLOCKED_FOR = Duration.ofSeconds(4);
   private static final Request.Write LARGE = addSibling("L".repeat(10_000));
 
   private final FakeReplicas cluster = new FakeReplicas(3, 3);
   private final FakeReplicas.Node a = cluster.node("a");
-  private CompletableFuture<Outcome> blocking;
-
-  @BeforeEach
-  void fillTheWindow() {
-    cluster.network.silence(new NodeId("c"));
-    Request.Write toAll = putAt("B".repeat(WINDOW_BYTES), ConsistencyLevel.ALL, true);
-    blocking = a.submit(within(toAll, BLOCKED_FOR));
-    cluster.pass(Duration.ofMillis(10));
-  }
 
   @AfterEach
   void stop() {
     cluster.close();
   }
 
+  /** Starts a write that is as large as the window, and needs the silent owner C. */
+  private CompletableFuture<Outcome> writeToAll() {
+    cluster.network.silence(new NodeId("c"));
+    Request.Write toAll = putAt("B".repeat(WINDOW_BYTES), ConsistencyLevel.ALL, true);
+    CompletableFuture<Outcome> outcome = a.submit(within(toAll, BLOCKED_FOR));
+    cluster.pass(Duration.ofMillis(10));
+    return outcome;
+  }
+
+  private Permit fillTheWindow() {
+    Permit earlier = a.window.newPermit();
+    earlier.forceGrow(WINDOW_BYTES);
+    return earlier;
+  }
+
   @Test
   void largeWriteStartsOnceAnEarlierWriteHasEnded() {
-    assertThat(a.ask(LARGE)).isInstanceOf(Outcome.WriteDone.class);
-    assertThat(blocking).isDone();
+    Permit earlier = fillTheWindow();
+    CompletableFuture<Outcome> later = a.submit(LARGE);
+    cluster.passUntil(() -> a.window.waiting() == 1);
+    assertThat(later).isNotDone();
+
+    earlier.release();
+
+    assertThat(cluster.get(later)).isInstanceOf(Outcome.WriteDone.class);
   }
 
   @Test
   void smallWriteDoesNotWait() {
+    fillTheWindow();
+
     assertThat(a.ask(addSibling("small"))).isInstanceOf(Outcome.WriteDone.class);
-    assertThat(blocking).isNotDone();
   }
 
   @Test
   void largeWriteIsRefusedWithoutEffectAfterHalfOfItsTimeout() {
+    Permit earlier = fillTheWindow();
     assertThat(a.ask(within(LARGE, BLOCKED_FOR))).isInstanceOf(Outcome.Overloaded.class);
-    assertThat(blocking).isNotDone();
+
+    earlier.release();
     cluster.pass(TIMEOUT);
+
     assertThat(cluster.readAt("a")).noneMatch(value -> value.startsWith("L"));
     assertThat(a.ask(addSibling("W".repeat(WINDOW_BYTES)))).isInstanceOf(Outcome.WriteDone.class);
     cluster.assertEveryRequestWasAnsweredOnce();
+  }
+
+  @Test
+  void writeThatWaitsForASilentOwnerHoldsUpNoOtherWrite() {
+    CompletableFuture<Outcome> blocked = writeToAll();
+
+    assertThat(a.window.used()).isZero();
+    assertThat(a.ask(LARGE)).isInstanceOf(Outcome.WriteDone.class);
+    assertThat(blocked).isNotDone();
+  }
+
+  @Test
+  void writeWithoutAMajorityLeavesTheWindowBeforeItEnds() {
+    cluster.network.silence(new NodeId("b"));
+    CompletableFuture<Outcome> blocked = writeToAll();
+    assertThat(a.window.used()).isEqualTo(WINDOW_BYTES);
+
+    cluster.passUntil(() -> a.window.used() == 0);
+
+    assertThat(blocked).isNotDone();
+  }
+
+  @Test
+  void writeThatWaitsForASilentOwnerGivesWayToRequestsThatNeedItsMemory() {
+    CompletableFuture<Outcome> blocked = writeToAll();
+    cluster.pass(BLOCKED_FOR.dividedBy(2));
+    assertThat(blocked).isNotDone();
+
+    Account requests = a.accounts.requests();
+    requests.newPermit().forceGrow(requests.capacity());
+    requests.newPermit().acquireOrWait(1, () -> {});
+
+    assertThat(cluster.get(blocked))
+        .isInstanceOfSatisfying(
+            Outcome.QuorumNotMet.class,
+            notMet -> assertThat(notMet.detail()).contains("only 2 have", "for other requests"));
   }
 }

@@ -15,6 +15,8 @@ import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.Caller.RequestTrace;
 import aitta.server.cluster.request.PeerHealth;
+import aitta.server.support.memory.Account;
+import aitta.server.support.memory.Permit;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -69,18 +71,18 @@ class ReadTest {
     for (char c : new char[] {'x', 'y', 'z'}) {
       cluster.node("a").ask(addSibling(String.valueOf(c).repeat(3 << 20)));
     }
-    ReadMemory.Budgets memory = cluster.node("a").reads;
-    memory.more().use(15 << 20);
+    Account memory = cluster.node("a").accounts.replies();
+    Permit others = memory.newPermit();
+    others.forceGrow(15 << 20);
     CompletableFuture<Outcome> early =
         cluster.node("a").submit(read(ConsistencyLevel.QUORUM, false), Caller.THIS_NODE);
     assertThat(cluster.get(early)).isInstanceOf(Outcome.Overloaded.class);
     CompletableFuture<Outcome> waiting =
         cluster.node("a").submit(read(ConsistencyLevel.QUORUM, false), Caller.THIS_NODE);
     cluster.skip(FakeReplicas.TIMEOUT.dividedBy(2));
-    memory.more().use(-15 << 20);
+    others.release();
     assertThat(((Outcome.ReadDone) cluster.get(waiting)).siblings().versions()).hasSize(3);
-    assertThat(memory.more().used()).isZero();
-    assertThat(memory.first().used()).isZero();
+    cluster.passUntil(() -> memory.used() == 0);
   }
 
   @Test

@@ -522,19 +522,19 @@ class WriteTest {
     cluster.network.silence(C);
     done(cluster.node("a").ask(put("v")));
     cluster.passUntil(() -> valuesOf(cluster.node("d").hints.heldFor(C, KEY)).contains("v"));
-    cluster.passUntil(() -> cluster.node("a").lingering.used() <= 0);
-    assertThat(cluster.node("a").lingering.used()).isZero();
+    cluster.passUntil(() -> cluster.node("a").accounts.lingering().used() <= 0);
+    assertThat(cluster.node("a").accounts.lingering().used()).isZero();
   }
 
   @Test
   void acknowledgedWriteStopsWaitingForAnUnresponsiveOwnerIfItGetsNoMemory() {
     long taken = 1L << 30;
-    cluster.node("a").lingering.use(taken);
+    cluster.node("a").accounts.lingering().newPermit().forceGrow(taken);
     cluster.network.silence(C);
     done(cluster.node("a").ask(put("v")));
     cluster.pass(FALLBACK_AFTER.multipliedBy(2));
     assertThat(valuesOf(cluster.node("d").hints.heldFor(C, KEY))).isEmpty();
-    assertThat(cluster.node("a").lingering.used()).isEqualTo(taken);
+    assertThat(cluster.node("a").accounts.lingering().used()).isEqualTo(taken);
   }
 
   @Test

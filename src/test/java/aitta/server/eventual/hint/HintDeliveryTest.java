@@ -9,11 +9,11 @@ import aitta.server.cluster.peer.Peers;
 import aitta.server.eventual.hint.FakeTargets.ResponseMode;
 import aitta.server.eventual.replica.LocalDisk;
 import aitta.server.eventual.replica.Writes;
-import aitta.server.persistence.ByteBudget;
 import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.support.clock.NodeClock;
+import aitta.server.support.memory.Account;
 import aitta.testing.DirectRef;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -81,7 +81,11 @@ class HintDeliveryTest {
     targets.reach(OTHER);
     HintSetup setup =
         new HintSetup(
-            new LocalDisk(store, new ByteBudget(Long.MAX_VALUE), () -> false, table -> {}),
+            new LocalDisk(
+                store,
+                new Account("storing", Long.MAX_VALUE).newPermit(),
+                () -> false,
+                table -> {}),
             clock,
             peers,
             new Random(1),

@@ -21,8 +21,8 @@ import aitta.server.eventual.hint.HintStore.StoredHint;
 import aitta.server.eventual.replica.LocalDisk;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.eventual.replica.Writes;
-import aitta.server.persistence.ByteBudget;
 import aitta.server.support.clock.NodeClock;
+import aitta.server.support.memory.Account;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -64,7 +64,11 @@ class HintStoreEventsTest {
     responses = system.kit().createTestProbe();
     HintSetup setup =
         new HintSetup(
-            new LocalDisk(system.store(), new ByteBudget(1 << 20), () -> false, table -> {}),
+            new LocalDisk(
+                system.store(),
+                new Account("storing", 1 << 20).newPermit(),
+                () -> false,
+                table -> {}),
             clock,
             // The store needs no peers and no throttling, because only its parent actor delivers
             // hints.

@@ -7,7 +7,7 @@ import aitta.core.model.NodeId;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 import aitta.server.eventual.replica.Writes;
-import aitta.server.persistence.ByteBudget;
+import aitta.server.support.memory.Account;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +20,8 @@ class HintWritersTest {
 
   private static final long FIRST = 2L << 20;
   private static final long SECOND = 3L << 20;
-  private final PendingHints hints = new PendingHints(Map.of(), new ByteBudget(1000));
+  private final PendingHints hints =
+      new PendingHints(Map.of(), new Account("storing", 1000).newPermit());
 
   @Test
   void fallbackNodeKeepsItsVersionVectorIdForAKeyWhileItHoldsTheKeysHints() {

@@ -12,9 +12,9 @@ import aitta.server.eventual.replica.LocalDisk;
 import aitta.server.eventual.replica.NewVersion;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.eventual.replica.Writes;
-import aitta.server.persistence.ByteBudget;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.support.clock.NodeClock;
+import aitta.server.support.memory.Account;
 import aitta.testing.DirectRef;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -70,7 +70,7 @@ final class HintsUnderTest {
                 new HintSetup(
                     new LocalDisk(
                         system.store(),
-                        new ByteBudget(Long.MAX_VALUE),
+                        new Account("storing", Long.MAX_VALUE).newPermit(),
                         diskFull::get,
                         system.store()::drop),
                     clock,

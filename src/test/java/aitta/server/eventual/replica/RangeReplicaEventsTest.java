@@ -32,9 +32,10 @@ import aitta.server.eventual.replica.RangeReplica.Vote;
 import aitta.server.eventual.replica.table.RangeStatistics;
 import aitta.server.eventual.replica.table.RowCache;
 import aitta.server.eventual.replica.table.RowNames;
-import aitta.server.persistence.ByteBudget;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.support.clock.NodeClock;
+import aitta.server.support.memory.Account;
+import aitta.server.support.memory.Permit;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -62,7 +63,7 @@ class RangeReplicaEventsTest {
 
   @TempDir Path dir;
   private final NodeClock clock = NodeClock.system(Duration.ofMinutes(1));
-  private final ByteBudget budget = new ByteBudget(1 << 30);
+  private final Permit budget = new Account("storing", 1 << 30).newPermit();
   private TestSystem system;
   private TestProbe<Report> parent;
   private TestProbe<PeerResponse> responses;
@@ -161,7 +162,7 @@ class RangeReplicaEventsTest {
 
     assertThat(responses.receiveSeveralMessages(3)).hasOnlyElementsOfType(PeerMessage.Stored.class);
     assertThat(replica.getState().statistics()).isEqualTo(new RangeStatistics(2, 11));
-    assertThat(budget.used()).isZero();
+    assertThat(budget.bytes()).isZero();
   }
 
   @Test

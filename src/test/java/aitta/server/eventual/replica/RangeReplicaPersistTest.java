@@ -129,7 +129,7 @@ class RangeReplicaPersistTest {
     for (CompletableFuture<PeerMessage.PeerResponse> reply : List.of(assign.stored(), behind)) {
       requireRefused(get(reply), Reason.DISK);
     }
-    assertThat(replica.budget.used()).isZero();
+    assertThat(replica.budget.bytes()).isZero();
     replica.awaitReady();
     assertThat(replica.fetch(OTHER)).isEqualTo(durable);
     assertThat(Writes.values(replica.fetch(KEY)))
@@ -195,7 +195,7 @@ class RangeReplicaPersistTest {
     assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
     journal.release();
     get(first);
-    system.awaitUntil(() -> replica.budget.used() == 0);
+    system.awaitUntil(() -> replica.budget.bytes() == 0);
     assertThat(get(replica.store(OTHER, second))).isInstanceOf(PeerMessage.Stored.class);
   }
 

@@ -14,10 +14,11 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.eventual.replica.table.RowCache;
-import aitta.server.persistence.ByteBudget;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.support.clock.NodeClock;
+import aitta.server.support.memory.Account;
+import aitta.server.support.memory.Permit;
 import aitta.testing.DirectRef;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -54,7 +55,7 @@ public final class ReplicaUnderTest {
   final RowCache cache = new RowCache(1 << 20);
   // The ranges for which the replica has requested anti-entropy.
   final Queue<Integer> compared = new ConcurrentLinkedQueue<>();
-  final ByteBudget budget;
+  final Permit budget;
   public final CountedRows rows;
   public final ActorRef<ReplicaGuardian.Command> actor;
   private final Behavior<ReplicaGuardian.Command> behavior;
@@ -91,7 +92,7 @@ public final class ReplicaUnderTest {
       SiblingLimits limits) {
     this.system = system;
     clock = system.clock();
-    budget = new ByteBudget(budgetBytes);
+    budget = new Account("storing", budgetBytes).newPermit();
     rows = new CountedRows(system.store(), first);
     ReplicaSetup shared =
         new ReplicaSetup(

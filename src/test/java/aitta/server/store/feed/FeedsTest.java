@@ -15,6 +15,7 @@ import aitta.server.cluster.peer.message.FeedMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage.FetchChanges;
 import aitta.server.support.clock.NodeClock;
+import aitta.server.support.memory.Account;
 import aitta.testing.DirectRef;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,7 +68,7 @@ class FeedsTest {
                   bucket -> isStrong,
                   bucket -> false,
                   2,
-                  1 << 20,
+                  new Account("feeds", 1 << 20),
                   Duration.ofSeconds(1),
                   statistics)));
 

@@ -7,6 +7,8 @@ import aitta.core.feed.FeedPosition;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.message.RangeMessage.Changed;
 import aitta.server.store.feed.FollowedBucket.Failure;
+import aitta.server.support.memory.Account;
+import aitta.server.support.memory.Permit;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,7 +37,7 @@ class FollowedBucketTest {
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
   private final List<FakeOwners> ranges = new ArrayList<>();
-  private final FeedMemoryBudget memory = new FeedMemoryBudget(300_000);
+  private final Permit memory = new Account("feeds", 300_000).newPermit();
   private List<NodeId> owners = NODES;
   private FollowedBucket bucket = new FollowedBucket(range -> owners, false, false);
   private NodeId leader; // null for an eventual bucket
@@ -485,9 +487,10 @@ class FollowedBucketTest {
     while (!clients.stream().allMatch(client -> client.isOver)) {
       settle();
       clients.forEach(Client::take);
-      if (memory.hasRoomAgain()) {
+      long held = memory.bytes();
+      bucket.resume(now);
+      if (memory.bytes() > held) { // A fetch that had waited for memory has been sent.
         waits++;
-        bucket.resume(now);
       }
     }
     assertThat(waits).isPositive();

@@ -3,6 +3,8 @@ package aitta.server.support.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import aitta.server.support.memory.Account;
+import aitta.server.support.memory.Accounts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class MemoryBudgetTest {
   private static final long MIB = 1L << 20;
@@ -29,11 +32,11 @@ class MemoryBudgetTest {
       textBlock =
           """
           # memory, heap, memtables, block cache, bodies, journal queue, connections
-          472,      174,  8,         24,          16,     21,            1979
-          512,      174,  18,        54,          16,     21,            1979
-          2048,     718,  89,        269,         128,    64,            4096
-          65536,    4096, 256,       1792,        128,    64,            4096
-          65536,    64,   8,         24,          16,     16,            728
+          472,      174,  8,         24,          16,     17,            1052
+          512,      174,  18,        54,          16,     17,            1052
+          2048,     718,  89,        269,         79,     64,            4096
+          65536,    4096, 256,       1792,        372,    64,            4096
+          65536,    64,   8,         24,          16,     16,            512
           """)
   void limitsFollowTheMemoryAndTheHeap(
       long memory, long heap, long memtables, long cache, long bodies, long queue, int connections)
@@ -59,6 +62,33 @@ class MemoryBudgetTest {
     MemoryBudget budget = budget(65536, heap, "");
     assertThat(budget.siblingsBytes()).isEqualTo(siblings * MIB);
     assertThat(budget.maxFeeds()).isEqualTo(feeds);
+  }
+
+  /** A heap of 180 MiB leaves the program 174 MiB, and a heap of 1 GiB leaves it 989 MiB. */
+  @ParameterizedTest
+  @ValueSource(strings = {"", "port = 6379", "port = 6379, cluster-port = 7379"})
+  void accountsCachesAndConnectionsFitEveryHeapFromTheMinimum(String ports) throws IOException {
+    for (long heap = 174; heap <= 4096; heap += heap / 16) {
+      MemoryBudget budget = budget(65536, heap, "aitta.redis { " + ports + " }");
+      long accounts =
+          Accounts.of(budget.shares()).all().stream().mapToLong(Account::capacity).sum();
+      long connections = budget.maxConnections() * budget.bytesPerConnectionSlot();
+
+      assertThat(accounts + budget.rowCacheBytes() + connections)
+          .as("heap of %d MiB", heap)
+          .isLessThan(budget.plannedHeapBytes());
+      assertThat(budget.plannedHeapBytes()).as("heap of %d MiB", heap).isLessThan(heap * MIB);
+    }
+  }
+
+  @Test
+  void heapOfOneGibibyteKeepsTheLimitsOfTheFirstRelease() throws IOException {
+    MemoryBudget budget = budget(65536, 989, "aitta.redis { port = 6379, cluster-port = 7379 }");
+
+    assertThat(Accounts.of(budget.shares()).requests().largestTurn()).isEqualTo(128 * MIB);
+    assertThat(budget.shares().replies()).isEqualTo(128 * MIB);
+    assertThat(budget.shares().storing()).isEqualTo(64 * MIB);
+    assertThat(budget.maxConnections()).isEqualTo(4096);
   }
 
   @Test
@@ -87,8 +117,8 @@ class MemoryBudgetTest {
             aitta.journal.queue-bytes = 200MiB
             """);
     assertThat(budget.describe())
-        .contains("memtables 10MiB", "block cache 4096MiB", "bodies 400MiB")
-        .contains("journal queue 200MiB", "9000 connections")
+        .contains("memtables 10MiB", "block cache 4096MiB", "requests 600MiB", "replies 400MiB")
+        .contains("storing 200MiB", "9000 connections")
         .contains("siblings of a key 2MiB", " 7 open feeds");
   }
 

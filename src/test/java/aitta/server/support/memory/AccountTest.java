@@ -98,6 +98,53 @@ class AccountTest {
   }
 
   @Test
+  void growingWorkTakesTurnsOnceAThirdOfTheAccountIsInUse() {
+    Permit first = account.newPermit();
+    Permit second = account.newPermit();
+    Permit third = account.newPermit();
+    first.forceGrow(20);
+    assertThat(first.continueOrWait(() -> {})).isEqualTo(Permit.Progress.CONTINUE);
+    assertThat(first.hasTurn()).isFalse();
+
+    second.forceGrow(20);
+    third.forceGrow(20);
+    assertThat(second.continueOrWait(() -> {})).isEqualTo(Permit.Progress.CONTINUE);
+    assertThat(first.continueOrWait(() -> granted.add("first"))).isEqualTo(Permit.Progress.WAIT);
+    assertThat(third.continueOrWait(() -> granted.add("third"))).isEqualTo(Permit.Progress.WAIT);
+
+    second.release();
+    assertThat(granted).containsExactly("first");
+    assertThat(first.hasTurn()).isTrue();
+    first.endTurn();
+    assertThat(granted).containsExactly("first", "third");
+  }
+
+  @Test
+  void pausedWorkResumesWithoutTheTurnWhenMemoryIsFreed() {
+    Permit other = claim("other", 50);
+    Permit slow = claim("slow", 1);
+    Permit paused = claim("paused", 1);
+    slow.continueOrWait(() -> {});
+    paused.continueOrWait(() -> granted.add("resumed"));
+
+    other.release();
+
+    assertThat(granted).endsWith("resumed");
+    assertThat(slow.hasTurn()).isTrue();
+  }
+
+  @Test
+  void onlyALimitedNumberOfPermitsMayWaitForTheTurn() {
+    claim("other", 50);
+    List<Permit.Progress> answers = new ArrayList<>();
+    for (int i = 0; i < 10; i++) {
+      answers.add(claim("growing", 1).continueOrWait(() -> {}));
+    }
+
+    assertThat(answers).endsWith(Permit.Progress.WAIT, Permit.Progress.REFUSED);
+  }
+
+  @Test
   void misuseIsRejected() {
     Permit permit = claim("a", 1);
 
