@@ -102,6 +102,7 @@ public final class FrontEnds implements Part {
                   RedisPorts.bind(
                       system,
                       settings,
+                      node.accounts(),
                       store,
                       admission,
                       data.channels(),

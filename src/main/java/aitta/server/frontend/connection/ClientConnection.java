@@ -1,5 +1,6 @@
 package aitta.server.frontend.connection;
 
+import aitta.server.support.memory.Permit;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -43,6 +44,7 @@ public final class ClientConnection {
   private final InetSocketAddress localAddress;
   private final SelectionKey key;
   private final PauseDetector pauses;
+  private final ClientPace pace = new ClientPace();
   private final ConnectionAdmission admission = new ConnectionAdmission(this);
   private ByteString unread =
       // This field and all fields below are guarded by this object's monitor.
@@ -55,6 +57,7 @@ public final class ClientConnection {
   private final List<AdmissionQueue.Permit> delayed = new ArrayList<>();
   private boolean starved; // whether the protocol layer is waiting for bytes
   private boolean discards;
+  private volatile boolean wasTooSlow;
   private boolean ended;
   private boolean endedAtOnce; // whether the client closed right after its last bytes
   private long heardNanos; // when bytes last arrived, or reading resumed after backpressure
@@ -290,6 +293,19 @@ public final class ClientConnection {
     watcher = taken;
   }
 
+  /**
+   * Records whether a permit is held only because this client has not finished sending or reading.
+   * The connection closes if the client is slow at that while other requests lack the memory.
+   */
+  public synchronized void setAwaiting(Permit permit, boolean isAwaiting) {
+    pace.setAwaiting(permit, isAwaiting, System.nanoTime());
+  }
+
+  /** Returns whether the connection was closed because its client held up other requests. */
+  public boolean wasTooSlow() {
+    return wasTooSlow;
+  }
+
   /** Records that the response has been handed to the protocol layer. */
   public synchronized void answered() {
     isAnswering = false;
@@ -306,6 +322,7 @@ public final class ClientConnection {
       count = -1;
     }
     if (count > 0 && !discards) {
+      pace.transferred(count);
       unread = unread.concat(ByteString.fromByteBuffer(buffer.flip()));
     }
     ended = count < 0;
@@ -442,6 +459,14 @@ public final class ClientConnection {
    */
   synchronized void endIfOverdue(long nowNanos, Duration headTimeout, Duration idleTimeout) {
     admission.sweep();
+    if (pauses.hasJustResumed()) {
+      pace.restart(nowNanos);
+    } else if (channel.isOpen() && pace.holdsUpOthers(nowNanos)) {
+      wasTooSlow = true;
+      close();
+      wake.run(); // The protocol layer may be waiting to write.
+      return;
+    }
     boolean isStuck = key.isValid() && (key.interestOps() & SelectionKey.OP_WRITE) != 0;
     if (isStuck && !isLasting && nowNanos - sentNanos >= idleTimeout.toNanos()) {
       close(); // Close even if the client keeps sending: its unread response holds memory.
@@ -534,6 +559,7 @@ public final class ClientConnection {
       rest.copyToBuffer(buffer.clear());
       int sent = channel.write(buffer.flip());
       sentNanos = sent > 0 ? usedNanos : sentNanos;
+      countSent(sent);
       rest = rest.drop(sent);
       if (buffer.hasRemaining()) {
         await(SelectionKey.OP_WRITE);
@@ -541,6 +567,10 @@ public final class ClientConnection {
       }
     }
     return rest;
+  }
+
+  private synchronized void countSent(int bytes) {
+    pace.transferred(bytes);
   }
 
   private synchronized void await(int operation) {

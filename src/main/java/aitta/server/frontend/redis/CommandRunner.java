@@ -105,7 +105,7 @@ record CommandRunner(
    *     command in a request of its own
    */
   CompletionStage<Reply> run(
-      Session session, List<byte[]> arguments, HeldMemory.Loan loan, Pipeline pipeline) {
+      Session session, List<byte[]> arguments, ConnectionMemory.Loan loan, Pipeline pipeline) {
     Command command = table.find(arguments.get(0));
     long begunNanos = System.nanoTime();
     session.begins(command, begunNanos);
@@ -127,7 +127,7 @@ record CommandRunner(
   }
 
   private CompletionStage<Reply> run(
-      Invocation call, Command command, HeldMemory.Loan loan, Pipeline pipeline) {
+      Invocation call, Command command, ConnectionMemory.Loan loan, Pipeline pipeline) {
     Session session = call.session();
     List<byte[]> arguments = call.arguments();
     String refusal = refusal(session, command, arguments);

@@ -4,6 +4,8 @@ import aitta.server.frontend.connection.ClientConnection;
 import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.frontend.redis.protocol.RespReader;
 import aitta.server.frontend.redis.protocol.RespWriter;
+import aitta.server.support.memory.Account;
+import aitta.server.support.memory.Permit;
 import aitta.server.support.security.Protection;
 import java.io.IOException;
 import java.time.Duration;
@@ -59,6 +61,12 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
    */
   private static final Duration UNREAD_REPLY_TIMEOUT = Duration.ofSeconds(10);
 
+  /** The size in bytes of the input that a connection may keep when it passes the turn on. */
+  private static final int MAX_INPUT_WITHOUT_TURN = 256 << 10;
+
+  /** A subscriber may have this many bytes of messages waiting even if memory has run out. */
+  private static final int TOLERATED_MESSAGES = 256 << 10;
+
   /** The time that a new client has to authenticate before its connection is closed. */
   private static final Duration AUTH_TIMEOUT = Duration.ofSeconds(10);
 
@@ -95,7 +103,7 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
   }
 
   /** A command that has started and whose reply has not been written yet. */
-  private record Running(CompletableFuture<Reply> reply, HeldMemory.Loan loan) {
+  private record Running(CompletableFuture<Reply> reply, ConnectionMemory.Loan loan) {
     boolean isDone() {
       return reply.isDone();
     }
@@ -108,11 +116,10 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
   }
 
   private final class Logic extends TimerGraphStageLogic {
-    private final HeldMemory memory = traffic.memory();
-    private final HeldMemory.Share share = memory.new Share(this::wake);
+    private final ConnectionMemory memory = new ConnectionMemory(traffic, this::wake);
     private final Session session =
         new Session(
-            client, protection, runner.nodes(), traffic, () -> memory.new Loan(share), this::wake);
+            client, protection, runner.nodes(), traffic, () -> memory.new Loan(), this::wake);
     private final IncomingCommands incoming = new IncomingCommands();
     private final RespWriter writer = new RespWriter();
     private final Deque<Running> running = new ArrayDeque<>();
@@ -130,7 +137,8 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     private boolean lacksMemory; // The command being skipped was rejected for lack of memory.
     private long sending; // the number of bytes pushed downstream but not yet sent
     private long sentNanos = System.nanoTime(); // when the socket last accepted replies
-    private long held; // the bytes of buffers and messages that are charged to this connection
+    private boolean hasAnswered; // A reply was written since the last call of resume().
+    private boolean isWatched; // The connection has told its socket about a permit.
 
     Logic() {
       super(shape);
@@ -188,6 +196,12 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
                 resume();
               });
       AsyncCallback<Done> ended = createAsyncCallback(done -> onClientEnded());
+      client.atEnd(
+          () -> {
+            if (client.wasTooSlow()) {
+              wake();
+            }
+          });
       // This also fires while the stage is not pulling input.
       client.whenClientEnds(() -> ended.invoke(Done.getInstance()));
       pull(in);
@@ -222,7 +236,7 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     }
 
     private void resume() {
-      if (!share.markActive() || session.subscriptions().isLost()) {
+      if (client.wasTooSlow() || session.subscriptions().isLost()) {
         closeForLackOfMemory();
         return;
       }
@@ -231,6 +245,7 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
         return;
       }
       isClosing |= session.isDismissed();
+      hasAnswered = false;
       begin();
       if (writer.size() > 0 && isAvailable(out)) {
         sending = writer.size();
@@ -241,10 +256,12 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
                 .map(ByteString::fromArrayUnsafe)
                 .reduce(ByteString.emptyByteString(), ByteString::concat));
       }
-      if (!count() && !refuse()) {
-        closeForLackOfMemory(); // The memory is held by replies, which the client may never read.
+      count();
+      if (hasUnaffordableMessages()) {
+        closeForLackOfMemory();
         return;
       }
+      endTurnIfDone();
       boolean isIdle =
           pipelines.isEmpty()
               ? running.stream().allMatch(Running::isDone)
@@ -254,8 +271,11 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
         isWorking = works;
         markBusy(works);
       }
-      if (isIdle) {
-        share.markWaiting();
+      if (isWatched || memory.isCharged()) {
+        isWatched = memory.isCharged();
+        boolean awaitsClient = isIdle || session.blockingState().isBlocked();
+        client.setAwaiting(memory.requestPermit(), isWatched && awaitsClient);
+        client.setAwaiting(memory.replyPermit(), isWatched && sending > 0);
       }
       boolean isDone = running.isEmpty() && writer.size() == 0;
       if (isDone && (isClosing || needsMore && isClosed(in))) {
@@ -271,7 +291,12 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
      */
     private void requestInput() {
       boolean isStuck = readsAhead && !isAvailable(out);
-      if (needsMore || isStuck && memory.hasRoom()) {
+      if (needsMore) {
+        // A connection that has the turn finishes its commands first, so that the turn can end.
+        if ((running.isEmpty() || !memory.hasTurn()) && mayTakeInput()) {
+          pull(in);
+        }
+      } else if (isStuck && memory.continueOrWait() == Permit.Progress.CONTINUE) {
         pull(in);
       } else if (isStuck && sinceSent() >= UNREAD_REPLY_TIMEOUT.toNanos()) {
         closeForLackOfMemory();
@@ -291,35 +316,48 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
       }
     }
 
-    /**
-     * Updates the memory usage that is recorded for this connection. Returns false if the memory
-     * limit is exceeded.
-     */
-    private boolean count() {
+    private void count() {
       long messages = session.subscriptions().waitingBytes();
-      long now = incoming.bytes() + writer.size() + sending + messages;
-      boolean hasRoom = share.take(now - held);
-      held = now;
-      return hasRoom;
+      memory.count(incoming.bytes(), writer.size() + sending + messages);
+    }
+
+    private Permit.Progress progress() {
+      count();
+      return memory.continueOrWait();
     }
 
     /**
-     * Frees memory by rejecting a large command that is waiting to start or is still being parsed.
-     *
-     * @return false if no memory can be freed and no unparsed input remains, in which case the
-     *     connection must close
+     * Returns whether more input may be read now. A large command for which there is no memory is
+     * rejected, and the rest of it is read only to be skipped.
      */
-    private boolean refuse() {
-      if (incoming.dropLarge()) {
-        fail(memory.refusal());
-      } else if (incoming.skipLarge()) {
+    private boolean mayTakeInput() {
+      boolean isGrowing =
+          incoming.bytes() > ConnectionMemory.SMALL || session.queuedCommands() != null;
+      Permit.Progress progress = isGrowing ? memory.continueOrWait() : Permit.Progress.CONTINUE;
+      if (progress == Permit.Progress.REFUSED && incoming.skipLarge()) {
         lacksMemory = true;
-        read();
-      } else {
-        return incoming.isAhead(); // No further input is read while memory is short.
+        wake(); // The next round discards the received part.
       }
-      count();
-      return true;
+      return progress != Permit.Progress.WAIT;
+    }
+
+    /** Lets the next connection finish its large command once this one has finished its own. */
+    private void endTurnIfDone() {
+      int mayKeep = hasAnswered ? MAX_INPUT_WITHOUT_TURN : ConnectionMemory.SMALL;
+      if (running.isEmpty()
+          && session.queuedCommands() == null
+          && incoming.bytes() <= mayKeep
+          && memory.hasTurn()) {
+        memory.requestPermit().endTurn();
+      }
+    }
+
+    /** Publishers cannot be made to wait, so their messages must not outgrow the account. */
+    private boolean hasUnaffordableMessages() {
+      Account replies = traffic.accounts().replies();
+      return sending > 0
+          && replies.used() > replies.capacity()
+          && session.subscriptions().waitingBytes() > TOLERATED_MESSAGES;
     }
 
     /** Starts every command that may run now, and writes the replies that are ready. */
@@ -332,7 +370,11 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
           needsMore = !isClosing && !incoming.isAhead();
           break;
         }
-        if (!beginNext()) {
+        Permit.Progress progress = incoming.isNextLarge() ? progress() : Permit.Progress.CONTINUE;
+        if (progress == Permit.Progress.REFUSED) {
+          incoming.take();
+          fail(memory.refusal().getMessage());
+        } else if (progress == Permit.Progress.WAIT || !beginNext()) {
           break;
         }
         write();
@@ -361,10 +403,11 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
       if (joinable != null
           && joinable == pipelines.peekLast()
           && (mayOverlap || !overlaps)
-          && memory.isLessThanHalfFull()
+          && memory.hasSpareRoom()
           && joinable.accepts(range, incoming.next())) {
         isExclusive |= !mayOverlap;
-      } else if (running.isEmpty() || mayOverlap && !isExclusive && running.size() < MAX_RUNNING) {
+      } else if (running.isEmpty()
+          || mayOverlap && !isExclusive && running.size() < MAX_RUNNING && memory.hasSpareRoom()) {
         isExclusive = !mayOverlap;
         overlaps = !running.isEmpty();
         joinable = null;
@@ -376,11 +419,8 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
         return false;
       }
       List<byte[]> command = incoming.take();
-      if (held > HeldMemory.SMALL) {
-        // Stop counting the command's bytes as buffered input; the command reserves them itself.
-        count();
-      }
-      HeldMemory.Loan loan = memory.new Loan(share);
+      memory.inputShrank(incoming.bytes());
+      ConnectionMemory.Loan loan = memory.new Loan();
       CompletableFuture<Reply> reply =
           runner.run(session, command, loan, joinable).toCompletableFuture();
       if (joinable == null && !reply.isDone()) {
@@ -415,6 +455,7 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
           writer.take();
         }
         first.loan().release();
+        hasAnswered = true;
         isClosing |= session.isOver();
       }
     }
@@ -423,7 +464,7 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     private void fail(String error) {
       session.failTransaction();
       Reply reply = Reply.error(error);
-      running.add(new Running(CompletableFuture.completedFuture(reply), memory.new Loan(share)));
+      running.add(new Running(CompletableFuture.completedFuture(reply), memory.new Loan()));
       write();
     }
 
@@ -437,7 +478,7 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
           }
           isRead = true;
         } catch (RespReader.TooLongException e) {
-          fail(lacksMemory ? memory.refusal() : tooLong());
+          fail(lacksMemory ? memory.refusal().getMessage() : tooLong());
           lacksMemory = false;
         } catch (RespReader.MalformedException e) {
           isClosing = true;
@@ -472,7 +513,7 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
       session.subscriptions().clear();
       session.blockingState().clientEnded(true);
       forget();
-      share.end();
+      memory.close();
     }
   }
 }

@@ -48,7 +48,7 @@ final class IncomingCommands {
       reader.limit(isAuthenticated ? MAX_COMMAND : MAX_UNAUTHENTICATED_COMMAND, isAuthenticated);
       next = reader.next();
       if (next != null) {
-        nextBytes = HeldMemory.sizeOf(next);
+        nextBytes = ConnectionMemory.costOf(next);
       } else if (ahead.isEmpty()) {
         return false;
       } else {
@@ -79,13 +79,9 @@ final class IncomingCommands {
     return taken;
   }
 
-  /** Drops the parsed command if it is large, and returns whether it was dropped. */
-  boolean dropLarge() {
-    boolean isLarge = nextBytes > HeldMemory.SMALL;
-    if (isLarge) {
-      take();
-    }
-    return isLarge;
+  /** Returns whether a parsed command is waiting that needs a permit to run. */
+  boolean isNextLarge() {
+    return nextBytes > ConnectionMemory.SMALL;
   }
 
   /**
@@ -93,6 +89,6 @@ final class IncomingCommands {
    * discarded.
    */
   boolean skipLarge() {
-    return reader.bytes() > HeldMemory.SMALL && reader.skipCommand();
+    return reader.bytes() > ConnectionMemory.SMALL && reader.skipCommand();
   }
 }

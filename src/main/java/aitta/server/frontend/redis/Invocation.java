@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -33,7 +34,7 @@ final class Invocation extends Arguments {
 
   private final Session session;
   private final CommandRunner runner;
-  private final HeldMemory.Loan loan;
+  private final ConnectionMemory.Loan loan;
   private final AtomicBoolean hasWritten = new AtomicBoolean();
   private volatile Transactions.QueuedCommands transaction;
   private final AtomicReference<AdmissionQueue.Permit> permit =
@@ -50,7 +51,8 @@ final class Invocation extends Arguments {
    *
    * @param loan accounts for the command's memory until its reply is sent
    */
-  Invocation(Session session, CommandRunner runner, HeldMemory.Loan loan, List<byte[]> arguments) {
+  Invocation(
+      Session session, CommandRunner runner, ConnectionMemory.Loan loan, List<byte[]> arguments) {
     super(arguments);
     this.session = session;
     this.runner = runner;
@@ -82,6 +84,14 @@ final class Invocation extends Arguments {
 
   Store store() {
     return runner.store();
+  }
+
+  ConnectionMemory memory() {
+    return loan.connection();
+  }
+
+  Executor executor() {
+    return runner.executor();
   }
 
   /** Returns the timeout for each store request that this command makes. */
@@ -153,7 +163,7 @@ final class Invocation extends Arguments {
         protocol,
         ttl == null ? 0 : ttl.toMillis(),
         runner.maxValueBytes(),
-        session.traffic().memory().maxBytes(),
+        session.traffic().accounts().replies().capacity(),
         false,
         List.of(),
         commands,
@@ -220,21 +230,13 @@ final class Invocation extends Arguments {
     }
     return pipeline
         .add(this, key(session.bucket(), routingKey), isRead, command)
-        .thenApply(reply -> hold(reply, isRead));
+        .thenApply(this::hold);
   }
 
-  /**
-   * Counts a reply against the memory limit until it is sent. The reply to a write is never
-   * refused, because the write has already happened. For example, the reply to {@code LPOP} holds
-   * the only copy of the popped element.
-   */
-  private byte[] hold(byte[] reply, boolean isRead) {
+  /** Counts a reply until it is sent. */
+  private byte[] hold(byte[] reply) {
     replyBytes = reply.length;
-    if (isRead) {
-      loan.take(reply.length);
-    } else {
-      loan.takeRegardless(reply.length);
-    }
+    loan.holdReply(reply.length);
     return reply;
   }
 
@@ -263,8 +265,11 @@ final class Invocation extends Arguments {
    */
   CompletionStage<byte[]> ask(
       String bucket, byte[] routingKey, boolean isRead, CommandRequest commands) {
-    return ask(
-        new Request.RunCommands(key(bucket, routingKey), commands.encode(), isRead, timeout));
+    Key key = key(bucket, routingKey);
+    return ReservedRequest.submit(
+        this,
+        bytes -> new Request.RunCommands(key, commands.reserving(bytes).encode(), isRead, timeout),
+        outcome -> replyOf(outcome, isRead));
   }
 
   /**
@@ -293,7 +298,18 @@ final class Invocation extends Arguments {
     releasePermit();
     Request.Waiter waiter = session.blockingState().next(maxMillis);
     Request request = new Request.RunCommands(key, commands.encode(), isRead, timeout, waiter);
-    CompletionStage<byte[]> answer = ask(request);
+    // A blocked client reserves nothing, because it would keep the reservation while it is blocked.
+    CompletionStage<byte[]> answer =
+        store()
+            .submit(request, caller())
+            .thenApply(
+                outcome -> {
+                  if (isRead) {
+                    ReservedRequest.refuseIfUnaffordable(
+                        session.traffic().accounts().replies(), outcome);
+                  }
+                  return replyOf(outcome, isRead);
+                });
     session.blockingState().begin(store());
     return answer
         .whenComplete(
@@ -323,21 +339,15 @@ final class Invocation extends Arguments {
     return Reply.encoded(reply);
   }
 
-  private CompletionStage<byte[]> ask(Request request) {
-    boolean isRead = request.isRead();
-    return store()
-        .submit(request, caller())
-        .thenApply(
-            outcome -> {
-              if (!isRead
-                  && (outcome instanceof Outcome.CommandsDone done && done.reply()[0] != '-'
-                      || outcome.failedWithPossibleEffect())) {
-                hasWritten.set(true);
-              }
-              if (outcome instanceof Outcome.CommandsDone done) {
-                return hold(done.reply(), isRead);
-              }
-              throw RedisError.of(outcome, isRead);
-            });
+  private byte[] replyOf(Outcome outcome, boolean isRead) {
+    if (!isRead
+        && (outcome instanceof Outcome.CommandsDone done && done.reply()[0] != '-'
+            || outcome.failedWithPossibleEffect())) {
+      hasWritten.set(true);
+    }
+    if (outcome instanceof Outcome.CommandsDone done) {
+      return hold(done.reply());
+    }
+    throw RedisError.of(outcome, isRead);
   }
 }

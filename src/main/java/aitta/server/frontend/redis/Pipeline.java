@@ -3,8 +3,10 @@ package aitta.server.frontend.redis;
 import aitta.core.model.Key;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
+import aitta.server.frontend.redis.command.CommandRequest;
 import aitta.server.frontend.redis.protocol.EncodedReply;
 import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.support.concurrent.Stages;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -78,7 +80,7 @@ final class Pipeline {
   boolean accepts(int commandRange, List<byte[]> command) {
     return commandRange == range
         && steps.size() < MAX_COMMANDS
-        && bytes + HeldMemory.sizeOf(command) <= MAX_BYTES;
+        && bytes + ConnectionMemory.sizeOf(command) <= MAX_BYTES;
   }
 
   /**
@@ -89,7 +91,13 @@ final class Pipeline {
    */
   CompletionStage<byte[]> add(Invocation call, Key key, boolean isRead, List<byte[]> command) {
     Step step =
-        new Step(call, key, isRead, command, HeldMemory.sizeOf(command), new CompletableFuture<>());
+        new Step(
+            call,
+            key,
+            isRead,
+            command,
+            ConnectionMemory.sizeOf(command),
+            new CompletableFuture<>());
     steps.add(step);
     bytes += step.bytes();
     return step.reply();
@@ -145,23 +153,30 @@ final class Pipeline {
   private static CompletionStage<Void> submit(List<Step> batch) {
     Invocation call = batch.get(0).call();
     boolean isRead = batch.stream().allMatch(Step::isRead);
-    byte[] commands = call.request(batch.stream().map(Step::command).toList()).encode();
-    Request request = new Request.RunCommands(batch.get(0).key(), commands, isRead, call.timeout());
+    CommandRequest commands = call.request(batch.stream().map(Step::command).toList());
+    Key key = batch.get(0).key();
     List<Step> others = batch.subList(1, batch.size());
-    return call.store()
-        .submit(request, call.caller())
-        .whenComplete((outcome, failure) -> fail(others, failure))
-        .thenAccept(
+    return ReservedRequest.<Void>submit(
+            call,
+            bytes ->
+                new Request.RunCommands(
+                    key, commands.reserving(bytes).encode(), isRead, call.timeout()),
             outcome -> {
               if (outcome instanceof Outcome.CommandsDone done) {
                 complete(batch, done.reply());
-                return;
+                return null;
               }
               RedisError error = RedisError.of(outcome, isRead);
               if (!concernsOnlyFirst(outcome, isRead)) {
                 fail(others, error);
               }
               throw error;
+            })
+        .whenComplete(
+            (done, failure) -> {
+              if (failure != null && !(Stages.cause(failure) instanceof RedisError)) {
+                fail(others, failure); // After a bug, the effect of the request is unknown.
+              }
             });
   }
 

@@ -10,6 +10,7 @@ import aitta.server.frontend.redis.sentinel.Sentinel;
 import aitta.server.store.Store;
 import aitta.server.support.config.HostPort;
 import aitta.server.support.config.Settings;
+import aitta.server.support.memory.Accounts;
 import aitta.server.support.security.Protection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -74,6 +75,7 @@ public final class RedisPorts {
   public static RedisPorts bind(
       ActorSystem<?> system,
       Settings settings,
+      Accounts accounts,
       Store store,
       AdmissionQueue admission,
       Supplier<Channels> channels,
@@ -95,7 +97,7 @@ public final class RedisPorts {
             settings.redis().sentinelMasterName(),
             () -> sentinelView(view.get(), cluster),
             message -> channels.get().announceMaster(message));
-    RedisPorts bound = new RedisPorts(new RedisTraffic(settings.memory(), meter));
+    RedisPorts bound = new RedisPorts(new RedisTraffic(settings.memory(), accounts, meter));
     ports.forEach(
         (port, nodes) -> {
           InetSocketAddress address = new InetSocketAddress(settings.cluster().bind(), port);

@@ -4,6 +4,7 @@ import aitta.server.frontend.redis.command.CommandFamily;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.support.config.MemoryBudget;
+import aitta.server.support.memory.Accounts;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.util.Collection;
@@ -39,7 +40,8 @@ public final class RedisTraffic {
   private static final long SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(900);
   private static final long LOG_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  private final HeldMemory memory;
+  private final Accounts accounts;
+  private final LongAdder heldBytes = new LongAdder();
   private final int maxConnections;
   private final Meter meter;
   private final Map<Long, Session> sessions = new ConcurrentSkipListMap<>();
@@ -57,19 +59,24 @@ public final class RedisTraffic {
   private long commandsPerSecond;
   private long memoryPeak;
 
-  public RedisTraffic(MemoryBudget limits, Meter meter) {
-    this.memory = new HeldMemory(limits.bodyBytes());
+  public RedisTraffic(MemoryBudget limits, Accounts accounts, Meter meter) {
+    this.accounts = accounts;
     this.maxConnections = limits.maxConnections();
     this.meter = meter;
   }
 
-  HeldMemory memory() {
-    return memory;
+  Accounts accounts() {
+    return accounts;
+  }
+
+  /** Returns the subtotal in which the permits of all connections count. */
+  LongAdder held() {
+    return heldBytes;
   }
 
   /** Returns the number of bytes that commands and replies currently hold. */
   public long heldBytes() {
-    return memory.bytes();
+    return heldBytes.sum();
   }
 
   public long connections() {
@@ -150,11 +157,11 @@ public final class RedisTraffic {
     long last = loggedNanos.get();
     if (now - last >= LOG_NANOS && loggedNanos.compareAndSet(last, now)) {
       LOG.warn(
-          "Closed the connection of Redis client {} because it is not reading its replies or"
-              + " messages. All Redis clients together hold {} bytes. Fix the slow client, or raise"
+          "Closed the connection of Redis client {} because it held memory that other requests"
+              + " needed, and was slow to read its replies or to finish its commands. All Redis clients together hold {} bytes. Fix the slow client, or raise"
               + " aitta.http.max-bytes-in-flight if the total is near that limit.",
           client,
-          memory.bytes());
+          heldBytes());
     }
   }
 

@@ -44,7 +44,7 @@ final class Session {
   private final Caller caller;
   private final Protection protection;
   private final Supplier<ClusterNodes> nodes;
-  private final Supplier<HeldMemory.Loan> loans;
+  private final Supplier<ConnectionMemory.Loan> loans;
   private String token; // null until the client has authenticated
   private TokenTable knownTo; // the token table from which the principal was looked up
 
@@ -61,7 +61,7 @@ final class Session {
   private volatile boolean isDismissed;
   private final Subscriptions subscriptions;
   private final Map<ByteBuffer, Watched> watched = new LinkedHashMap<>(); // indexed by Redis key
-  private HeldMemory.Loan watchedLoan; // null while no key is watched
+  private ConnectionMemory.Loan watchedLoan; // null while no key is watched
   private String watchedBucket; // the bucket of all watched keys
   private volatile Transactions.QueuedCommands queuedCommands; // null outside of a transaction
   private volatile boolean isOver;
@@ -80,7 +80,7 @@ final class Session {
       Protection protection,
       Supplier<ClusterNodes> nodes,
       RedisTraffic traffic,
-      Supplier<HeldMemory.Loan> loans,
+      Supplier<ConnectionMemory.Loan> loans,
       Runnable wake) {
     this.client = client;
     this.address = client.address();

@@ -53,11 +53,11 @@ final class Subscriptions implements Listener {
   }
 
   private final RedisTraffic traffic;
-  private final Supplier<HeldMemory.Loan> loans;
+  private final Supplier<ConnectionMemory.Loan> loans;
   private final Runnable wake;
   private final Map<Topic, Channels> topics = new ConcurrentHashMap<>();
   private int sharded; // the number of sharded channels among the topics
-  private HeldMemory.Loan loan; // null while there are no subscriptions
+  private ConnectionMemory.Loan loan; // null while there are no subscriptions
 
   // The following fields are guarded by this object's monitor.
   private final Deque<PendingMessage> waiting = new ArrayDeque<>();
@@ -70,7 +70,7 @@ final class Subscriptions implements Listener {
    *
    * @param wake notifies the connection's stage that a message is queued; must not block
    */
-  Subscriptions(RedisTraffic traffic, Supplier<HeldMemory.Loan> loans, Runnable wake) {
+  Subscriptions(RedisTraffic traffic, Supplier<ConnectionMemory.Loan> loans, Runnable wake) {
     this.traffic = traffic;
     this.loans = loans;
     this.wake = wake;

@@ -47,7 +47,7 @@ final class Transactions {
 
   /** The commands queued since {@code MULTI}, and the memory reserved for them. */
   static final class QueuedCommands {
-    private final HeldMemory.Loan loan;
+    private final ConnectionMemory.Loan loan;
     private final int databaseBefore;
     private final List<List<byte[]>> commands = new ArrayList<>();
     private String bucket; // the bucket of all keys, including watched ones; null until known
@@ -60,7 +60,7 @@ final class Transactions {
      * @param database the database to select again if the transaction does not run
      * @param bucket the bucket of the watched keys; null if there are none
      */
-    QueuedCommands(HeldMemory.Loan loan, int database, String bucket) {
+    QueuedCommands(ConnectionMemory.Loan loan, int database, String bucket) {
       this.loan = loan;
       this.databaseBefore = database;
       this.bucket = bucket;

@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,7 +113,12 @@ public final class Account {
 
   /** Returns a permit that holds nothing yet. It need not be released unless it grows or waits. */
   public Permit newPermit() {
-    return new Permit(this);
+    return new Permit(this, null);
+  }
+
+  /** Returns an empty permit whose bytes also count in {@code subtotal}, for a metric. */
+  public Permit newPermit(LongAdder subtotal) {
+    return new Permit(this, subtotal);
   }
 
   synchronized boolean tryGrow(Permit permit, long more) {
@@ -230,10 +236,9 @@ public final class Account {
 
   private List<Runnable> free(Permit permit, long freed) {
     long freedOvertaken = Math.min(freed, permit.overtaken);
-    permit.bytes -= freed;
     permit.overtaken -= freedOvertaken;
     overtaken -= freedOvertaken;
-    used.addAndGet(-freed);
+    add(permit, -freed);
     if (permit.bytes == 0 && turn == permit) {
       turn = null;
     }
@@ -282,6 +287,9 @@ public final class Account {
   private void add(Permit permit, long more) {
     permit.bytes += more;
     used.addAndGet(more);
+    if (permit.subtotal != null) {
+      permit.subtotal.add(more);
+    }
   }
 
   private void stopWaiting(Permit permit) {

@@ -1,5 +1,6 @@
 package aitta.server.support.memory;
 
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,7 @@ public final class Permit {
   }
 
   private final Account account;
+  final @Nullable LongAdder subtotal;
 
   // The monitor of the account guards these fields.
   long bytes;
@@ -25,7 +27,8 @@ public final class Permit {
   @Nullable Runnable onGranted; // set exactly while the permit waits
   boolean isReleased;
 
-  Permit(Account account) {
+  Permit(Account account, @Nullable LongAdder subtotal) {
+    this.subtotal = subtotal;
     this.account = account;
   }
 
@@ -90,6 +93,12 @@ public final class Permit {
    */
   public Progress continueOrWait(Runnable onResumed) {
     return account.continueOrWait(this, onResumed);
+  }
+
+  public boolean isWaiting() {
+    synchronized (account) {
+      return onGranted != null;
+    }
   }
 
   public boolean hasTurn() {

@@ -6,6 +6,7 @@ import aitta.core.model.Key;
 import aitta.core.quorum.Outcome;
 import aitta.core.strong.ObjectStore;
 import aitta.server.support.config.Settings;
+import aitta.server.support.memory.Account;
 import aitta.server.support.security.Protection;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,6 +80,8 @@ class HostileClientsTest {
     assertThat(good.ask("GET", "large")).hasSize(LARGE.length() + 2);
     good.close();
     hostile.forEach(RespClient::close);
+    Awaitility.await()
+        .until(() -> REDIS.traffic.accounts().all().stream().allMatch(one -> one.used() == 0));
   }
 
   @Test
@@ -94,7 +98,7 @@ class HostileClientsTest {
   @Test
   void incompleteCommandsDoNotExhaustMemory() {
     byte[] part = ascii("*3\r\n$3\r\nSET\r\n$1\r\na\r\n$9000000\r\n" + "x".repeat(8_000_000));
-    for (int i = 0; i < 10; i++) {
+    for (int i = 0; i < 4; i++) { // Together, these commands exceed the account for requests.
       hostile().send(part);
       assertThat(good.ask("GET", "large")).hasSize(LARGE.length() + 2);
     }
@@ -115,18 +119,28 @@ class HostileClientsTest {
   }
 
   @Test
-  void largePipelinedCommandsAreRejectedOnceQueuedCommandsReachTheMemoryLimit() {
+  void largePipelinedCommandsTakeTurnsOnceQueuedCommandsReachTheMemoryLimit() {
     CompletableFuture<Outcome> late = delayRequestsForLateKey();
-    for (int i = 0; i < 20; i++) { // These commands do not all fit within the memory limit.
-      hostile().send("GET", "late").send("SET", "a", LARGE).send("PING");
+    List<CompletableFuture<List<String>>> replies = new ArrayList<>();
+    for (int i = 0; i < 30; i++) { // These commands do not all fit within the memory limit.
+      RespClient client = hostile();
+      replies.add(
+          inBackground(
+              () -> client.send("GET", "late").send("SET", "a", LARGE).send("PING").read(3)));
     }
-    Awaitility.await().until(() -> REDIS.traffic.heldBytes() > 12 << 20);
+    Account requests = REDIS.traffic.accounts().requests();
+    Awaitility.await().until(() -> requests.waiting() > 10);
+    assertThat(requests.used()).isLessThan(requests.capacity());
+    assertThat(good.ask("SET", "small", "served")).isEqualTo("+OK");
+
     late.complete(new Outcome.QuorumNotMet(2, 1, "late"));
-    assertThat(hostile).extracting(RespClient::read).containsOnly("-CLUSTERDOWN late");
-    List<String> replies = hostile.stream().map(RespClient::read).toList();
-    assertThat(replies).contains("+OK").filteredOn(one -> one.startsWith("-")).isNotEmpty();
-    assertThat(replies).allMatch(one -> one.equals("+OK") || one.startsWith(NO_MEMORY));
-    assertThat(hostile).extracting(RespClient::read).containsOnly("+PONG");
+
+    assertThat(replies.stream().map(CompletableFuture::join))
+        .containsOnly(List.of("-CLUSTERDOWN late", "+OK", "+PONG"));
+  }
+
+  private static <T> CompletableFuture<T> inBackground(Supplier<T> client) {
+    return CompletableFuture.supplyAsync(client, task -> new Thread(task).start());
   }
 
   @Test
@@ -136,21 +150,59 @@ class HostileClientsTest {
     command[0] = "MGET";
     CompletableFuture<Outcome> late = new CompletableFuture<>();
     REDIS.backend.script = request -> late;
+    int before = REDIS.backend.requests.size();
+    List<CompletableFuture<String>> replies = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
-      long handled = REDIS.backend.requests.size() + REDIS.traffic.statistics().errors();
-      hostile().send(command);
-      Awaitility.await()
-          .until(
-              () -> REDIS.backend.requests.size() + REDIS.traffic.statistics().errors() > handled);
+      RespClient client = hostile();
+      replies.add(inBackground(() -> client.ask(command)));
     }
-    assertThat(REDIS.traffic.heldBytes()).isBetween(4L << 20, 16L << 20);
+    Account requests = REDIS.traffic.accounts().requests();
+    Awaitility.await()
+        .until(() -> REDIS.backend.requests.size() - before + requests.waiting() == 8);
+    assertThat(REDIS.backend.requests.size() - before).isBetween(1, 2);
+
     REDIS.beforeEach(null);
     late.complete(REDIS.store.run(command));
-    List<String> replies = hostile.stream().map(RespClient::read).toList();
-    assertThat(replies.get(0)).startsWith("[nil, nil");
-    assertThat(replies).filteredOn(one -> one.startsWith("-")).isNotEmpty();
-    assertThat(replies).allMatch(one -> one.startsWith("[nil") || one.startsWith(NO_MEMORY));
+
+    assertThat(replies.stream().map(CompletableFuture::join))
+        .allMatch(reply -> reply.startsWith("[nil, nil"));
     good.ask("SET", "large", LARGE);
+  }
+
+  @Test
+  void largeRepliesThatFitOneAtATimeAreAllSent() {
+    List<CompletableFuture<String>> replies = new ArrayList<>();
+    for (int i = 0; i < 6; i++) {
+      RespClient client = hostile();
+      replies.add(
+          inBackground(
+              () -> {
+                client.ask("MULTI");
+                client.ask("INCR", "transactions");
+                for (int j = 0; j < 10; j++) {
+                  client.ask("GET", "large");
+                }
+                return client.ask("EXEC").substring(0, 3);
+              }));
+    }
+
+    // Each transaction took effect once, although it was rolled back while its reply had no room.
+    assertThat(replies.stream().map(CompletableFuture::join))
+        .containsExactlyInAnyOrder("[1,", "[2,", "[3,", "[4,", "[5,", "[6,");
+  }
+
+  @Test
+  void clientThatDoesNotReadItsLargeReplyIsDisconnectedForTheNextOne() {
+    String[] command = new String[15];
+    Arrays.fill(command, "large");
+    command[0] = "MGET";
+    long ended = REDIS.traffic.ended();
+    hostile().send(command);
+    Awaitility.await().until(() -> REDIS.traffic.heldBytes() > 14 << 20);
+
+    assertThat(good.ask(command)).startsWith("[");
+
+    assertThat(REDIS.traffic.ended()).isGreaterThan(ended);
   }
 
   @Test

@@ -8,6 +8,7 @@ import aitta.server.frontend.http.TestHttpServer;
 import aitta.server.frontend.redis.channel.ConnectedChannels;
 import aitta.server.frontend.redis.sentinel.Sentinel;
 import aitta.server.support.config.Settings;
+import aitta.server.support.memory.Accounts;
 import aitta.server.support.security.Protection;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -53,7 +54,11 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
 
     channels.events =
         bucket -> backend.administration.settings.getOrDefault(RuntimeSetting.KEY_EVENTS.key(), "");
-    traffic = new RedisTraffic(settings.memory(), (family, result, nanos) -> {});
+    traffic =
+        new RedisTraffic(
+            settings.memory(),
+            Accounts.of(settings.memory().shares()),
+            (family, result, nanos) -> {});
     try {
       server =
           RedisServer.bind(

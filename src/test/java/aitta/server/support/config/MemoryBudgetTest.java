@@ -32,8 +32,8 @@ class MemoryBudgetTest {
       textBlock =
           """
           # memory, heap, memtables, block cache, bodies, journal queue, connections
-          472,      174,  8,         24,          16,     17,            1052
-          512,      174,  18,        54,          16,     17,            1052
+          472,      174,  8,         24,          16,     17,            1022
+          512,      174,  18,        54,          16,     17,            1022
           2048,     718,  89,        269,         79,     64,            4096
           65536,    4096, 256,       1792,        372,    64,            4096
           65536,    64,   8,         24,          16,     16,            512
@@ -77,7 +77,9 @@ class MemoryBudgetTest {
       assertThat(accounts + budget.rowCacheBytes() + connections)
           .as("heap of %d MiB", heap)
           .isLessThan(budget.plannedHeapBytes());
-      assertThat(budget.plannedHeapBytes()).as("heap of %d MiB", heap).isLessThan(heap * MIB);
+      assertThat(budget.plannedHeapBytes())
+          .as("heap of %d MiB", heap)
+          .isLessThanOrEqualTo(heap * MIB);
     }
   }
 

@@ -18,6 +18,8 @@ import java.util.List;
  * @param watched the keys under WATCH; if any has changed, no command is executed
  * @param emitsMissAndNewEvents whether the keyspace events {@code keymiss} and {@code new} are
  *     enabled
+ * @param reservedBytes the room that the sender has reserved for a command's reply, or 0 for any
+ *     size. A command with a larger reply is rolled back, and its outcome is {@code TooLarge}
  */
 public record CommandRequest(
     int protocol,
@@ -27,7 +29,8 @@ public record CommandRequest(
     boolean isTransaction,
     List<Watched> watched,
     List<List<byte[]>> commands,
-    boolean emitsMissAndNewEvents) {
+    boolean emitsMissAndNewEvents,
+    long reservedBytes) {
   private static final int FORMAT = 1;
 
   /**
@@ -38,10 +41,54 @@ public record CommandRequest(
    */
   public record Watched(byte[] key, long change) {}
 
+  /** Creates a request without a reservation. */
+  public CommandRequest(
+      int protocol,
+      long ttlMillis,
+      int maxValueBytes,
+      long maxBytes,
+      boolean isTransaction,
+      List<Watched> watched,
+      List<List<byte[]>> commands,
+      boolean emitsMissAndNewEvents) {
+    this(
+        protocol,
+        ttlMillis,
+        maxValueBytes,
+        maxBytes,
+        isTransaction,
+        watched,
+        commands,
+        emitsMissAndNewEvents,
+        0);
+  }
+
+  /** Returns a copy with the given reservation for the reply. */
+  public CommandRequest reserving(long bytes) {
+    return new CommandRequest(
+        protocol,
+        ttlMillis,
+        maxValueBytes,
+        maxBytes,
+        isTransaction,
+        watched,
+        commands,
+        emitsMissAndNewEvents,
+        bytes);
+  }
+
   /** Returns a copy that runs as a transaction with the given watched keys. */
   public CommandRequest asTransaction(List<Watched> seen) {
     return new CommandRequest(
-        protocol, ttlMillis, maxValueBytes, maxBytes, true, seen, commands, emitsMissAndNewEvents);
+        protocol,
+        ttlMillis,
+        maxValueBytes,
+        maxBytes,
+        true,
+        seen,
+        commands,
+        emitsMissAndNewEvents,
+        reservedBytes);
   }
 
   /** Returns a copy that holds only the given command. */
@@ -54,7 +101,8 @@ public record CommandRequest(
         isTransaction,
         watched,
         List.of(command),
-        emitsMissAndNewEvents);
+        emitsMissAndNewEvents,
+        reservedBytes);
   }
 
   public byte[] encode() {
@@ -74,6 +122,9 @@ public record CommandRequest(
       command.forEach(out::putBytes);
     }
     out.putByte(emitsMissAndNewEvents ? 1 : 0);
+    if (reservedBytes != 0) {
+      out.putVarint(reservedBytes);
+    }
     return out.toBytes();
   }
 
@@ -105,6 +156,7 @@ public record CommandRequest(
         isTransaction,
         watched,
         commands,
-        in.getByte() == 1);
+        in.getByte() == 1,
+        in.optional().getVarint());
   }
 }

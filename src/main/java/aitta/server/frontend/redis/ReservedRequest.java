@@ -1,0 +1,122 @@
+package aitta.server.frontend.redis;
+
+import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
+import aitta.server.frontend.redis.protocol.RedisError;
+import aitta.server.support.memory.Account;
+import aitta.server.support.memory.Permit;
+import aitta.server.support.memory.ReplySizes;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+
+/**
+ * Sends commands to their leader with room reserved for the reply. If the reply would be larger,
+ * the leader rolls the commands back. The request then waits for the next of the {@link
+ * ReplySizes}, and is sent again. Large replies are therefore produced one after another, at the
+ * pace at which clients read them.
+ */
+final class ReservedRequest {
+  private static final Duration MAX_WAIT = Duration.ofMinutes(1);
+
+  /** The reservation to name if the leader may send a reply of any size. */
+  static final long ANY_SIZE = 0;
+
+  private final Invocation call;
+  private final LongFunction<Request> request;
+  private final Account account;
+  private final Permit permit;
+
+  private ReservedRequest(Invocation call, LongFunction<Request> request) {
+    this.call = call;
+    this.request = request;
+    this.account = call.session().traffic().accounts().replies();
+    this.permit = account.newPermit();
+  }
+
+  /**
+   * Runs a request.
+   *
+   * @param request builds the request for a reservation in bytes
+   * @param use processes the outcome. It must count the replies that it keeps, because the
+   *     reservation ends when it returns
+   * @return the result of {@code use}. The stage fails with a {@link RedisError} if there was no
+   *     memory for the reply, in which case nothing was done
+   */
+  static <T> CompletionStage<T> submit(
+      Invocation call, LongFunction<Request> request, Function<Outcome, T> use) {
+    ReservedRequest reserved = new ReservedRequest(call, request);
+    // The first attempt runs inside thenCompose, so that the permit is released even if it throws.
+    return CompletableFuture.completedFuture(ReplySizes.reserveFirst(reserved.permit))
+        .thenCompose(bytes -> reserved.send(bytes))
+        .thenApply(use)
+        .whenComplete((result, failure) -> reserved.permit.release());
+  }
+
+  private CompletionStage<Outcome> send(long bytes) {
+    boolean isLast = bytes >= account.largestClaim();
+    Request sent = request.apply(isLast ? ANY_SIZE : bytes);
+    return call.store()
+        .submit(sent, call.caller())
+        .thenCompose(
+            outcome -> {
+              if (!isLast && outcome instanceof Outcome.TooLarge large) {
+                return sendWith(ReplySizes.next(account, Math.max(bytes, large.maxBytes())));
+              } else if (!isLast && sent.isRead()) {
+                // A leader of release 1.0.0 ignores the reservation.
+                refuseIfUnaffordable(account, outcome);
+              }
+              return CompletableFuture.completedFuture(outcome);
+            });
+  }
+
+  /**
+   * Refuses the large reply to a read that has arrived without a reservation, if the account is
+   * full. The reply to a write is never refused, because the write has already happened. For
+   * example, the reply to {@code LPOP} holds the only copy of the popped element.
+   */
+  static void refuseIfUnaffordable(Account replies, Outcome outcome) {
+    if (outcome instanceof Outcome.CommandsDone done
+        && done.reply().length > Math.max(ReplySizes.USUAL, replies.capacity() / 4)
+        && replies.isFull()) {
+      throw noRoom();
+    }
+  }
+
+  private CompletionStage<Outcome> sendWith(long bytes) {
+    permit.shrinkTo(0);
+    CompletableFuture<Void> wait = new CompletableFuture<>();
+    ConnectionMemory connection = call.memory();
+    if (!connection.beginReplyWait(wait)
+        || permit.acquireOrWait(bytes, () -> wait.complete(null))) {
+      wait.complete(null);
+    } else {
+      call.releasePermit(); // The request needs no CPU time while it waits.
+    }
+    return wait.orTimeout(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+        .handleAsync((ended, timeout) -> timeout == null, call.executor())
+        .thenCompose(
+            isInTime -> {
+              if (connection.isClosed()) {
+                throw noRoom();
+              } else if (permit.bytes() < bytes) {
+                // The wait has ended early, so the request passes the queue or fails.
+                permit.shrinkTo(0);
+                if (!isInTime || account.isFull()) {
+                  throw noRoom();
+                }
+                permit.forceGrow(bytes);
+              }
+              return send(bytes);
+            });
+  }
+
+  private static RedisError noRoom() {
+    return new RedisError(
+        "TRYAGAIN this node has no memory for a large reply while it sends other large replies,"
+            + " retry later; nothing was done");
+  }
+}
