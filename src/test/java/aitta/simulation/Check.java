@@ -23,7 +23,10 @@ enum Check {
   NO_LOST_WRITE(Guarantee.DURABILITY, Guarantee.HINTS_ARE_KEPT),
   /** A cart whose siblings are merged by its clients keeps every acknowledged item. */
   CART_ITEMS(Guarantee.DURABILITY, Guarantee.CONVERGENCE),
-  /** After all faults have healed, the replicas converge, no background work is left, and all accounts are empty. */
+  /**
+   * After all faults have healed, the replicas converge, no background work is left, and all
+   * accounts are empty.
+   */
   COMES_TO_REST(Guarantee.CONVERGENCE, Guarantee.BOUNDED_RESOURCES),
   /**
    * Every version that is read or acknowledged belongs to a client's write and has that write's

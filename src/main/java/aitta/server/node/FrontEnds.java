@@ -65,7 +65,6 @@ public final class FrontEnds implements Part {
             settings.limits().maxValueBytes(),
             settings.request().timeout(),
             settings.http().maxRequestsInFlight(),
-            settings.memory().bodyBytes(),
             HEAD_TIMEOUT,
             settings.http().bodyTimeout(),
             settings.http().minBodyRate(),
@@ -94,7 +93,8 @@ public final class FrontEnds implements Part {
             System::nanoTime,
             httpSettings.defaultTimeout().toNanos() / 2,
             httpSettings.maxRequests());
-    return HttpServer.bind(system, httpSettings, store, admission, metrics, protection)
+    return HttpServer.bind(
+            system, httpSettings, store, node.accounts(), admission, metrics, protection)
         .thenApply(
             bound -> {
               http = bound;

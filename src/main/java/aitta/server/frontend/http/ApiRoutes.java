@@ -91,7 +91,7 @@ final class ApiRoutes extends ApiDirectives {
     buckets = new BucketHandlers(store, settings, bodies, storeCall);
     listings = new ListHandlers(store, settings, storeCall, clock);
     deletions = new DeletionHandlers(store, settings, storeCall);
-    feeds = new FeedHandlers(store, settings, storeCall.inFlight(), openFeeds, clock);
+    feeds = new FeedHandlers(store, settings, storeCall.memory(), openFeeds, clock);
     cluster = new ClusterHandlers(store.administration(), store::ranges, storeCall);
     members = new MemberHandlers(store.administration(), storeCall);
     backups = new BackupHandlers(store.administration(), bodies, storeCall);

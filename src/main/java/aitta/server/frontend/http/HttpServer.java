@@ -4,7 +4,7 @@ import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.connection.ConnectionServer;
 import aitta.server.frontend.http.bucket.AbortedStreamLog;
 import aitta.server.frontend.http.bucket.OpenFeeds;
-import aitta.server.frontend.http.limit.InFlightRequests;
+import aitta.server.frontend.http.limit.BodyMemory;
 import aitta.server.frontend.http.limit.StoreCall;
 import aitta.server.frontend.http.object.BatchHandlers;
 import aitta.server.frontend.http.request.AccessGuard;
@@ -13,6 +13,7 @@ import aitta.server.frontend.http.request.Telemetry;
 import aitta.server.frontend.http.settings.HttpServerSettings;
 import aitta.server.store.Store;
 import aitta.server.support.internals.RawContentTypes;
+import aitta.server.support.memory.Accounts;
 import aitta.server.support.security.Protection;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -71,18 +72,15 @@ public final class HttpServer {
 
   private final ActorSystem system;
   private final RequestHandler handler;
-  private final InFlightRequests inFlight;
+  private final BodyMemory memory;
   private final ConnectionServer server;
   private final AtomicReference<CompletableFuture<Done>> stopped = new AtomicReference<>();
 
   private HttpServer(
-      ActorSystem system,
-      RequestHandler handler,
-      InFlightRequests inFlight,
-      ConnectionServer server) {
+      ActorSystem system, RequestHandler handler, BodyMemory memory, ConnectionServer server) {
     this.system = system;
     this.handler = handler;
-    this.inFlight = inFlight;
+    this.memory = memory;
     this.server = server;
   }
 
@@ -97,14 +95,15 @@ public final class HttpServer {
       ClassicActorSystemProvider provider,
       HttpServerSettings settings,
       Store store,
+      Accounts accounts,
       AdmissionQueue admission,
       Telemetry telemetry,
       Protection protection) {
     ActorSystem system = provider.classicSystem();
     Materializer materializer = SystemMaterializer.get(system).materializer();
-    InFlightRequests inFlight = new InFlightRequests(settings.maxBodyBytes());
-    StoreCall storeCall = new StoreCall(inFlight, GRACE);
-    BodyReader bodies = BodyReader.of(materializer, inFlight, settings);
+    BodyMemory memory = new BodyMemory(accounts);
+    StoreCall storeCall = new StoreCall(memory, GRACE);
+    BodyReader bodies = BodyReader.of(materializer, memory, settings);
     AccessGuard guard = new AccessGuard(protection, settings.names(), settings.allowedOrigins());
     OpenFeeds feeds = new OpenFeeds(guard);
     system
@@ -118,7 +117,6 @@ public final class HttpServer {
             routes.handler(system),
             guard,
             bodies,
-            new LargeResponses(inFlight),
             telemetry,
             store.activity(),
             admission,
@@ -154,7 +152,7 @@ public final class HttpServer {
                 }
               });
       system.registerOnTermination(server::close);
-      return CompletableFuture.completedFuture(new HttpServer(system, handler, inFlight, server));
+      return CompletableFuture.completedFuture(new HttpServer(system, handler, memory, server));
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -206,7 +204,7 @@ public final class HttpServer {
    * Returns the number of bytes that request bodies and large responses currently hold in memory.
    */
   public long bodyBytes() {
-    return inFlight.bodyBytes();
+    return memory.bytes();
   }
 
   /**

@@ -1,9 +1,9 @@
 package aitta.server.frontend.http;
 
-import aitta.server.frontend.http.limit.InFlightRequests;
+import aitta.server.frontend.http.limit.BodyMemory;
 import aitta.server.frontend.http.request.ApiCall;
 import aitta.server.frontend.http.response.Problems;
-import aitta.server.frontend.http.response.Refusal;
+import aitta.server.support.memory.Permit;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.NotUsed;
@@ -14,8 +14,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Charges large responses to the memory limit until they have been sent, so that slow clients
- * cannot exhaust the heap. Small responses are not charged.
+ * Charges large responses to the account for replies until they have been sent, so that slow
+ * clients cannot exhaust the heap. Small responses are not charged.
  */
 final class LargeResponses {
   /**
@@ -24,35 +24,33 @@ final class LargeResponses {
    */
   static final int CHUNK_BYTES = 128 * 1024;
 
-  private final InFlightRequests inFlight;
-
-  LargeResponses(InFlightRequests inFlight) {
-    this.inFlight = inFlight;
-  }
+  private LargeResponses() {}
 
   /**
    * Reserves memory for a response until the response has been sent or the connection has closed.
-   * If the memory limit is reached, the response to a read is replaced with a 429. The response to
-   * a write is always sent.
+   * If the account is full, the response to a read is replaced with a 429, unless the read has
+   * waited for its memory already. The response to a write is always sent.
    */
-  HttpResponse counted(ApiCall call, HttpResponse response) {
+  static HttpResponse counted(ApiCall call, HttpResponse response) {
+    Permit room = call.responseMemory();
     if (!(response.entity() instanceof HttpEntity.Strict strict)
         || strict.getData().size() <= CHUNK_BYTES
         || call.method().equals("HEAD")) {
+      room.release();
       return response;
     }
     ByteString bytes = strict.getData();
-    InFlightRequests.MemoryReservation room = inFlight.newReservation();
-    if (!call.isRead()) {
-      room.hold(bytes.size());
-    } else {
-      try {
-        room.grow(bytes.size());
-      } catch (Refusal noRoom) {
-        return Problems.response(noRoom);
-      }
+    if (!call.isRead() || room.bytes() > 0) {
+      room.forceGrow(Math.max(0, bytes.size() - room.bytes()));
+    } else if (!room.tryAcquire(bytes.size())) {
+      return Problems.response(BodyMemory.exhausted());
     }
-    Runnable release = room::release;
+    call.setAwaitingClient(room, true);
+    Runnable release =
+        () -> {
+          call.setAwaitingClient(room, false);
+          room.release();
+        };
     call.addCleanup(release);
     Source<ByteString, NotUsed> parts =
         Source.from(parts(bytes))

@@ -6,7 +6,7 @@ import aitta.server.cluster.request.Caller.RequestTrace;
 import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.connection.ClientConnection;
 import aitta.server.frontend.connection.ConnectionAdmission;
-import aitta.server.frontend.http.limit.InFlightRequests;
+import aitta.server.frontend.http.limit.BodyMemory;
 import aitta.server.frontend.http.request.AccessGuard;
 import aitta.server.frontend.http.request.ApiCall;
 import aitta.server.frontend.http.request.BodyReader;
@@ -56,7 +56,7 @@ final class RequestHandler implements ConnectionAdmission.Heads {
    */
   private static final int OTHER_HEADERS = 48 << 10;
 
-  private static final Refusal OVERLOADED = InFlightRequests.overloaded("this node is overloaded");
+  private static final Refusal OVERLOADED = BodyMemory.overloaded("this node is overloaded");
 
   private final HttpResponse tooMany = Problems.response(OVERLOADED);
   private final UnparsedRequest.Prepared overloadedResponse =
@@ -68,7 +68,6 @@ final class RequestHandler implements ConnectionAdmission.Heads {
   private final AccessGuard guard;
   private final CorsPolicy cors;
   private final BodyReader bodies;
-  private final LargeResponses large;
   private final Telemetry telemetry;
   private final SlowRequests slow;
   private final Activity activity;
@@ -82,7 +81,6 @@ final class RequestHandler implements ConnectionAdmission.Heads {
       Function<HttpRequest, CompletionStage<HttpResponse>> routes,
       AccessGuard guard,
       BodyReader bodies,
-      LargeResponses large,
       Telemetry telemetry,
       Activity activity,
       AdmissionQueue admission,
@@ -91,7 +89,6 @@ final class RequestHandler implements ConnectionAdmission.Heads {
     this.guard = guard;
     this.cors = new CorsPolicy(settings.allowedOrigins());
     this.bodies = bodies;
-    this.large = large;
     this.telemetry = telemetry;
     this.activity = activity;
     this.admission = admission;
@@ -104,7 +101,7 @@ final class RequestHandler implements ConnectionAdmission.Heads {
   CompletionStage<HttpResponse> handle(HttpRequest request, ClientConnection client) {
     AdmissionQueue.Permit permit = client.begun();
     long begunNanos = System.nanoTime();
-    ApiCall call = new ApiCall(request, client);
+    ApiCall call = new ApiCall(request, client, bodies.memory().forResponse());
     CompletionStage<HttpResponse> answer = start(call, permit);
     if (!request.entity().isStrict()) {
       answer =
@@ -226,7 +223,7 @@ final class RequestHandler implements ConnectionAdmission.Heads {
 
   private HttpResponse leave(
       ApiCall call, HttpResponse routed, long begunNanos, long earlierNanos) {
-    HttpResponse counted = large.counted(call, routed);
+    HttpResponse counted = LargeResponses.counted(call, routed);
     // Remember the original status for logs and metrics. For a client of server-sent events, the
     // next statement replaces a 429 or 503 with a 200.
     int status = counted.status().intValue();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class AtomicBatchTest {
   @RegisterExtension
   static final TestHttpServer http =
-      TestHttpServer.start(TestHttpServer.settings(64, 40_000_000, Duration.ofSeconds(30)));
+      TestHttpServer.start(TestHttpServer.settings(64, Duration.ofSeconds(30)));
 
   @BeforeEach
   void createStrongBuckets() {

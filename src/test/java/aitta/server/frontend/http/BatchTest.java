@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BatchTest {
   @RegisterExtension
   static final TestHttpServer http =
-      TestHttpServer.start(TestHttpServer.settings(64, 40_000_000, Duration.ofSeconds(30)));
+      TestHttpServer.start(TestHttpServer.settings(64, Duration.ofSeconds(30)));
 
   private static String put(String key, String value, String... more) {
     String base64 = Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8));

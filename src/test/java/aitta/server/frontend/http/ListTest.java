@@ -7,7 +7,7 @@ import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.ListOutcome;
 import aitta.core.quorum.ListRequest;
 import aitta.server.cluster.settings.BucketSamples;
-import aitta.server.frontend.http.limit.InFlightRequests;
+import aitta.server.frontend.http.limit.BodyMemory;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -303,7 +303,7 @@ class ListTest {
                   request.show(), request.from(), request.to(), 1, 9, false, request.timeout());
           int time = calls.incrementAndGet();
           if (time == 4) {
-            return CompletableFuture.failedFuture(InFlightRequests.overloaded("others are faster"));
+            return CompletableFuture.failedFuture(BodyMemory.overloaded("others are faster"));
           }
           return CompletableFuture.completedFuture(
               time == 3 ? new ListOutcome.Incomplete("for a moment") : http.backend.listed(one));

@@ -27,7 +27,8 @@ class OverloadTest {
 
   @RegisterExtension
   final TestHttpServer http =
-      TestHttpServer.start(TestHttpServer.settings(REQUESTS, 2L * TestHttpServer.MAX_VALUE, STALL))
+      TestHttpServer.withMemory(
+              TestHttpServer.settings(REQUESTS, STALL), 2L * TestHttpServer.MAX_VALUE)
           .forOneTest();
 
   private CompletableFuture<Outcome> hold(Request request) {
@@ -138,26 +139,30 @@ class OverloadTest {
   }
 
   @Test
-  void bodiesBeyondTheMemoryLimitGet429Immediately() throws Exception {
-    String head =
-        TestHttpServer.request(
-            "PUT /v1/buckets/b/keys/k", "", "Content-Length: " + TestHttpServer.MAX_VALUE);
+  void bodyWaitsForMemoryUntilAStalledUploadIsDisconnected() throws Exception {
+    int size = TestHttpServer.MAX_VALUE;
+    String head = TestHttpServer.request("PUT /v1/buckets/b/keys/k", "", "Content-Length: " + size);
     try (RawConnection one = http.connect();
         RawConnection two = http.connect();
-        RawConnection three = http.connect();
-        RawConnection four = http.connect()) {
-      one.send(head).send(new byte[TestHttpServer.MAX_VALUE - 1]);
-      two.send(head).send(new byte[TestHttpServer.MAX_VALUE - 1]);
-      Awaitility.await().until(() -> http.server.bodyBytes() == 2L * TestHttpServer.MAX_VALUE);
-      isOverloaded(three.send(head).read());
-      four.send(
-          TestHttpServer.request("PUT /v1/buckets/b/keys/k", "", "Transfer-Encoding: chunked"));
-      isOverloaded(four.send("5\r\nhello\r\n").read());
-      assertThat(one.send(new byte[1]).read().status()).isEqualTo(204);
-      Awaitility.await().until(() -> http.server.bodyBytes() == TestHttpServer.MAX_VALUE);
+        RawConnection three = http.connect()) {
+      one.send(head).send(new byte[size - 1]);
+      Awaitility.await().until(() -> http.server.bodyBytes() == size);
+      two.send(head).send(new byte[size - 1]);
+      Awaitility.await().until(() -> http.server.bodyBytes() == 2L * size);
       assertThat(http.sendWithBody("PUT /v1/buckets/b/keys/k", "x").status()).isEqualTo(204);
+
+      assertThat(three.send(head).send(new byte[size]).read().status()).isEqualTo(204);
+
+      assertThat(http.server.bodyBytes()).isLessThan(2L * size);
     }
     Awaitility.await().until(() -> http.server.bodyBytes() == 0);
+  }
+
+  @Test
+  void uploadIsRefusedBeforeItsBodyIsReadIfTheAccountIsFull() throws Exception {
+    http.accounts.requests().newPermit().forceGrow(http.accounts.requests().capacity());
+
+    isOverloaded(http.send("PUT /v1/buckets/b/keys/k", "Content-Length: 90000"));
   }
 
   @Test
@@ -182,13 +187,13 @@ class OverloadTest {
   void partiallyReceivedHttpChunkCountsAgainstTheMemoryLimit() throws Exception {
     int size = 16 * 1024 * 1024;
     TestHttpServer large =
-        TestHttpServer.start(TestHttpServer.settings(0, size, 9, 20_000_000L, STALL));
+        TestHttpServer.withMemory(TestHttpServer.settings(0, size, 9, STALL), 20_000_000);
     String put = "PUT /v1/buckets/b/keys/k";
     try (RawConnection slow = large.connect()) {
       slow.send(TestHttpServer.request(put, "", "Transfer-Encoding: chunked"));
       slow.send(Integer.toHexString(size) + "\r\n").send(new byte[size - 1]);
       Awaitility.await().until(() -> large.server.bodyBytes() > 15_000_000);
-      isOverloaded(large.send(put, "Content-Length: 6000000"));
+      assertThat(large.accounts.requests().used()).isGreaterThan(15_000_000);
       assertThat(slow.send("x\r\n0\r\n\r\n").read().status()).isEqualTo(204);
     }
     Awaitility.await().until(() -> large.server.bodyBytes() == 0);
@@ -199,7 +204,7 @@ class OverloadTest {
   void unreadResponsesCountAgainstTheMemoryLimit() throws Exception {
     int size = 16 * 1024 * 1024;
     TestHttpServer large =
-        TestHttpServer.start(TestHttpServer.settings(0, size, 9, 20_000_000L, STALL));
+        TestHttpServer.withMemory(TestHttpServer.settings(0, size, 9, STALL), 20_000_000);
     large.backend.script =
         request -> CompletableFuture.completedFuture(FakeStore.valueOf(new byte[size]));
     try (RawConnection slow = large.connect()) {

@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.connection.ClientConnection;
 import aitta.server.frontend.connection.ConnectionServer;
-import aitta.server.frontend.http.limit.InFlightRequests;
+import aitta.server.frontend.http.limit.BodyMemory;
 import aitta.server.frontend.http.request.BodyReader;
 import aitta.server.frontend.http.settings.HttpServerSettings;
+import aitta.server.support.memory.Accounts;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -34,11 +35,11 @@ class RequestHandlerTest {
 
   @Test
   void rejectedRequestReleasesItsAdmissionPermitWithoutWaitingForItsBody() throws Exception {
-    HttpServerSettings settings = TestHttpServer.settings(9, 1000, HOUR);
+    HttpServerSettings settings = TestHttpServer.settings(9, HOUR);
     BodyReader bodies =
         BodyReader.of(
             SystemMaterializer.get(TestHttpServer.SYSTEM).materializer(),
-            new InFlightRequests(1000),
+            new BodyMemory(Accounts.of(new Accounts.Shares(1000, 1000, 1, 1, 1, 1, 1))),
             settings);
     AdmissionQueue queue = stalledQueue();
     RequestHandler handler =
@@ -46,7 +47,6 @@ class RequestHandlerTest {
             null,
             null,
             bodies,
-            null,
             TestHttpServer.NO_TELEMETRY,
             new FakeStore().activity(),
             queue,

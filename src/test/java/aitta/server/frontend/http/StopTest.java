@@ -63,7 +63,7 @@ class StopTest {
   void httpServerFailsToStartIfItsPortIsInUse() {
     Duration second = Duration.ofSeconds(1);
     int port = http.server.address().getPort();
-    HttpServerSettings same = TestHttpServer.settings(port, 9, 9, 9, second);
+    HttpServerSettings same = TestHttpServer.settings(port, 9, 9, second);
     assertThatThrownBy(() -> TestHttpServer.start(same)).hasMessageContaining("Bind failed");
   }
 }

@@ -27,7 +27,7 @@ class StrongExpiryTest {
 
   @RegisterExtension
   static final TestHttpServer http =
-      TestHttpServer.start(TestHttpServer.settings(64, 40_000_000, Duration.ofSeconds(30)));
+      TestHttpServer.start(TestHttpServer.settings(64, Duration.ofSeconds(30)));
 
   private final DecidedRows rows = new DecidedRows();
   private final long logMillis = System.currentTimeMillis() - 45_000;

@@ -145,7 +145,7 @@ class TelemetryTest {
   private void start() {
     running =
         TestHttpServer.start(
-            TestHttpServer.settings(64, 1_000_000, Duration.ofSeconds(30)),
+            TestHttpServer.settings(64, Duration.ofSeconds(30)),
             new Telemetry() {
               @Override
               public void answered(RequestKind kind, int status, long nanos) {

@@ -7,6 +7,7 @@ import aitta.server.frontend.http.request.Telemetry;
 import aitta.server.frontend.http.settings.HttpServerSettings;
 import aitta.server.frontend.http.settings.ServerNames;
 import aitta.server.store.Store;
+import aitta.server.support.memory.Accounts;
 import aitta.server.support.security.Protection;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
@@ -50,6 +51,7 @@ public final class TestHttpServer
       };
 
   public static final int MAX_VALUE = 100_000;
+  private static final long BODY_BYTES = 40_000_000;
 
   /**
    * The actor system, which all tests share because it takes a second to start. Its daemon threads
@@ -68,11 +70,14 @@ public final class TestHttpServer
   /** The names of the {@link Store} methods that the server has called, in order. */
   final Queue<String> storeCalls = new ConcurrentLinkedQueue<>();
 
+  final Accounts accounts;
   final AdmissionQueue admission;
   public final HttpServer server;
   private boolean forOneTest;
 
-  private TestHttpServer(HttpServerSettings settings, Telemetry telemetry, Protection protection) {
+  private TestHttpServer(
+      HttpServerSettings settings, Telemetry telemetry, Protection protection, long bytes) {
+    accounts = Accounts.of(new Accounts.Shares(bytes + bytes / 2, bytes, 1, 1, 1, 1, 1));
     admission =
         new AdmissionQueue(
             SYSTEM.dispatcher(),
@@ -81,7 +86,13 @@ public final class TestHttpServer
             settings.maxRequests());
     server =
         HttpServer.bind(
-                SYSTEM, settings, watched(backend, storeCalls), admission, telemetry, protection)
+                SYSTEM,
+                settings,
+                watched(backend, storeCalls),
+                accounts,
+                admission,
+                telemetry,
+                protection)
             .toCompletableFuture()
             .join();
   }
@@ -102,7 +113,7 @@ public final class TestHttpServer
   }
 
   public static TestHttpServer start() {
-    return start(settings(64, 10L * MAX_VALUE, Duration.ofSeconds(30)));
+    return start(settings(64, Duration.ofSeconds(30)));
   }
 
   public static TestHttpServer start(HttpServerSettings settings) {
@@ -110,15 +121,20 @@ public final class TestHttpServer
   }
 
   public static TestHttpServer start(HttpServerSettings settings, Telemetry telemetry) {
-    return new TestHttpServer(settings, telemetry, Protection.NONE);
+    return new TestHttpServer(settings, telemetry, Protection.NONE, BODY_BYTES);
   }
 
   static TestHttpServer start(Protection protection) {
-    return start(settings(64, 10L * MAX_VALUE, Duration.ofSeconds(30)), protection);
+    return start(settings(64, Duration.ofSeconds(30)), protection);
   }
 
   static TestHttpServer start(HttpServerSettings settings, Protection protection) {
-    return new TestHttpServer(settings, NO_TELEMETRY, protection);
+    return new TestHttpServer(settings, NO_TELEMETRY, protection, BODY_BYTES);
+  }
+
+  /** Starts a server as if {@code aitta.http.max-bytes-in-flight} were set to {@code bytes}. */
+  static TestHttpServer withMemory(HttpServerSettings settings, long bytes) {
+    return new TestHttpServer(settings, NO_TELEMETRY, Protection.NONE, bytes);
   }
 
   TestHttpServer forOneTest() {
@@ -126,55 +142,37 @@ public final class TestHttpServer
     return this;
   }
 
-  public static HttpServerSettings settings(
-      int maxRequests, long maxBodyBytes, Duration bodyStall) {
-    return settings(0, MAX_VALUE, maxRequests, maxBodyBytes, bodyStall);
+  public static HttpServerSettings settings(int maxRequests, Duration bodyStall) {
+    return settings(0, MAX_VALUE, maxRequests, bodyStall);
   }
 
   /** Returns the default test settings with the given connection limit. */
   static HttpServerSettings withConnections(int max) {
-    return settings(
-        0,
-        MAX_VALUE,
-        9,
-        10L * MAX_VALUE,
-        Duration.ofSeconds(1),
-        Duration.ofSeconds(30),
-        max,
-        Set.of());
+    return settings(0, MAX_VALUE, 9, Duration.ofSeconds(1), Duration.ofSeconds(30), max, Set.of());
   }
 
   static HttpServerSettings withoutLimitOnHeads() {
-    return settings(
-        0, MAX_VALUE, 9, 10L * MAX_VALUE, Duration.ofHours(1), Duration.ofSeconds(30), 9, Set.of());
+    return settings(0, MAX_VALUE, 9, Duration.ofHours(1), Duration.ofSeconds(30), 9, Set.of());
   }
 
   static HttpServerSettings withAllowedOrigins(String... origins) {
     Duration timeout = Duration.ofSeconds(30);
-    return settings(0, MAX_VALUE, 64, 10L * MAX_VALUE, timeout, timeout, 4096, Set.of(origins));
+    return settings(0, MAX_VALUE, 64, timeout, timeout, 4096, Set.of(origins));
   }
 
   /**
    * Returns settings with the default connection limit and the default timeout for request headers.
    */
   static HttpServerSettings settings(
-      int port, int maxValueBytes, int maxRequests, long maxBodyBytes, Duration bodyStall) {
+      int port, int maxValueBytes, int maxRequests, Duration bodyStall) {
     return settings(
-        port,
-        maxValueBytes,
-        maxRequests,
-        maxBodyBytes,
-        Duration.ofSeconds(1),
-        bodyStall,
-        4096,
-        Set.of());
+        port, maxValueBytes, maxRequests, Duration.ofSeconds(1), bodyStall, 4096, Set.of());
   }
 
   private static HttpServerSettings settings(
       int port,
       int maxValueBytes,
       int maxRequests,
-      long maxBodyBytes,
       Duration head,
       Duration bodyStall,
       int maxConnections,
@@ -186,7 +184,6 @@ public final class TestHttpServer
         maxValueBytes,
         Duration.ofSeconds(2),
         maxRequests,
-        maxBodyBytes,
         head,
         bodyStall,
         1024,

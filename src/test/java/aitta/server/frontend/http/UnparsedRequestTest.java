@@ -2,7 +2,7 @@ package aitta.server.frontend.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.server.frontend.http.limit.InFlightRequests;
+import aitta.server.frontend.http.limit.BodyMemory;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class UnparsedRequestTest {
   private static final Duration USUAL = Duration.ofSeconds(2);
   private static final UnparsedRequest.Prepared OVERLOADED =
-      UnparsedRequest.Prepared.of(InFlightRequests.overloaded("too many"));
+      UnparsedRequest.Prepared.of(BodyMemory.overloaded("too many"));
 
   @Test
   void requestMayWaitInTheAdmissionQueueForThreeQuartersOfItsTimeout() {

@@ -2,7 +2,7 @@ package aitta.server.frontend.http.bucket;
 
 import aitta.api.DeletionReport;
 import aitta.api.ProblemType;
-import aitta.server.frontend.http.limit.InFlightRequests;
+import aitta.server.frontend.http.limit.BodyMemory;
 import aitta.server.frontend.http.limit.StoreCall;
 import aitta.server.frontend.http.request.ApiCall;
 import aitta.server.frontend.http.response.Problems;
@@ -67,8 +67,7 @@ public record DeletionHandlers(Store store, HttpServerSettings settings, StoreCa
   private static HttpResponse begun(String bucket, DeletionReport report) {
     if (report == null) {
       return Problems.response(
-          InFlightRequests.overloaded(
-              "this node has reached its limit of concurrent bulk deletions"));
+          BodyMemory.overloaded("this node has reached its limit of concurrent bulk deletions"));
     }
     List<HttpHeader> headers =
         Responses.headersWith("Location", "/v1/buckets/" + bucket + "/deletions/" + report.id());

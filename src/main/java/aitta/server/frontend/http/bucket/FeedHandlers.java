@@ -3,7 +3,7 @@ package aitta.server.frontend.http.bucket;
 import aitta.api.Problem;
 import aitta.core.feed.FeedCursors;
 import aitta.server.cluster.request.Caller;
-import aitta.server.frontend.http.limit.InFlightRequests;
+import aitta.server.frontend.http.limit.BodyMemory;
 import aitta.server.frontend.http.request.ApiCall;
 import aitta.server.frontend.http.request.EventStreams;
 import aitta.server.frontend.http.response.Problems;
@@ -15,6 +15,7 @@ import aitta.server.store.feed.Feed;
 import aitta.server.store.feed.FeedOutcome;
 import aitta.server.store.feed.FeedRequest;
 import aitta.server.support.concurrent.Stages;
+import aitta.server.support.memory.Permit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -44,7 +45,7 @@ import org.apache.pekko.util.ByteStringBuilder;
 public record FeedHandlers(
     Store store,
     HttpServerSettings settings,
-    InFlightRequests inFlight,
+    BodyMemory memory,
     OpenFeeds open,
     LongSupplier clock) {
   /**
@@ -97,13 +98,13 @@ public record FeedHandlers(
           Problem.quorumNotMet(
               1, 0, incomplete.detail() + "; a feed needs one owner of every range"));
     }
-    return InFlightRequests.overloaded(((FeedOutcome.Overloaded) outcome).detail());
+    return BodyMemory.overloaded(((FeedOutcome.Overloaded) outcome).detail());
   }
 
   private Source<ByteString, NotUsed> lines(
       Feed feed, FeedFormat form, FeedRequest request, FeedCursors cursors, ApiCall call) {
     SharedKillSwitch killSwitch = open.begin(call, request.bucket());
-    InFlightRequests.MemoryReservation room = inFlight.newReservation();
+    Permit room = memory.forResponse();
     Runnable cleanup =
         () -> {
           open.end(killSwitch);
@@ -115,7 +116,10 @@ public record FeedHandlers(
     Source<ByteString, NotUsed> text =
         Source.unfoldResourceAsync(
                 () -> CompletableFuture.completedFuture(new FeedReader(feed, call.caller())),
-                FeedReader::next,
+                reader -> {
+                  room.shrinkTo(0); // An idle feed must not hold the memory of its last batch.
+                  return reader.next();
+                },
                 reader -> CompletableFuture.completedFuture(Done.getInstance()))
             .map(batch -> KeyStream.reserve(text(batch, form, request, cursors), room));
     if (form == FeedFormat.EVENTS) {
@@ -133,12 +137,14 @@ public record FeedHandlers(
         .backpressureTimeout(settings.streamStall())
         .watchTermination(
             (nothing, sent) -> {
+              call.setAwaitingClient(room, true);
               sent.whenComplete(
                   (done, failure) -> {
                     call.runCleanup(cleanup);
                     // Release the memory when the stream terminates, not when the connection
                     // closes. A batch of changes may still be encoded, and reserve memory, after
                     // the connection has closed.
+                    call.setAwaitingClient(room, false);
                     room.release();
                   });
               return nothing;

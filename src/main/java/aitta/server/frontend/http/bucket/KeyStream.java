@@ -3,12 +3,13 @@ package aitta.server.frontend.http.bucket;
 import aitta.api.ProblemType;
 import aitta.core.quorum.ListOutcome;
 import aitta.core.quorum.ListRequest;
-import aitta.server.frontend.http.limit.InFlightRequests;
+import aitta.server.frontend.http.limit.BodyMemory;
 import aitta.server.frontend.http.request.ApiCall;
 import aitta.server.frontend.http.response.Problems;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.response.Responses;
 import aitta.server.support.concurrent.Stages;
+import aitta.server.support.memory.Permit;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -57,7 +58,7 @@ final class KeyStream {
   private final ListRequest whole;
   private final Duration stall;
   private final LongSupplier clock;
-  private final InFlightRequests.MemoryReservation room; // holds the memory for unsent lines
+  private final Permit room; // holds the memory for unsent lines
 
   /**
    * Creates a stream that fetches its pages with {@code pages}.
@@ -71,7 +72,7 @@ final class KeyStream {
       ListRequest whole,
       Duration stall,
       LongSupplier clock,
-      InFlightRequests.MemoryReservation room) {
+      Permit room) {
     this.room = room;
     this.pages = pages;
     this.whole = whole;
@@ -95,7 +96,7 @@ final class KeyStream {
                     ? Responses.response(
                         200,
                         Responses.headers(),
-                        HttpEntities.createChunked(CONTENT_TYPE, lines(first)))
+                        HttpEntities.createChunked(CONTENT_TYPE, lines(first, call)))
                     : Problems.response(ListResponses.refusal(outcome)));
   }
 
@@ -129,7 +130,7 @@ final class KeyStream {
         whole.r());
   }
 
-  private Source<ByteString, NotUsed> lines(ListOutcome.Page first) {
+  private Source<ByteString, NotUsed> lines(ListOutcome.Page first, ApiCall call) {
     Source<ListOutcome.Page, NotUsed> rest =
         first.next() == null
             ? Source.empty()
@@ -147,7 +148,12 @@ final class KeyStream {
         .backpressureTimeout(stall)
         .watchTermination(
             (nothing, sent) -> {
-              sent.whenComplete((done, failure) -> room.release());
+              call.setAwaitingClient(room, true);
+              sent.whenComplete(
+                  (done, failure) -> {
+                    call.setAwaitingClient(room, false);
+                    room.release();
+                  });
               return nothing;
             });
   }
@@ -160,14 +166,15 @@ final class KeyStream {
    * Reserves memory for the next chunk of a stream. The memory of the previous chunk is released,
    * because the client has consumed that chunk. Aborts the stream if the memory limit is reached.
    */
-  static ByteString reserve(ByteString lines, InFlightRequests.MemoryReservation room) {
-    room.release();
+  static ByteString reserve(ByteString lines, Permit room) {
+    room.shrinkTo(0);
     if (lines.size() > SMALL) {
-      try {
-        room.grow(lines.size());
-      } catch (Refusal noRoom) {
-        throw new StreamAbortedException("aborted a streamed response: " + noRoom.getMessage());
+      // A stream cannot be resumed, so it passes the queue and may exceed the account by one chunk.
+      if (room.account().used() > room.account().capacity()) {
+        throw new StreamAbortedException(
+            "aborted a streamed response: " + BodyMemory.exhausted().getMessage());
       }
+      room.forceGrow(lines.size());
     }
     return lines;
   }

@@ -131,7 +131,7 @@ public record ListHandlers(
             request,
             settings.streamStall(),
             clock,
-            storeCall.inFlight().newReservation())
+            storeCall.memory().forResponse())
         .answer(call);
   }
 

@@ -12,7 +12,7 @@ import aitta.core.quorum.ListOutcome;
 import aitta.core.quorum.ListRequest;
 import aitta.core.version.ClientView;
 import aitta.core.version.Version;
-import aitta.server.frontend.http.limit.InFlightRequests;
+import aitta.server.frontend.http.limit.BodyMemory;
 import aitta.server.frontend.http.response.HttpDates;
 import aitta.server.frontend.http.response.Problems;
 import aitta.server.frontend.http.response.Refusal;
@@ -155,6 +155,6 @@ final class ListResponses {
           Problem.quorumNotMet(
               1, 0, incomplete.detail() + "; a listing needs one owner of every range"));
     }
-    return InFlightRequests.overloaded(((ListOutcome.Overloaded) outcome).detail());
+    return BodyMemory.overloaded(((ListOutcome.Overloaded) outcome).detail());
   }
 }

@@ -3,10 +3,12 @@ package aitta.server.frontend.http.limit;
 import aitta.api.Problem;
 import aitta.api.ProblemType;
 import aitta.server.frontend.http.response.Refusal;
+import aitta.server.support.memory.Permit;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import org.apache.pekko.Done;
 import org.apache.pekko.http.scaladsl.model.EntityStreamException;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.Inlet;
@@ -21,7 +23,8 @@ import org.apache.pekko.util.ByteString;
 /**
  * Collects one request body into an array that grows as bytes arrive, so a declared Content-Length
  * reserves no memory by itself. The result fails with a {@link Refusal} if the body is too large,
- * too slow or truncated, or if the memory limit is reached.
+ * too slow or truncated, or if it cannot get its memory. While memory is short, the sink stops
+ * reading until the body has its turn; see {@link Permit#continueOrWait}.
  *
  * <p>After a failure, the sink discards the remaining bytes for a limited time ({@link
  * UnreadBody}). Closing the socket or cancelling the stream while the client is still writing would
@@ -38,7 +41,7 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
   private final long announced;
   private final int limit;
   private final BodyPace.Limits pace;
-  private final InFlightRequests.MemoryReservation room;
+  private final Permit room;
   private final LongSupplier nanos;
   private final UnreadBody rest;
   private final CompletableFuture<byte[]> result = new CompletableFuture<>();
@@ -51,11 +54,7 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
    * @param nanos a monotonic clock like {@link System#nanoTime}
    */
   public BodySink(
-      long announced,
-      int limit,
-      BodyPace.Limits pace,
-      InFlightRequests.MemoryReservation room,
-      LongSupplier nanos) {
+      long announced, int limit, BodyPace.Limits pace, Permit room, LongSupplier nanos) {
     this.announced = announced;
     this.limit = limit;
     this.pace = pace;
@@ -68,10 +67,9 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
    * Creates a sink that collects one body.
    *
    * @param announced the Content-Length, at most {@code limit}, or -1 if it is unknown
-   * @param room the memory reservation, which grows with the body
+   * @param room the permit, which grows with the body
    */
-  public static BodySink gathering(
-      long announced, int limit, BodyPace.Limits pace, InFlightRequests.MemoryReservation room) {
+  public static BodySink gathering(long announced, int limit, BodyPace.Limits pace, Permit room) {
     return new BodySink(announced, limit, pace, room, System::nanoTime);
   }
 
@@ -127,7 +125,10 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
     private int size;
     private long incomplete; // bytes received since the last complete chunk
     private long reserved;
-    private final BodyPace arrival = new BodyPace(pace, nanos.getAsLong());
+    private BodyPace arrival = new BodyPace(pace, nanos.getAsLong());
+    private AsyncCallback<Done> resumed;
+    private boolean isPaused; // whether the body waits for memory
+    private long pausedNanos;
 
     Gathering() {
       super(shape);
@@ -157,9 +158,37 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
         discard();
       } else {
         arrivals = announced < 0 ? createAsyncCallback(this::arrived) : null;
+        resumed = createAsyncCallback(done -> resume());
         scheduleOnce(STALLED, pace.stall());
       }
-      pull(in);
+      readOn();
+    }
+
+    private void readOn() {
+      if (!hasBeenPulled(in) && !isClosed(in)) {
+        pull(in);
+      }
+    }
+
+    /** Pauses or rejects the body if the account for requests is short of memory. */
+    private void checkMemory() {
+      Permit.Progress progress = room.continueOrWait(() -> resumed.invoke(Done.getInstance()));
+      if (progress == Permit.Progress.REFUSED) {
+        giveUp(BodyMemory.exhausted());
+      } else if (progress == Permit.Progress.WAIT && !isPaused) {
+        pausedNanos = nanos.getAsLong();
+      }
+      isPaused = progress == Permit.Progress.WAIT;
+    }
+
+    private void resume() {
+      if (!result.isDone()) {
+        arrival = new BodyPace(pace, nanos.getAsLong()); // The pause was not the client's fault.
+        checkMemory();
+        if (!isPaused) {
+          readOn();
+        }
+      }
     }
 
     private void take(ByteString bytes) {
@@ -171,8 +200,11 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
       if (!result.isDone()) {
         gather(bytes);
       }
-      if (!result.isDone() || rest.wants(bytes.size())) {
-        pull(in);
+      if (!result.isDone() && size != announced) {
+        checkMemory();
+      }
+      if (result.isDone() ? rest.wants(bytes.size()) : !isPaused) {
+        readOn();
       }
     }
 
@@ -181,17 +213,17 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
         arrival.arrived(bytes, nanos.getAsLong());
         incomplete += bytes;
         reserve(size + incomplete);
+        checkMemory();
+        if (isPaused && room.account().isFull()) {
+          giveUp(BodyMemory.exhausted()); // Pekko cannot be stopped in the middle of a chunk.
+        }
       }
     }
 
     private void reserve(long bytes) {
       if (bytes > reserved) {
-        try {
-          room.grow(bytes - reserved);
-          reserved = bytes;
-        } catch (Refusal noRoom) {
-          giveUp(noRoom);
-        }
+        room.forceGrow(bytes - reserved);
+        reserved = bytes;
       }
     }
 
@@ -206,9 +238,6 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
         int most = announced < 0 ? limit : (int) announced;
         int length = Math.max(needed, Math.min(most, Math.max(SMALL, 2 * gathered.length)));
         reserve(announced < 0 ? needed : length);
-        if (result.isDone()) {
-          return;
-        }
         gathered = Arrays.copyOf(gathered, length);
       }
       bytes.copyToArray(gathered, size, bytes.size());
@@ -219,6 +248,7 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
       if (size < announced) {
         giveUp(broken(null)); // has no effect if the result has already failed
       } else if (!result.isDone()) {
+        room.shrinkTo(size); // This also ends a wait for the turn.
         result.complete(size == gathered.length ? gathered : Arrays.copyOf(gathered, size));
       }
       rest.ended();
@@ -229,6 +259,9 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
       if (result.completeExceptionally(refusal)) {
         gathered = null;
         discard();
+        if (isPaused) {
+          readOn();
+        }
       }
     }
 
@@ -256,8 +289,10 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
         }
         return;
       }
-      Duration left = arrival.left(now);
-      if (left.isNegative() || left.isZero()) {
+      Duration left = isPaused ? pace.stall().minusNanos(now - pausedNanos) : arrival.left(now);
+      if (isPaused && (left.isNegative() || left.isZero())) {
+        giveUp(BodyMemory.exhausted());
+      } else if (left.isNegative() || left.isZero()) {
         giveUp(
             new Refusal(
                 ProblemType.REQUEST_TIMEOUT,

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  *
  * @param grace how long after a request's own timeout the store's response is still awaited
  */
-public record StoreCall(InFlightRequests inFlight, Duration grace) {
+public record StoreCall(BodyMemory memory, Duration grace) {
   /**
    * Runs one store call.
    *

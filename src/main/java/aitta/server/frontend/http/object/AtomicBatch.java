@@ -6,7 +6,6 @@ import aitta.core.model.Spread;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.server.cluster.settings.BucketProperties;
-import aitta.server.frontend.http.limit.InFlightRequests;
 import aitta.server.frontend.http.limit.StoreCall;
 import aitta.server.frontend.http.request.AccessGuard;
 import aitta.server.frontend.http.request.ApiCall;
@@ -14,6 +13,7 @@ import aitta.server.frontend.http.response.Problems;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.response.Responses;
 import aitta.server.store.Store;
+import aitta.server.support.memory.Permit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,11 +83,11 @@ record AtomicBatch(ApiCall call, BatchRequests requests, StoreCall storeCall) {
     if (!(outcome instanceof Outcome.BatchDone done)) {
       return Problems.response(OutcomeResponses.refusal(outcome));
     }
-    InFlightRequests.MemoryReservation room = storeCall.inFlight().newReservation();
+    Permit room = storeCall.memory().forRequest();
     List<BatchResponse.Result> results = new ArrayList<>(all.size());
     for (int i = 0; i < all.size(); i++) {
       results.add(result(operations.get(i), all.get(i), done.outcomes().get(i)));
-      room.hold(BatchRun.size(results.get(i)));
+      room.forceGrow(BatchRun.size(results.get(i)));
     }
     try {
       return Responses.ok(new BatchResponse(results));

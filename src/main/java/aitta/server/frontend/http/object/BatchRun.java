@@ -9,7 +9,7 @@ import aitta.core.model.Token;
 import aitta.core.quorum.Outcome;
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.settings.BucketProperties;
-import aitta.server.frontend.http.limit.InFlightRequests;
+import aitta.server.frontend.http.limit.BodyMemory;
 import aitta.server.frontend.http.limit.StoreCall;
 import aitta.server.frontend.http.request.AccessGuard;
 import aitta.server.frontend.http.request.ApiCall;
@@ -18,6 +18,7 @@ import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.settings.HttpServerSettings;
 import aitta.server.store.Store;
 import aitta.server.support.concurrent.Stages;
+import aitta.server.support.memory.Permit;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -70,8 +71,9 @@ final class BatchRun {
   private final long maxResponseBytes;
   private final int maxSlots;
   private final BatchResponse.Result[] results;
-  // Holds the memory for the results until the response has been built.
-  private final InFlightRequests.MemoryReservation room;
+  // Holds the results until the response has been built. They count as part of the request, because
+  // the remaining reads may have to wait for the account for replies.
+  private final Permit room;
 
   // The following fields are guarded by this object's monitor.
   private final LinkedList<Step> ready = new LinkedList<>();
@@ -94,7 +96,7 @@ final class BatchRun {
     this.deadlineNanos = deadlineNanos;
     this.maxResponseBytes = maxResponseBytes;
     this.maxSlots = Math.max(MIN_CONCURRENCY, call.permit().freeSlots() / FREE_SLOTS_DIVISOR);
-    this.room = storeCall.inFlight().newReservation();
+    this.room = storeCall.memory().forRequest();
     this.results = new BatchResponse.Result[operations.size()];
     this.left = operations.size();
     Key[] keys = new Key[results.length]; // null for an operation that was refused
@@ -239,14 +241,12 @@ final class BatchRun {
       kept = BatchResponse.Result.of(responseTooLarge());
       size = size(kept);
     } else if (shows && size > SMALL_RESULT_BYTES) {
-      try {
-        room.grow(size);
-      } catch (Refusal noMemory) {
-        kept = BatchResponse.Result.of(noMemory.problem());
+      if (!room.tryGrow(size)) {
+        kept = BatchResponse.Result.of(BodyMemory.exhausted().problem());
         size = size(kept);
       }
     } else {
-      room.hold(size);
+      room.forceGrow(size);
     }
     responseBytes += size;
     results[index] = kept;

@@ -3,7 +3,7 @@ package aitta.server.frontend.http.object;
 import aitta.api.Problem;
 import aitta.api.ProblemType;
 import aitta.core.quorum.Outcome;
-import aitta.server.frontend.http.limit.InFlightRequests;
+import aitta.server.frontend.http.limit.BodyMemory;
 import aitta.server.frontend.http.response.Problems;
 import aitta.server.frontend.http.response.Refusal;
 
@@ -55,7 +55,7 @@ final class OutcomeResponses {
       return WriteConditions.invalidContext("the context " + invalid.detail());
     }
     if (outcome instanceof Outcome.Overloaded overloaded) {
-      return InFlightRequests.overloaded(overloaded.detail());
+      return BodyMemory.overloaded(overloaded.detail());
     }
     if (outcome instanceof Outcome.Busy busy) {
       return Problems.busy(busy.detail());

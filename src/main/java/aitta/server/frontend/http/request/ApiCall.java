@@ -12,6 +12,7 @@ import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.syntax.Query;
 import aitta.server.frontend.http.syntax.RawTarget;
 import aitta.server.frontend.http.syntax.RequestId;
+import aitta.server.support.memory.Permit;
 import aitta.server.support.security.Principal;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -59,6 +60,7 @@ public final class ApiCall {
   private final HttpRequest request;
   private final ClientConnection client;
   private final String method;
+  private final Permit response;
   private RawTarget target;
   private final Map<String, String> headers = new HashMap<>(); // keyed by lower-case header name
   private final Set<String> repeated = new HashSet<>(); // single-valued headers sent twice
@@ -74,7 +76,8 @@ public final class ApiCall {
   private boolean administration;
   private Set<String> refusedBuckets; // null until a batch operation is denied
 
-  public ApiCall(HttpRequest request, ClientConnection client) {
+  public ApiCall(HttpRequest request, ClientConnection client, Permit response) {
+    this.response = response;
     this.request = request;
     this.client = client;
     this.method = request.method().value();
@@ -175,7 +178,17 @@ public final class ApiCall {
   public Caller beginTrace(Key first) {
     key = first;
     trace = RequestTrace.begin();
-    return caller();
+    return caller().keepingReplyIn(response);
+  }
+
+  /** Returns the permit that covers the response until the socket has taken it. */
+  public Permit responseMemory() {
+    return response;
+  }
+
+  /** See {@link ClientConnection#setAwaiting}. */
+  public void setAwaitingClient(Permit held, boolean isAwaiting) {
+    client.setAwaiting(held, isAwaiting);
   }
 
   /**

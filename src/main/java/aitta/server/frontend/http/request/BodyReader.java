@@ -1,11 +1,12 @@
 package aitta.server.frontend.http.request;
 
+import aitta.server.frontend.http.limit.BodyMemory;
 import aitta.server.frontend.http.limit.BodyPace;
 import aitta.server.frontend.http.limit.BodySink;
-import aitta.server.frontend.http.limit.InFlightRequests;
 import aitta.server.frontend.http.limit.UnreadBody;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.settings.HttpServerSettings;
+import aitta.server.support.memory.Permit;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
@@ -23,8 +24,7 @@ import org.apache.pekko.util.ByteString;
  *
  * @param pace the limits on how slowly a body may arrive
  */
-public record BodyReader(
-    Materializer materializer, InFlightRequests inFlight, BodyPace.Limits pace) {
+public record BodyReader(Materializer materializer, BodyMemory memory, BodyPace.Limits pace) {
   /** Handles a request once its whole body has arrived. */
   public interface BodyHandler {
     CompletionStage<HttpResponse> answer(byte[] body) throws Refusal;
@@ -32,9 +32,9 @@ public record BodyReader(
 
   /** Creates a reader with the stall timeout and the minimum upload rate from the settings. */
   public static BodyReader of(
-      Materializer materializer, InFlightRequests inFlight, HttpServerSettings settings) {
+      Materializer materializer, BodyMemory memory, HttpServerSettings settings) {
     BodyPace.Limits pace = new BodyPace.Limits(settings.bodyStall(), settings.minBodyRate());
-    return new BodyReader(materializer, inFlight, pace);
+    return new BodyReader(materializer, memory, pace);
   }
 
   /**
@@ -44,7 +44,7 @@ public record BodyReader(
    * @param limit the maximum body size in bytes
    * @return the response; the stage fails with a {@link Refusal} if the body is too large, too slow
    *     or truncated
-   * @throws Refusal if the Content-Length exceeds the limit or the available memory
+   * @throws Refusal if the Content-Length exceeds the limit, or the account for requests is full
    */
   public CompletionStage<HttpResponse> readThen(ApiCall call, int limit, BodyHandler use)
       throws Refusal {
@@ -53,11 +53,11 @@ public record BodyReader(
     if (length > limit) {
       throw BodySink.tooLarge(limit);
     }
-    InFlightRequests.MemoryReservation room = inFlight.newReservation();
+    Permit room = memory.forRequest();
     if (entity.isStrict()) {
-      room.grow(length);
-    } else if (!inFlight.hasRoom(Math.max(0, length))) {
-      throw InFlightRequests.memoryExhausted();
+      room.forceGrow(length); // The body has arrived together with the headers, so it is small.
+    } else if (room.account().isFull()) {
+      throw BodyMemory.exhausted();
     }
     return read(call, entity, limit, room)
         .thenCompose(body -> answer(use, body))
@@ -72,14 +72,15 @@ public record BodyReader(
     }
   }
 
-  private CompletionStage<byte[]> read(
-      ApiCall call, RequestEntity entity, int limit, InFlightRequests.MemoryReservation room) {
+  private CompletionStage<byte[]> read(ApiCall call, RequestEntity entity, int limit, Permit room) {
     if (entity instanceof HttpEntity.Strict strict) {
       return CompletableFuture.completedFuture(strict.getData().toArray());
     }
     call.releasePermit(); // A slow upload must not hold an admission permit.
+    call.setAwaitingClient(room, true);
     return run(call, BodySink.gathering(announced(entity), limit, pace, room))
         .result()
+        .whenComplete((body, failure) -> call.setAwaitingClient(room, false))
         .thenCompose(body -> readmit(call, body));
   }
 
@@ -90,7 +91,7 @@ public record BodyReader(
                 mayRun
                     ? CompletableFuture.completedStage(body)
                     : CompletableFuture.failedStage(
-                        InFlightRequests.overloaded("this node is overloaded")));
+                        BodyMemory.overloaded("this node is overloaded")));
   }
 
   private static long announced(RequestEntity entity) {

@@ -15,7 +15,6 @@ import java.util.Set;
  * @param maxRequests the maximum number of requests in progress on all client ports. If it is too
  *     low, requests wait before the node is busy; if it is too high, an overloaded node responds
  *     late instead of refusing quickly.
- * @param maxBodyBytes the total memory for bodies, at least {@code maxValueBytes}
  * @param headTimeout the time allowed for receiving the request line and headers, from their first
  *     byte
  * @param bodyStall the longest allowed pause while a request body is received
@@ -37,7 +36,6 @@ public record HttpServerSettings(
     int maxValueBytes,
     Duration defaultTimeout,
     int maxRequests,
-    long maxBodyBytes,
     Duration headTimeout,
     Duration bodyStall,
     int minBodyRate,

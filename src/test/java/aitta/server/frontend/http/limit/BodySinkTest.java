@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.server.frontend.http.TestHttpServer;
+import aitta.server.support.memory.Account;
+import aitta.server.support.memory.Permit;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -12,6 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,10 +22,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BodySinkTest {
   private static final BodyPace.Limits PACE = new BodyPace.Limits(Duration.ofSeconds(30), 1);
   private static final ByteString FIVE = ByteString.fromString("hello");
-  private final InFlightRequests inFlight = new InFlightRequests(100);
+  private final Account requests = new Account("requests", 100);
 
   private BodySink run(long announced, int limit, Source<ByteString, ?> body) {
-    BodySink sink = BodySink.gathering(announced, limit, PACE, inFlight.newReservation());
+    BodySink sink = BodySink.gathering(announced, limit, PACE, requests.newPermit());
     body.runWith(Sink.fromGraph(sink), TestHttpServer.SYSTEM);
     return sink;
   }
@@ -37,6 +40,41 @@ class BodySinkTest {
     assertThat(got(run(10, 10, body).result())).asString().isEqualTo("hellohello");
     assertThat(got(run(-1, 10, body).result())).asString().isEqualTo("hellohello");
     assertThat(got(run(-1, 10, Source.empty()).result())).isEmpty();
+  }
+
+  private Permit takeTheTurn() {
+    Permit other = requests.newPermit();
+    other.forceGrow(50);
+    other.continueOrWait(() -> {});
+    return other;
+  }
+
+  @Test
+  void bodyPausesUntilAnotherBodyHasEndedItsTurn() throws Exception {
+    Permit other = takeTheTurn();
+    BodySink sink = run(15, 15, Source.from(List.of(FIVE, FIVE, FIVE)));
+    Awaitility.await().until(() -> requests.waiting() == 1);
+    assertThat(sink.result()).isNotDone();
+
+    other.release();
+
+    assertThat(got(sink.result())).hasSize(15);
+  }
+
+  @Test
+  void bodyThatDoesNotGetItsTurnIsRefusedAndDiscarded() throws Exception {
+    takeTheTurn();
+    BodyPace.Limits brief = new BodyPace.Limits(Duration.ofMillis(20), 0);
+    AtomicLong nanos = new AtomicLong();
+    BodySink sink = new BodySink(15, 15, brief, requests.newPermit(), nanos::get);
+    Source.from(List.of(FIVE, FIVE, FIVE)).runWith(Sink.fromGraph(sink), TestHttpServer.SYSTEM);
+    Awaitility.await().until(() -> requests.waiting() == 1);
+
+    Awaitility.await()
+        .until(() -> nanos.addAndGet(brief.stall().toNanos()) > 0 && sink.result().isDone());
+
+    assertThatThrownBy(() -> got(sink.result())).hasMessageContaining("memory limit");
+    sink.rest().finished().get(5, TimeUnit.SECONDS);
   }
 
   @Test
@@ -57,7 +95,7 @@ class BodySinkTest {
     Duration stall = Duration.ofMillis(20);
     AtomicLong nanos = new AtomicLong();
     BodySink sink =
-        new BodySink(-1, 25, new BodyPace.Limits(stall, 0), inFlight.newReservation(), nanos::get);
+        new BodySink(-1, 25, new BodyPace.Limits(stall, 0), requests.newPermit(), nanos::get);
     Source<ByteString, ?> arriving =
         Source.tick(stall.multipliedBy(2), stall.multipliedBy(2), FIVE)
             .take(5)

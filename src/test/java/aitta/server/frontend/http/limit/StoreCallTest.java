@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.api.ProblemType;
 import aitta.server.frontend.http.response.Refusal;
+import aitta.server.support.memory.Accounts;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -13,8 +14,9 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.junit.jupiter.api.Test;
 
 class StoreCallTest {
-  private final InFlightRequests inFlight = new InFlightRequests(1);
-  private final StoreCall backendCall = new StoreCall(inFlight, Duration.ofMillis(1));
+  private final BodyMemory memory =
+      new BodyMemory(Accounts.of(new Accounts.Shares(1000, 1000, 1, 1, 1, 1, 1)));
+  private final StoreCall backendCall = new StoreCall(memory, Duration.ofMillis(1));
 
   private CompletableFuture<HttpResponse> run(Supplier<CompletionStage<Integer>> operation) {
     return run(Duration.ofMinutes(1), operation);

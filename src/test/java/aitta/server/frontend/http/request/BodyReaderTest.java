@@ -32,7 +32,7 @@ class BodyReaderTest {
 
   @RegisterExtension
   static final TestHttpServer shortStallServer =
-      TestHttpServer.start(TestHttpServer.settings(64, 10L * MAX, Duration.ofMillis(300)));
+      TestHttpServer.start(TestHttpServer.settings(64, Duration.ofMillis(300)));
 
   private static String head(String... headers) {
     return TestHttpServer.request(PUT, "", headers);
