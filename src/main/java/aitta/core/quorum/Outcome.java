@@ -72,7 +72,12 @@ public sealed interface Outcome {
    */
   record BatchRefused(int index, Outcome outcome) implements Outcome {}
 
-  /** The response would exceed the size limit, so the request was not executed. */
+  /**
+   * The response would exceed the size limit, so the request was not executed.
+   *
+   * @param maxBytes the limit that was exceeded or, for Redis commands, the limit that would
+   *     suffice
+   */
   record TooLarge(long maxBytes) implements Outcome {}
 
   /**

@@ -15,20 +15,21 @@ import java.util.function.LongFunction;
 
 /**
  * Sends commands to their leader with room reserved for the reply. If the reply would be larger,
- * the leader rolls the commands back. The request then waits for the next of the {@link
- * ReplySizes}, and is sent again. Large replies are therefore produced one after another, at the
- * pace at which clients read them.
+ * the leader rolls the commands back. The request then waits for a permit of the size that the
+ * leader has named, and is sent again. Large replies therefore reach this node only as fast as its
+ * clients read them.
  */
 final class ReservedRequest {
   private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
   /** The reservation to name if the leader may send a reply of any size. */
-  static final long ANY_SIZE = 0;
+  private static final long ANY_SIZE = 0;
 
   private final Invocation call;
   private final LongFunction<Request> request;
   private final Account account;
   private final Permit permit;
+  private boolean hasGrown; // Accessed by one attempt after the other.
 
   private ReservedRequest(Invocation call, LongFunction<Request> request) {
     this.call = call;
@@ -64,13 +65,20 @@ final class ReservedRequest {
         .thenCompose(
             outcome -> {
               if (!isLast && outcome instanceof Outcome.TooLarge large) {
-                return sendWith(ReplySizes.next(account, Math.max(bytes, large.maxBytes())));
+                return sendWith(nextSize(large.maxBytes()));
               } else if (!isLast && sent.isRead()) {
                 // A leader of release 1.0.0 ignores the reservation.
                 refuseIfUnaffordable(account, outcome);
               }
               return CompletableFuture.completedFuture(outcome);
             });
+  }
+
+  /** Leaves a margin for a reply that grows. If that is not enough, the third attempt is final. */
+  private long nextSize(long replyBytes) {
+    long wanted = hasGrown ? Long.MAX_VALUE : replyBytes + replyBytes / 8;
+    hasGrown = true;
+    return Math.min(wanted, account.largestClaim());
   }
 
   /**

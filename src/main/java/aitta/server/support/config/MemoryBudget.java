@@ -10,14 +10,14 @@ import java.util.Locale;
  * <p>The process consists of the Java heap, the JVM's own overhead, and RocksDB's memtables and
  * block cache. The operating system uses any remaining memory to cache files.
  *
- * <p>The heap is divided among the node's {@link Accounts}, the row cache, the actors and the
- * clients' connections. With the default settings, these parts add up to at most the heap.
+ * <p>The heap is divided among the node's {@link Accounts}, the caches, the actors and the clients'
+ * connections. With the default settings, these parts add up to at most the heap.
  *
  * @param bodyBytes the limit for the commands of one connection, and for the replies of all ports
  * @param journalQueueBytes the capacity of the account for storing
  * @param siblingsBytes the total size to which a client's write may grow the versions of one key
  * @param maxConnections the limit for the connections of each client port
- * @param bytesPerConnectionSlot the heap that one connection on each open client port uses
+ * @param redisPorts the number of open Redis ports
  * @param maxFeeds the limit for open change feeds
  */
 public record MemoryBudget(
@@ -29,7 +29,7 @@ public record MemoryBudget(
     long rowCacheBytes,
     long siblingsBytes,
     int maxConnections,
-    long bytesPerConnectionSlot,
+    int redisPorts,
     int maxFeeds) {
   private static final long MIB = 1L << 20;
 
@@ -63,7 +63,7 @@ public record MemoryBudget(
   private static final long HTTP_CONNECTION_BYTES = 30 << 10;
   private static final long REDIS_CONNECTION_BYTES = 10 << 10;
   private static final int DEFAULT_ROW_CACHE_PERCENT = 10;
-  private static final int FEWEST_CONNECTIONS = 512;
+  private static final int FEWEST_CONNECTIONS = 256;
   private static final int MOST_CONNECTIONS = 4096;
 
   private static final String MEMTABLES = "aitta.storage.memtable-size";
@@ -103,12 +103,12 @@ public record MemoryBudget(
             : reader.size(QUEUE, Sizes.format(limits.maxSiblingsBytes()), "4GiB");
     long rowCache = heap / 100 * reader.integer(ROW_CACHE, 0, 50);
     int redisPorts = (redis.port() == 0 ? 0 : 1) + (redis.clusterPort() == 0 ? 0 : 1);
-    long slot = HTTP_CONNECTION_BYTES + redisPorts * REDIS_CONNECTION_BYTES;
     // The connections get what the defaults of the other parts leave, so that setting one of those
     // parts does not change this limit.
     long forConnections =
         heap
             - IDLE_HEAP
+            - (redisPorts == 0 ? 0 : scriptCacheBytes(resources))
             - heap / 100 * DEFAULT_ROW_CACHE_PERCENT
             - shares(heap, bodyBytesFor(heap), within(heap / 10, LARGEST_BODY, 64 * MIB)).total();
     MemoryBudget budget =
@@ -125,9 +125,13 @@ public record MemoryBudget(
                 ? Math.max(limits.maxValueBytes(), scaled(heap, 4 * MIB, limits.maxSiblingsBytes()))
                 : limits.maxSiblingsBytes(),
             reader.isAuto(CONNECTIONS)
-                ? (int) within(forConnections / slot, FEWEST_CONNECTIONS, MOST_CONNECTIONS)
+                ? (int)
+                    within(
+                        forConnections / connectionBytes(redisPorts),
+                        FEWEST_CONNECTIONS,
+                        MOST_CONNECTIONS)
                 : reader.integer(CONNECTIONS, 1, 100_000),
-            slot,
+            redisPorts,
             reader.isAuto(FEEDS)
                 ? (int) scaled(heap, 200, 2000)
                 : reader.integer(FEEDS, 1, 100_000));
@@ -189,12 +193,18 @@ public record MemoryBudget(
     long requests = bodies + bodies / 2; // The turn of an account covers two thirds of it.
     long execution = heap / 100 * 16;
     return new Accounts.Shares(
-        requests, bodies, execution, Math.max(8 * MIB, heap / 20), queue, heap / 40, heap / 40);
+        requests, bodies, execution, Math.max(8 * MIB, heap / 20), queue, heap / 48, heap / 48);
   }
 
   /** Returns the heap that the node uses if all accounts, caches and client ports are full. */
   public long plannedHeapBytes() {
-    return IDLE_HEAP + rowCacheBytes + shares().total() + maxConnections * bytesPerConnectionSlot;
+    long caches = rowCacheBytes + (redisPorts == 0 ? 0 : scriptCacheBytes());
+    return IDLE_HEAP + caches + shares().total() + maxConnections * connectionBytes(redisPorts);
+  }
+
+  /** Returns the heap that one connection on each open client port uses. */
+  private static long connectionBytes(int redisPorts) {
+    return HTTP_CONNECTION_BYTES + redisPorts * REDIS_CONNECTION_BYTES;
   }
 
   /**
@@ -207,6 +217,10 @@ public record MemoryBudget(
 
   /** Returns the limit for the cache of compiled Lua scripts. */
   public long scriptCacheBytes() {
+    return scriptCacheBytes(resources);
+  }
+
+  private static long scriptCacheBytes(Resources resources) {
     return within(spareHeap(resources) / 8, 8 * MIB, 32 * MIB);
   }
 

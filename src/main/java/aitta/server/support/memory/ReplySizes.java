@@ -3,7 +3,7 @@ package aitta.server.support.memory;
 /**
  * The sizes that a request reserves for a reply whose size is unknown. The request names its
  * reservation, and a node that has a larger reply says so instead of sending it. The request then
- * waits for the next size, and is sent again. All sizes are in bytes.
+ * waits for a larger reservation, and is sent again. All sizes are in bytes.
  */
 public final class ReplySizes {
   /** The size of reply that needs no permit, because the number of requests bounds the total. */
@@ -26,8 +26,9 @@ public final class ReplySizes {
   }
 
   /**
-   * Returns the size to reserve after a reply has exceeded {@code exceeded}. The last size is the
-   * account's {@link Account#largestClaim}, which stands for a reply of any size.
+   * Returns the size to reserve after a reply has exceeded {@code exceeded} by an unknown amount.
+   * The last size is the account's {@link Account#largestClaim}, which stands for a reply of any
+   * size.
    */
   public static long next(Account account, long exceeded) {
     if (exceeded < USUAL) {

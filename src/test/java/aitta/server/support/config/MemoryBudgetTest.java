@@ -32,11 +32,11 @@ class MemoryBudgetTest {
       textBlock =
           """
           # memory, heap, memtables, block cache, bodies, journal queue, connections
-          472,      174,  8,         24,          16,     17,            1022
-          512,      174,  18,        54,          16,     17,            1022
+          472,      174,  8,         24,          16,     17,            1071
+          512,      174,  18,        54,          16,     17,            1071
           2048,     718,  89,        269,         79,     64,            4096
           65536,    4096, 256,       1792,        372,    64,            4096
-          65536,    64,   8,         24,          16,     16,            512
+          65536,    64,   8,         24,          16,     16,            256
           """)
   void limitsFollowTheMemoryAndTheHeap(
       long memory, long heap, long memtables, long cache, long bodies, long queue, int connections)
@@ -72,7 +72,7 @@ class MemoryBudgetTest {
       MemoryBudget budget = budget(65536, heap, "aitta.redis { " + ports + " }");
       long accounts =
           Accounts.of(budget.shares()).all().stream().mapToLong(Account::capacity).sum();
-      long connections = budget.maxConnections() * budget.bytesPerConnectionSlot();
+      long connections = budget.maxConnections() * (30L + 10L * budget.redisPorts()) << 10;
 
       assertThat(accounts + budget.rowCacheBytes() + connections)
           .as("heap of %d MiB", heap)

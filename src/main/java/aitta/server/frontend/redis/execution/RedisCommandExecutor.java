@@ -110,6 +110,8 @@ public final class RedisCommandExecutor {
           ? new Outcome.Blocked(
               e.keys(), CommandRequest.decode(request.commands()).with(e.retryCommand()).encode())
           : done(request, e.timeoutReply());
+    } catch (NoRoomException e) {
+      return new Outcome.TooLarge(e.replyBytes);
     } catch (EntryFullException e) {
       if (isFirstInEntry) {
         return failed(RedisError.TOO_LARGE);
@@ -167,7 +169,24 @@ public final class RedisCommandExecutor {
                   new CommandCall(
                       arguments, commands, bucket, objects, random, cursors, scripts, hasWaited)));
     }
+    // The sender of a repeated write could not tell a rollback from the loss of its first attempt.
+    boolean isRepeated = request.dedupId() != null && request.dedupId().isRepeated();
+    if (commands.reservedBytes() > 0 && out.size() > commands.reservedBytes() && !isRepeated) {
+      throw new NoRoomException(out.size());
+    }
     return new Outcome.CommandsDone(out.takeAll());
+  }
+
+  /** Rolls back a request whose reply exceeds the room that its sender has reserved. */
+  private static final class NoRoomException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    private final long replyBytes;
+
+    NoRoomException(long replyBytes) {
+      super(null, null, false, false);
+      this.replyBytes = replyBytes;
+    }
   }
 
   private static boolean hasChanged(
