@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RedisObjectsTest {
   @RegisterExtension
   static final TestHttpServer edge =
-      TestHttpServer.start(TestHttpServer.settings(64, 40_000_000, Duration.ofSeconds(30)));
+      TestHttpServer.start(TestHttpServer.settings(64, Duration.ofSeconds(30)));
 
   private static final Key JOBS = Key.of("old", "jobs");
   private static final Key EVENTS = Key.of("old", "events");

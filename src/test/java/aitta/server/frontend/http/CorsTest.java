@@ -183,7 +183,6 @@ class CorsTest {
             null,
             null,
             null,
-            null,
             TestHttpServer.NO_TELEMETRY,
             null,
             null,

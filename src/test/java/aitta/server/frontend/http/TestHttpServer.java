@@ -133,7 +133,7 @@ public final class TestHttpServer
   }
 
   /** Starts a server as if {@code aitta.http.max-bytes-in-flight} were set to {@code bytes}. */
-  static TestHttpServer withMemory(HttpServerSettings settings, long bytes) {
+  public static TestHttpServer withMemory(HttpServerSettings settings, long bytes) {
     return new TestHttpServer(settings, NO_TELEMETRY, Protection.NONE, bytes);
   }
 

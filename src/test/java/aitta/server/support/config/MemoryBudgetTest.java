@@ -32,8 +32,8 @@ class MemoryBudgetTest {
       textBlock =
           """
           # memory, heap, memtables, block cache, bodies, journal queue, connections
-          472,      174,  8,         24,          16,     17,            1071
-          512,      174,  18,        54,          16,     17,            1071
+          472,      174,  8,         24,          16,     17,            1072
+          512,      174,  18,        54,          16,     17,            1072
           2048,     718,  89,        269,         79,     64,            4096
           65536,    4096, 256,       1792,        372,    64,            4096
           65536,    64,   8,         24,          16,     16,            256

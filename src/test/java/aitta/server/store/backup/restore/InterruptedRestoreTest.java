@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 class InterruptedRestoreTest {
   @RegisterExtension
   static final TestHttpServer EDGE =
-      TestHttpServer.start(TestHttpServer.settings(64, 100_000_000, Duration.ofSeconds(30)));
+      TestHttpServer.withMemory(TestHttpServer.settings(64, Duration.ofSeconds(30)), 100_000_000);
 
   private static final Key SAVED = Key.of("redis-0", "jobs");
   private static final Key COPY = Key.of("queues", "jobs");
