@@ -31,8 +31,11 @@ class CrowdIT {
   static void start() {
     cluster =
         TestCluster.of("crowd", 3)
-            .heap(System.getProperty("aitta.crowd.heap", "180m"))
-            .config(SharedCluster.LENIENT_FAILURE_DETECTOR, "aitta.request.timeout = 30s")
+            .heap("180m")
+            .config(
+                SharedCluster.LENIENT_FAILURE_DETECTOR,
+                "aitta.request.timeout = 30s",
+                "aitta.journal { segment-size = 24MiB, max-size = 96MiB }")
             .start();
     cluster.awaitAllUp();
   }
@@ -94,7 +97,7 @@ class CrowdIT {
   /** The hash has 10 MB, because a reply of 20 MB is beyond the limit of the smallest heap. */
   @Test
   void fiftyClientsReadOneLargeHashOneAfterAnother() {
-    int fields = Integer.getInteger("aitta.crowd.fields", 100);
+    int fields = 100;
     try (RespClient client = redis(0)) {
       for (int i = 0; i < fields; i++) {
         assertThat(client.ask("HSET", "hash", "field" + i, ELEMENT)).isEqualTo("1");

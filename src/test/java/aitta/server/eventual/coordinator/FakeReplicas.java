@@ -169,8 +169,7 @@ final class FakeReplicas implements AutoCloseable {
       leaders = new LeaderCache(1, range -> null);
       admission = new Admission(maxRunning);
       RequestActor.Setup setup =
-          new RequestActor.Setup(
-              peers, clock, admission, window, bucket -> isOpen);
+          new RequestActor.Setup(peers, clock, admission, window, bucket -> isOpen);
       coordinators = kit.spawn(CoordinatorActor.create(setup, shared));
       leaderRouter =
           kit.spawn(
