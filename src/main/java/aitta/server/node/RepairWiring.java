@@ -21,7 +21,6 @@ import aitta.server.node.Instrumentation.RandomUse;
 import aitta.server.store.admin.RepairRequestHandler;
 import aitta.server.strong.replica.RaftRouter;
 import aitta.server.support.concurrent.Supervision;
-import aitta.server.support.memory.Account;
 import aitta.server.support.throttle.Rate;
 import aitta.server.support.throttle.RateLimiter;
 import java.util.List;
@@ -52,9 +51,7 @@ public final class RepairWiring {
     shared = setup.shared();
     replicas = setup.instrumentation().replicas(router);
     SharedTransfers sharedTransfers =
-        new SharedTransfers(
-            new Account("storing", setup.limits().replicas().journalQueueBytes()),
-            limits.pieceBytes());
+        new SharedTransfers(setup.limits().accounts().storing(), limits.pieceBytes());
     repairs =
         setup.spawn(
             RepairScheduler.create(
