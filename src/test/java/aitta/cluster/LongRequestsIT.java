@@ -68,7 +68,7 @@ class LongRequestsIT {
   }
 
   /** Sends a command, checks that other clients are served, and returns the command's reply. */
-  private String askBesideOthers(String... words) {
+  private String askWhileOthersAreServed(String... words) {
     clients.get(0).send(words);
     for (int i = 1; i <= 20; i++) {
       assertThat(clients.get(1 + i % 2).ask("INCR", "served")).isEqualTo(":" + i);
@@ -79,13 +79,13 @@ class LongRequestsIT {
   @Test
   void scriptThatKeepsSubstringsIsRefused() {
     String script = "local s,t=string.rep('x',1e6),{} for i=1,2e4 do t[i]=s:sub(1,4e5) end";
-    assertThat(askBesideOthers("EVAL_RO", script, "0")).matches(REFUSAL).contains("MiB");
+    assertThat(askWhileOthersAreServed("EVAL_RO", script, "0")).matches(REFUSAL).contains("MiB");
   }
 
   @Test
   void scriptThatAppendsThousandsOfIdsSucceeds() {
     String script = "local s = '' for i = 1, 5000 do s = s .. ARGV[1] .. ',' end return #s";
-    assertThat(askBesideOthers("EVAL", script, "0", "x".repeat(36))).isEqualTo(":185000");
+    assertThat(askWhileOthersAreServed("EVAL", script, "0", "x".repeat(36))).isEqualTo(":185000");
   }
 
   @Test
@@ -96,7 +96,7 @@ class LongRequestsIT {
       clients.get(0).sendAll(Collections.nCopies(500, add)).read(500);
     }
     assertThat(clients.get(0).ask("XLEN", "s")).isEqualTo(":70000");
-    assertThat(askBesideOthers("XRANGE", "s", "-", "+")).matches(REFUSAL);
+    assertThat(askWhileOthersAreServed("XRANGE", "s", "-", "+")).matches(REFUSAL);
     for (RespClient client : clients) {
       assertThat(client.ask("XRANGE", "s", "-", "+", "COUNT", "5000").substring(0, 2))
           .isEqualTo("[[");
@@ -108,7 +108,8 @@ class LongRequestsIT {
     String[] add = words("SADD s", IntStream.range(0, 20_000).mapToObj(String::valueOf));
     assertThat(clients.get(0).ask(add)).isEqualTo(":20000");
     assertThat(
-            askBesideOthers(words("SINTERCARD 20000", Collections.nCopies(20_000, "s").stream())))
+            askWhileOthersAreServed(
+                words("SINTERCARD 20000", Collections.nCopies(20_000, "s").stream())))
         .matches(REFUSAL)
         .contains("5000 ms");
   }
@@ -121,7 +122,7 @@ class LongRequestsIT {
       client.pipeline(IntStream.range(i, i + 500).mapToObj(k -> "HINCRBY t" + k + " S 1").toList());
       assertThat(client.read(500)).containsOnly("+QUEUED");
     }
-    String reply = askBesideOthers("EXEC");
+    String reply = askWhileOthersAreServed("EXEC");
     boolean isApplied = reply.startsWith("[");
     assertThat(isApplied || reply.matches(REFUSAL)).as(reply).isTrue();
     assertThat(client.ask("DBSIZE")).isEqualTo(isApplied ? ":28001" : ":1");
@@ -135,7 +136,7 @@ class LongRequestsIT {
       assertThat(client.ask(add)).isEqualTo(":5000");
     }
     String payload = client.send("DUMP", "s").readValue().text();
-    assertThat(askBesideOthers("RESTORE", "copy", "0", payload)).isEqualTo("+OK");
+    assertThat(askWhileOthersAreServed("RESTORE", "copy", "0", payload)).isEqualTo("+OK");
     assertThat(client.ask("SCARD", "copy")).isEqualTo(":60000");
   }
 }
