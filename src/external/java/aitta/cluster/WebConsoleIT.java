@@ -185,7 +185,7 @@ class WebConsoleIT {
     String hostile = "<img/src=x/onerror=alert(1)>" + "w".repeat(300);
     open("#/traffic", Viewport.DESKTOP_LIGHT);
     try (RespClient redis = cluster.node(1).redis()) {
-      redis.ask("CLIENT", "SETNAME", hostile);
+      assertThat(redis.ask("CLIENT", "SETNAME", "<b>" + "w".repeat(120))).isEqualTo("+OK");
       Awaitility.await()
           .atMost(Duration.ofSeconds(60))
           .until(
@@ -204,7 +204,8 @@ class WebConsoleIT {
                     .contains("redis-0 / <img");
               });
     }
-    assertThat(page.locator(".slow").first()).containsText("redis-0 / <img");
+    assertThat(page.locator("[aria-labelledby=slow-title]")).containsText("redis-0 / <img");
+    assertThat(page.locator("[aria-labelledby=slow-title]")).containsText("<b>www");
     browser.check(page, "activity");
     page.setViewportSize(360, 740);
     browser.check(page, "activity-phone");
@@ -218,6 +219,8 @@ class WebConsoleIT {
                 .filter(new Locator.FilterOptions().setHasText(Pattern.compile("^0"))))
         .hasCount(1);
     browser.check(page, "leaders");
+    page.setViewportSize(360, 740);
+    browser.check(page, "leaders-phone");
     button("Safe to stop? Check n2").click();
     assertThat(page.getByRole(AriaRole.DIALOG)).containsText(Pattern.compile("caught.up"));
     browser.check(page, "ok-to-stop");

@@ -17,9 +17,12 @@ function drawBusiest(report) {
   if (report.clients.length === 0) {
     return empty('The cluster has served no client in the last 10 seconds.');
   }
-  const list = (kind, entries, name) => (entries.length === 0 ? null
-    : table(`The busiest ${kind.toLowerCase()}s`, 'busiest', [kind, 'Requests/s', 'Bytes/s'],
-      entries.map((one) => [name(one), figure(one.requestsPerSecond), bytes(one.bytesPerSecond)])));
+  const list = (kind, entries, name) => {
+    const element = table(`The busiest ${kind.toLowerCase()}s`, 'busiest', [kind, 'Requests/s', 'Bytes/s'],
+      entries.map((one) => [name(one), figure(one.requestsPerSecond), bytes(one.bytesPerSecond)]));
+    element.classList.remove('stacked'); // Three columns fit on a phone, and the heading says what the table lists.
+    return entries.length === 0 ? null : element;
+  };
   return [
     h('p', { class: 'note' }, `The whole cluster served about ${figure(report.requestsPerSecond)} requests and ${bytes(report.bytesPerSecond)} per second in the last 10 seconds.`),
     h('div', { class: 'columns' },

@@ -253,7 +253,7 @@ final class RequestHandler implements ConnectionAdmission.Heads {
       activity
           .slow()
           .add(
-              call.method() + " " + call.kind().label(),
+              call.method() + " (" + call.kind().label() + ")",
               call.key(),
               call.clientName(),
               call.address().getPort(),

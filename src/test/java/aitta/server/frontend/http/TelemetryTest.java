@@ -118,7 +118,7 @@ class TelemetryTest {
 
     assertThat(running.backend.activity().slow().entries())
         .extracting("operation", "bucket", "key", "client.name", "executingMicros")
-        .containsExactly(tuple("GET read", "b", "k", "shop/2%20(test)", 20_000L));
+        .containsExactly(tuple("GET (read)", "b", "k", "shop/2%20(test)", 20_000L));
   }
 
   @Test
