@@ -16,9 +16,11 @@ import java.util.function.Supplier;
  * has a slow link, quorum writes continue at the speed of A and B, and without this limit their
  * copies for C would fill the heap.
  *
- * <p>All windows draw from the account for sending. A window is full when it holds twice as much as
- * the account has left, so a frozen peer cannot take the room that the others need (Choudhury and
- * Hahne, <i>Dynamic Queue Length Thresholds for Shared-Memory Packet Switches</i>, 1998).
+ * <p>All windows draw from the account for sending. The window of a peer that lags is full when it
+ * holds twice as much as the account has left (Choudhury and Hahne, <i>Dynamic Queue Length
+ * Thresholds for Shared-Memory Packet Switches</i>, 1998). A peer that keeps up may have as much in
+ * flight as the whole account, whatever the others hold. Its messages add little to the heap,
+ * because they refer to values that their requests still hold.
  *
  * <p>The window sends a probe through the channel from time to time. A channel is ordered, so the
  * response to a probe shows that every earlier message has been received or lost. A lost probe does
@@ -30,6 +32,9 @@ final class SendWindow {
 
   private static final long REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+  /** A peer lags if a message to it has not been acknowledged for this long. */
+  private static final long LAG_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private final Account account;
   private final Permit permit;
   private final long step;
@@ -40,6 +45,7 @@ final class SendWindow {
   private volatile long acknowledged;
   private long probed;
   private long probedAtNanos;
+  private long oldestNanos; // no unacknowledged message was sent before this time
 
   /**
    * Creates an empty window.
@@ -59,13 +65,16 @@ final class SendWindow {
    * of any size can be sent.
    *
    * @param isAwaited whether a client waits for this very message, which no node would send again.
-   *     Such a message is dropped only if this window alone has filled the account
+   *     Such a message is treated as if the peer kept up
    * @param transmit queues the message without blocking, and returns whether it did
    * @return whether the message was queued
    */
   synchronized boolean send(int bytes, boolean isAwaited, BooleanSupplier transmit) {
     long share = Math.max(2 * step, 2 * (account.capacity() - account.used()));
-    long limit = isAwaited ? Math.max(share, account.capacity()) : share;
+    long now = nanos.getAsLong();
+    oldestNanos = sent == acknowledged ? now : oldestNanos;
+    boolean lags = now - oldestNanos >= LAG_NANOS;
+    long limit = isAwaited || !lags ? Math.max(share, account.capacity()) : share;
     boolean isSent = sent - acknowledged < limit && transmit.getAsBoolean();
     if (isSent) {
       permit.forceGrow(bytes);
@@ -89,7 +98,7 @@ final class SendWindow {
         long position = sent;
         probed = position;
         probedAtNanos = now;
-        probe.get().thenRunAsync(() -> acknowledge(position), Runnable::run);
+        probe.get().thenRunAsync(() -> acknowledge(position, now), Runnable::run);
       }
     }
   }
@@ -105,14 +114,17 @@ final class SendWindow {
     if (acknowledged < position && now - probedAtNanos >= REPEAT_NANOS) {
       probedAtNanos = now;
       long covered = sent;
-      probe.get().thenRunAsync(() -> acknowledge(covered), Runnable::run);
+      probe.get().thenRunAsync(() -> acknowledge(covered, now), Runnable::run);
     }
     return acknowledged >= position;
   }
 
-  private synchronized void acknowledge(long position) {
-    acknowledged = Math.max(acknowledged, position);
-    permit.shrinkTo(sent - acknowledged);
+  private synchronized void acknowledge(long position, long probeNanos) {
+    if (position > acknowledged) {
+      acknowledged = position;
+      oldestNanos = probeNanos;
+      permit.shrinkTo(sent - acknowledged);
+    }
   }
 
   /** Frees the memory of a window that is no longer used. */

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * with a quarter of the account in total. Small requests are therefore served while large ones take
  * turns, and cannot starve them.
  *
- * <p>A claim that exceeds the capacity is granted once it has the account to itself, apart from
- * that quarter. This lets a node store whatever a node with a larger heap has accepted. Code that
- * takes sizes from clients must check them against a size limit first.
+ * <p>A claim that exceeds the capacity is granted once it has the account almost to itself. This
+ * lets a node store whatever a node with a larger heap has accepted. Code that takes sizes from
+ * clients must check them against a size limit first.
  *
  * <p>Work that learns its size only as its data arrives cannot claim it in advance, and uses {@link
  * Permit#continueOrWait} instead. All such work may grow while a third of the account is in use at
@@ -162,8 +162,10 @@ public final class Account {
     }
     if (tryAcquire(permit, bytes)) {
       return true;
-    }
-    if (!permit.isReleased) {
+    } else if (!permit.isReleased && waiting.isEmpty() && mayExceed(bytes)) {
+      add(permit, bytes);
+      return true;
+    } else if (!permit.isReleased) {
       permit.wanted = bytes;
       permit.onGranted = onGranted;
       waiting.add(permit);
@@ -256,8 +258,7 @@ public final class Account {
     }
     while (!waiting.isEmpty()) {
       Permit oldest = waiting.iterator().next();
-      if (oldest.wanted <= capacity - used()
-          || (oldest.wanted > largestClaim() && used() == overtaken)) {
+      if (oldest.wanted <= capacity - used() || mayExceed(oldest.wanted)) {
         add(oldest, oldest.wanted);
         granted.add(oldest.onGranted);
         stopWaiting(oldest);
@@ -272,6 +273,11 @@ public final class Account {
       stopWaiting(small);
     }
     return granted;
+  }
+
+  /** Under steady load, an account is never quite empty, so a huge claim tolerates some use. */
+  private boolean mayExceed(long claim) {
+    return claim > largestClaim() && used() - overtaken <= capacity / 8;
   }
 
   private boolean tryOvertake(Permit permit, long more) {

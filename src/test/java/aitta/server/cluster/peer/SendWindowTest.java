@@ -14,8 +14,7 @@ import org.junit.jupiter.api.Test;
 class SendWindowTest {
   private final List<CompletableFuture<Void>> probes = new ArrayList<>();
   private long nanos;
-  // A single window is full at two thirds of the account, which is 800 bytes.
-  private final Account account = new Account("sending", 1200);
+  private final Account account = new Account("sending", 800);
   private final SendWindow window = new SendWindow(account, this::probe, () -> nanos);
 
   private CompletionStage<?> probe() {
@@ -96,10 +95,12 @@ class SendWindowTest {
   }
 
   @Test
-  void awaitedMessageIsSentUntilTheWindowHasFilledTheAccount() {
-    send(800);
+  void peerThatLagsGetsOnlyAwaitedMessagesBeyondItsShare() {
+    send(600);
+    nanos += TimeUnit.SECONDS.toNanos(1);
 
-    assertThat(window.send(400, true, () -> true)).isTrue();
+    assertThat(send(1)).isFalse();
+    assertThat(window.send(200, true, () -> true)).isTrue();
     assertThat(window.send(1, true, () -> true)).isFalse();
   }
 

@@ -87,7 +87,7 @@ class AccountTest {
 
   @Test
   void claimBeyondTheCapacityRunsByItself() {
-    Permit holder = claim("holder", 1);
+    Permit holder = claim("holder", 20);
     Permit huge = claim("huge", 500);
     claim("second", 500);
 
@@ -95,6 +95,16 @@ class AccountTest {
     assertThat(granted).containsExactly("holder", "huge");
     huge.release();
     assertThat(granted).containsExactly("holder", "huge", "second");
+  }
+
+  @Test
+  void claimBeyondTheCapacityDoesNotWaitForAnAccountThatIsNeverQuiteEmpty() {
+    Permit steady = claim("steady", 20);
+    claim("huge", 500);
+
+    steady.adjust(-10);
+
+    assertThat(granted).containsExactly("steady", "huge");
   }
 
   @Test
