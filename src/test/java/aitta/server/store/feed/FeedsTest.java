@@ -186,7 +186,7 @@ class FeedsTest {
 
   @Test
   void feedEndsAfterItsIdleTimeout() throws Exception {
-    Feed feed = feed(open(FeedPosition.NOW, Duration.ofMillis(100)));
+    Feed feed = feed(open(FeedPosition.NOW, Duration.ofSeconds(1)));
     assertThat(next(feed).isLast()).isFalse();
     assertThat(next(feed).isLast()).isTrue();
     await().until(() -> statistics.openCount() == 0);
