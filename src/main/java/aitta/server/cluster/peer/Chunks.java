@@ -11,20 +11,19 @@ import java.util.Map;
 
 /**
  * Splits large messages into chunks and reassembles them. Incomplete messages are dropped when they
- * get too old or use too much memory; the affected requests then time out. Not thread-safe.
+ * stall or use too much memory; the affected requests then time out. Not thread-safe.
  */
 public final class Chunks {
   private record TransferId(String from, long transfer) {}
 
   private static final class Partial {
     final Rope[] pieces;
-    final long startedNanos;
+    long lastPieceNanos;
     int present;
     long bytes;
 
-    Partial(int count, long startedNanos) {
+    Partial(int count) {
       this.pieces = new Rope[count];
-      this.startedNanos = startedNanos;
     }
   }
 
@@ -33,13 +32,13 @@ public final class Chunks {
 
   private final Permit held;
   private final long maxAgeNanos;
-  private final Map<TransferId, Partial> partials = new LinkedHashMap<>(); // oldest first
+  private final Map<TransferId, Partial> partials = new LinkedHashMap<>(); // by last piece
 
   /**
    * Creates an empty reassembly buffer.
    *
    * @param held counts the incomplete messages. While they fill its account, the oldest are dropped
-   * @param maxAgeNanos the age at which an incomplete message is dropped
+   * @param maxAgeNanos the time without a new piece after which an incomplete message is dropped
    */
   public Chunks(Permit held, long maxAgeNanos) {
     this.held = held;
@@ -70,7 +69,7 @@ public final class Chunks {
       return null;
     }
     TransferId id = new TransferId(chunk.from().value(), chunk.transfer());
-    Partial partial = partials.computeIfAbsent(id, k -> new Partial(chunk.count(), nowNanos));
+    Partial partial = partials.computeIfAbsent(id, k -> new Partial(chunk.count()));
     if (partial.pieces.length != chunk.count() || partial.pieces[chunk.index()] != null) {
       return null;
     }
@@ -78,21 +77,23 @@ public final class Chunks {
     partial.present++;
     partial.bytes += chunk.bytes().size();
     held.forceGrow(chunk.bytes().size());
+    partial.lastPieceNanos = nowNanos;
+    partials.remove(id);
     if (partial.present < chunk.count()) {
+      partials.put(id, partial);
       return null;
     }
-    partials.remove(id);
     held.adjust(-partial.bytes);
     return Rope.concat(List.of(partial.pieces)).toBytes();
   }
 
-  /** Drops the incomplete messages that are too old, or for which there is no memory. */
+  /** Drops the incomplete messages that have stalled, or for which there is no memory. */
   void dropOld(long nowNanos) {
     Iterator<Partial> oldest = partials.values().iterator();
     while (oldest.hasNext()) {
       Partial partial = oldest.next();
       boolean hasRoom = partials.size() <= ALWAYS_KEPT || held.bytes() < held.account().capacity();
-      if (nowNanos - partial.startedNanos < maxAgeNanos && hasRoom) {
+      if (nowNanos - partial.lastPieceNanos < maxAgeNanos && hasRoom) {
         return;
       }
       held.adjust(-partial.bytes);

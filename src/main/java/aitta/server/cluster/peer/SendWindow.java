@@ -106,17 +106,10 @@ final class SendWindow {
   /** Returns the messages that have been sent so far. */
   Backlog backlog() {
     long position = sent;
-    return () -> isAcknowledged(position);
-  }
-
-  private synchronized boolean isAcknowledged(long position) {
-    long now = nanos.getAsLong();
-    if (acknowledged < position && now - probedAtNanos >= REPEAT_NANOS) {
-      probedAtNanos = now;
-      long covered = sent;
-      probe.get().thenRunAsync(() -> acknowledge(covered, now), Runnable::run);
-    }
-    return acknowledged >= position;
+    return () -> {
+      probeIfDue();
+      return acknowledged >= position;
+    };
   }
 
   private synchronized void acknowledge(long position, long probeNanos) {

@@ -67,6 +67,15 @@ class ChunksTest {
   }
 
   @Test
+  void messageArrivesAtAnySpeedWhileItsPiecesKeepComing() {
+    byte[] message = message(3 * Chunk.BYTES, 1);
+    List<Chunk> pieces = cut(A, 1, message);
+    chunks.add(pieces.get(0), 0);
+    chunks.add(pieces.get(1), 999);
+    assertThat(chunks.add(pieces.get(2), 1998)).isEqualTo(message);
+  }
+
+  @Test
   void messageLargerThanTheAccountArrives() {
     byte[] message = message(9 * Chunk.BYTES, 1);
     byte[] whole = null;
