@@ -58,6 +58,7 @@ public final class DataPlane implements Part {
   private final AtomicReference<Channels> channels = new AtomicReference<>();
   private volatile DataWiring actors;
   private List<Cancellable> timers = List.of();
+  private volatile SpaceKeeper space;
 
   /**
    * Opens the storage. The actors are created later, by {@link #start}.
@@ -92,8 +93,14 @@ public final class DataPlane implements Part {
     adminServices.set(started.adminServices());
     channels.set(started.channels());
     JournalMonitor journal = JournalMonitor.get(system);
-    Checkpointer checkpointer =
-        new Checkpointer(storage.store(), journal, settings.journal().maxBytes());
+    Checkpointer checkpointer = new Checkpointer(storage.store(), journal, this::maxJournalBytes);
+    space =
+        new SpaceKeeper(
+            storage.store(),
+            journal,
+            checkpointer,
+            settings.journal().segmentBytes(),
+            started::liveBytes);
     Decommission decommission = new Decommission(context, system, started::isDrained);
     timers =
         List.of(
@@ -118,6 +125,11 @@ public final class DataPlane implements Part {
               started.backups().start();
               return done;
             });
+  }
+
+  /** On a full disk, the journal must leave the reserve to flushes and compactions. */
+  private long maxJournalBytes() {
+    return storage.isFull() ? settings.journal().segmentBytes() : settings.journal().maxBytes();
   }
 
   private void checkStorageHealth(NodeContext context, JournalMonitor journal) {
@@ -170,6 +182,7 @@ public final class DataPlane implements Part {
   @Override
   public CompletionStage<Done> stop() {
     timers.forEach(Cancellable::cancel);
+    stopReclaiming();
     if (actors == null) {
       return CompletableFuture.completedFuture(Done.getInstance());
     }
@@ -178,8 +191,15 @@ public final class DataPlane implements Part {
     return actors.leadership().handOver();
   }
 
+  private void stopReclaiming() {
+    if (space != null) {
+      space.stop();
+    }
+  }
+
   @Override
   public void close() {
+    stopReclaiming();
     storage.close(); // Closing the storage flushes all acknowledged writes.
     if (actors != null) {
       storage.savePeerPositions();

@@ -38,6 +38,7 @@ import aitta.server.frontend.redis.execution.CombinedExecutor;
 import aitta.server.frontend.redis.execution.RedisCommandExecutor;
 import aitta.server.frontend.redis.script.LuaScripts;
 import aitta.server.persistence.state.StateSettings;
+import aitta.server.persistence.state.table.TableId;
 import aitta.server.store.ClusterStore;
 import aitta.server.store.Engines;
 import aitta.server.store.KeyExplainer;
@@ -81,6 +82,8 @@ import aitta.server.support.throttle.HeapPressure;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -415,6 +418,15 @@ final class DataWiring {
         shared.peers().ask(node, report, 0);
       }
     }
+  }
+
+  /** Returns the size of the live values in each table that is in use. */
+  Map<TableId, Long> liveBytes() {
+    Map<TableId, Long> sizes = local.liveBytes();
+    for (int range : logs.running().keySet()) {
+      sizes.put(logTables.of(range), logTables.size(List.of(range)).bytes());
+    }
+    return sizes;
   }
 
   /**

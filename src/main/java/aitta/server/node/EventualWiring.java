@@ -32,6 +32,7 @@ import aitta.server.strong.replica.RaftRouter;
 import aitta.server.strong.table.RaftTables;
 import aitta.server.support.concurrent.Supervision;
 import aitta.server.support.memory.Permit;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -216,6 +217,22 @@ public final class EventualWiring {
         Build.CURRENT.version(),
         Build.CURRENT.commit(),
         shared.peers().clusterClock().ownMillis());
+  }
+
+  /** Returns a new map with the size of the live values of each replica and of the hint store. */
+  Map<TableId, Long> liveBytes() {
+    Map<TableId, Long> sizes = new HashMap<>();
+    for (int range : router.replicas().keySet()) {
+      router
+          .statistics()
+          .of(range)
+          .ifPresent(one -> sizes.put(one.table(), one.statistics().bytes()));
+    }
+    if (hintStatistics.counts() != null) {
+      List<TableId> tables = storage.tablesLike(HintStore.TABLE);
+      sizes.put(tables.get(tables.size() - 1), hintStatistics.bytes());
+    }
+    return sizes;
   }
 
   private int ownedRanges() {

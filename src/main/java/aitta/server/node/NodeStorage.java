@@ -22,6 +22,7 @@ import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.table.LostRaftLogs;
 import aitta.server.support.concurrent.Supervision;
 import aitta.server.support.config.Durability;
+import aitta.server.support.config.Resources;
 import aitta.server.support.config.Settings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -113,12 +114,12 @@ final class NodeStorage implements EngineDisk {
   }
 
   StateSettings stateSettings() {
-    StateSettings defaults = StateSettings.defaults();
     return new StateSettings(
         settings.memory().memtableBytes(),
         settings.memory().blockCacheBytes(),
         settings.memory().resources().compactionThreads(),
-        defaults.maxOpenFiles(),
+        StateSettings.openFilesFor(
+            Resources.fileDescriptors(), settings.memory().blockCacheBytes()),
         settings.storage().blobThresholdBytes(),
         settings.storage().diskReserveBytes(),
         settings.ring().ranges() <= 1024);

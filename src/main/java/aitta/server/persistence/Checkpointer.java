@@ -7,6 +7,7 @@ import aitta.server.persistence.state.table.TableId;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,28 +21,48 @@ public final class Checkpointer {
 
   private final StateStore store;
   private final JournalMonitor journal;
-  private final long maxBytes;
+  private final LongSupplier maxBytes;
   private final Map<TableId, Long> deletedTo = new ConcurrentHashMap<>();
   private final AtomicInteger pending = new AtomicInteger();
 
   /**
    * Creates a checkpointer.
    *
-   * @param maxBytes journal size above which a checkpoint is taken
+   * @param maxBytes supplies the journal size above which a checkpoint is taken
    */
-  public Checkpointer(StateStore store, JournalMonitor journal, long maxBytes) {
+  public Checkpointer(StateStore store, JournalMonitor journal, LongSupplier maxBytes) {
     this.store = store;
     this.journal = journal;
     this.maxBytes = maxBytes;
   }
 
   /**
-   * Takes a checkpoint if the journal exceeds its limit. Call this every few seconds, from one
-   * thread at a time. It blocks on disk I/O.
+   * Takes a checkpoint if the journal exceeds its limit. Call this every few seconds. It blocks on
+   * disk I/O.
    */
   public void checkpointIfNeeded() {
+    checkpointAbove(maxBytes.getAsLong());
+  }
+
+  /**
+   * Takes a checkpoint, and then gives back the journal's preallocated space. Call this when writes
+   * have stopped. It blocks on disk I/O.
+   */
+  public void shrinkJournal() {
+    checkpointAbove(0);
+    journal
+        .shrink()
+        .whenComplete(
+            (done, failure) -> {
+              if (failure != null) {
+                LOG.warn("Cannot shrink the event journal; will retry: {}", failure.getMessage());
+              }
+            });
+  }
+
+  private synchronized void checkpointAbove(long limit) {
     long bytes = journal.bytesInUse();
-    if (bytes <= maxBytes || pending.get() > 0) {
+    if (bytes <= limit || pending.get() > 0) {
       return;
     }
     try {

@@ -51,7 +51,7 @@ class CheckpointerTest {
     RowWriter log = start();
     append(log, 0);
     assertThat(system.journal().bytesInUse()).isGreaterThan(MAX_BYTES);
-    Checkpointer checkpointer = new Checkpointer(system.store(), system.journal(), MAX_BYTES);
+    Checkpointer checkpointer = new Checkpointer(system.store(), system.journal(), () -> MAX_BYTES);
     awaitShort(checkpointer);
     append(log, EVENTS);
     awaitShort(checkpointer);

@@ -87,7 +87,7 @@ final class ActiveSegment {
     }
     segments.grow(writer.generation(), writer.position());
     group.publish(writer.generation(), segments);
-    if (writer.freeBytes() < settings.segmentBytes() / 2) {
+    if (writer.freeBytes() < writer.capacity() / 2) {
       spares.prepare(2);
     }
   }
@@ -144,6 +144,38 @@ final class ActiveSegment {
    * @throws JournalException if the new segment cannot be created
    */
   void rollOver(boolean forDeletion) {
+    // A short segment can fill up before its successor is preallocated. The writer then borrows the
+    // reserved file instead of waiting.
+    boolean borrows = isShort() && spares.canReplaceReserve();
+    rollOver(forDeletion || borrows ? SegmentOpener.Source.ANY_SPARE : SegmentOpener.Source.SPARE);
+    if (borrows) {
+      spares.prepare(1);
+    }
+  }
+
+  /**
+   * Continues in a short segment, and deletes all spare files except the reserved one. All appended
+   * records must have been committed first. The journal returns to full segments when the short one
+   * fills up.
+   *
+   * @throws JournalException if the short segment cannot be created
+   */
+  void shrink() throws IOException {
+    try {
+      if (!isShort()) {
+        rollOver(SegmentOpener.Source.SHORT_FILE);
+        dropEmpty();
+      }
+    } finally {
+      spares.keepOnlyReserve();
+    }
+  }
+
+  private boolean isShort() {
+    return writer != null && writer.capacity() < settings.segmentBytes();
+  }
+
+  private void rollOver(SegmentOpener.Source source) {
     if (failure != null && System.nanoTime() - failedAt < RETRY_AFTER_NANOS) {
       throw failure;
     }
@@ -151,7 +183,10 @@ final class ActiveSegment {
     List<Segments.Extent> inUse =
         segments.extents().stream().filter(each -> !droppable.contains(each.generation())).toList();
     try {
-      SegmentOpener.Prepared next = opener.prepare(inUse, forDeletion || !droppable.isEmpty());
+      // A dropped segment replaces the reserved file.
+      boolean refills = source == SegmentOpener.Source.SPARE && !droppable.isEmpty();
+      SegmentOpener.Prepared next =
+          opener.prepare(inUse, refills ? SegmentOpener.Source.ANY_SPARE : source);
       // Close the old segment now. The new segment records the old segment's end offset, so
       // recovery would ignore anything appended after that offset.
       sealActive();

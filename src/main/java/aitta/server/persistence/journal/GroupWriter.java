@@ -91,6 +91,9 @@ final class GroupWriter implements Runnable {
         }
       } else if (submission instanceof Submission.Delete delete) {
         delete(delete);
+      } else if (submission instanceof Submission.Shrink) {
+        commitAndSync();
+        active.shrink();
       }
       group.addCallback(submission.outcome());
     } catch (JournalException refused) {
@@ -164,13 +167,17 @@ final class GroupWriter implements Runnable {
     if (active.hasRoom(bytes)) {
       return;
     }
+    commitAndSync();
+    active.rollOver(forDeletion);
+  }
+
+  private void commitAndSync() {
     commit().ifPresent(GroupWriter::raise);
     try {
       active.syncPending();
     } catch (IOException e) {
       throw failStagedRecords(e);
     }
-    active.rollOver(forDeletion);
   }
 
   private static void raise(JournalException why) {

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
@@ -127,14 +128,24 @@ public final class JournalMonitor implements Extension {
    * @param toSeqNr the last sequence number to delete
    */
   public CompletionStage<Done> delete(String persistenceId, long toSeqNr) {
+    return submit(outcome -> new Submission.Delete(persistenceId, toSeqNr, outcome));
+  }
+
+  /**
+   * Gives back most of the disk space that the journal has preallocated, after all earlier
+   * deletions. On failure, the result completes with a {@link JournalException}.
+   */
+  public CompletionStage<Done> shrink() {
+    return submit(Submission.Shrink::new);
+  }
+
+  private CompletionStage<Done> submit(Function<Submission.Outcome, Submission> submission) {
     CompletableFuture<Done> done = new CompletableFuture<>();
     try {
       JournalStore store =
           journal().orElseThrow(() -> new IllegalStateException("the journal is not open"));
       store.submit(
-          new Submission.Delete(
-              persistenceId,
-              toSeqNr,
+          submission.apply(
               new Submission.Outcome() {
                 @Override
                 public void done() {

@@ -59,14 +59,23 @@ final class SegmentOpener {
    */
   record Prepared(Path path, SegmentWriter writer) {}
 
+  /** Where the file of a new segment comes from. */
+  enum Source {
+    /** A spare file other than the one reserved for deletions, or else a new file. */
+    SPARE,
+    /** Any spare file, or else a new file. */
+    ANY_SPARE,
+    /** A new file with room for only an eighth of a segment's events. */
+    SHORT_FILE
+  }
+
   /**
    * Writes the header and the initial records of the next segment to a preallocated file.
    *
    * @param alive the older segments that are still in use
-   * @param lastResort whether the spare file reserved for deletions may be used
    * @throws JournalException if the disk is full or the initial records are too large
    */
-  Prepared prepare(List<Segments.Extent> alive, boolean lastResort) throws IOException {
+  Prepared prepare(List<Segments.Extent> alive, Source source) throws IOException {
     List<byte[]> marks = SegmentHead.marks(index.all());
     long headBytes = marks.stream().mapToLong(body -> body.length).sum();
     if (headBytes > settings.maxHeadBytes()) {
@@ -78,11 +87,17 @@ final class SegmentOpener {
     }
     // A segment number is never reused, even if this attempt fails.
     long generation = nextGeneration++;
-    Path path = spares.take(lastResort);
+    byte[] segments = SegmentHead.segments(alive);
+    boolean isShort = source == Source.SHORT_FILE;
+    int capacity =
+        isShort
+            ? RecordHeader.align((int) headBytes + segments.length + settings.segmentBytes() / 8)
+            : settings.segmentBytes();
+    Path path = isShort ? spares.create(capacity) : spares.take(source == Source.ANY_SPARE);
     Disk.Handle file = null;
     try {
       file = disk.write(path);
-      return new Prepared(path, writeHead(generation, file, SegmentHead.segments(alive), marks));
+      return new Prepared(path, writeHead(generation, capacity, file, segments, marks));
     } catch (IOException e) {
       // Discard the partial write, because the active segment continues to use this buffer.
       buffer.clear();
@@ -113,7 +128,8 @@ final class SegmentOpener {
   }
 
   private SegmentWriter writeHead(
-      long generation, Disk.Handle file, byte[] segments, List<byte[]> marks) throws IOException {
+      long generation, int capacity, Disk.Handle file, byte[] segments, List<byte[]> marks)
+      throws IOException {
     int begin = SegmentHeader.FIRST_RECORD;
     RecordHeader first = RecordHeader.control(RecordType.SEGMENTS, segments, begin);
     int end = begin + first.totalBytes();
@@ -124,12 +140,7 @@ final class SegmentOpener {
       end += next.totalBytes();
     }
     SegmentHeader header =
-        new SegmentHeader(
-            generation,
-            random.nextLong(),
-            settings.segmentBytes(),
-            System.currentTimeMillis(),
-            end);
+        new SegmentHeader(generation, random.nextLong(), capacity, System.currentTimeMillis(), end);
     SegmentWriter writer = new SegmentWriter(header, file, buffer);
     writer.append(first, Rope.of(segments));
     for (int i = 0; i < marks.size(); i++) {

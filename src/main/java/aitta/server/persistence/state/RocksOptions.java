@@ -24,6 +24,9 @@ import org.rocksdb.TablePropertiesCollectorFactory;
  * the database.
  */
 final class RocksOptions implements AutoCloseable {
+  /** The share of the oldest blob files out of which RocksDB's compactions copy live blobs. */
+  static final double RELOCATED_BLOB_SHARE = 0.25;
+
   private static final long MIB = 1L << 20;
   private static final int FILTER_BITS_PER_KEY = 10;
   private static final int TOMBSTONE_WINDOW = 150_000;
@@ -85,6 +88,8 @@ final class RocksOptions implements AutoCloseable {
         .setMaxOpenFiles(settings.maxOpenFiles())
         .setCompressionType(CompressionType.LZ4_COMPRESSION)
         .setTargetFileSizeBase(64 * MIB)
+        // The output of a compaction must fit into the reserve of a full disk.
+        .setMaxCompactionBytes(Math.max(128 * MIB, settings.reserveBytes() / 2))
         .setMaxBackgroundJobs(settings.maxBackgroundJobs())
         // Sync files incrementally, so that a large file does not delay the journal's fsync.
         .setBytesPerSync(MIB);
@@ -112,7 +117,7 @@ final class RocksOptions implements AutoCloseable {
         .setBlobFileSize(64 * MIB)
         .setBlobCompressionType(CompressionType.LZ4_COMPRESSION)
         .setEnableBlobGarbageCollection(true)
-        .setBlobGarbageCollectionAgeCutoff(0.25)
+        .setBlobGarbageCollectionAgeCutoff(RELOCATED_BLOB_SHARE)
         // Compact only for the sake of the oldest blob files once they are 80 % garbage. At 50 %,
         // overwrites made RocksDB move five times as many live values.
         .setBlobGarbageCollectionForceThreshold(0.8);

@@ -11,7 +11,7 @@ package aitta.server.persistence.state;
  *     even a lookup of an absent key reads from disk.
  * @param maxBackgroundJobs maximum number of concurrent flushes and compactions; at least 2, so
  *     that a flush need not wait for a compaction
- * @param maxOpenFiles number of SST files kept open; others are opened on each use
+ * @param maxOpenFiles number of SST and blob files kept open; others are opened on each use
  * @param blobThresholdBytes values of at least this size are stored in blob files, so that
  *     compaction does not copy them
  * @param reserveBytes free disk space below which the disk counts as full. Compaction needs
@@ -30,6 +30,7 @@ public record StateSettings(
     boolean filesPerTable) {
   private static final long MIB = 1L << 20;
   private static final int MIN_BLOB_BYTES = 256;
+  private static final long CACHE_BYTES_PER_OPEN_FILE = 16 << 10;
 
   /** Number of memtables. RocksDB writes into one while it flushes the others. */
   static final int MEMTABLES = 4;
@@ -46,6 +47,16 @@ public record StateSettings(
   /** Returns fixed settings for tools and tests. A node derives its sizes from its memory. */
   public static StateSettings defaults() {
     return new StateSettings(64 * MIB, 64 * MIB, 2, 1024, 4096, 512 * MIB, true);
+  }
+
+  /**
+   * Returns how many files a node keeps open. They get half of its file descriptors, because
+   * connections need the rest. Each open file also takes native memory, so the number grows with
+   * the block cache: a cache of 192 MiB allows about 12,000 files.
+   */
+  public static int openFilesFor(long fileDescriptors, long blockCacheBytes) {
+    long byMemory = Math.max(1024, blockCacheBytes / CACHE_BYTES_PER_OPEN_FILE);
+    return (int) Math.max(64, Math.min(fileDescriptors / 2, byMemory));
   }
 
   public StateSettings withMemtableBytes(long bytes) {

@@ -53,13 +53,19 @@ public final class StateStore implements RowStore, AutoCloseable {
   private final BatchWriter writer;
   private final WriteErrors errors;
   private final NativeGuard guard;
+  private final Compactor compactor;
+  private final boolean compacts;
   private final SharedFlush sharedFlush = new SharedFlush(this::flushGuarded);
   private final Map<TableId, TableState> tables = new ConcurrentHashMap<>();
   private final Set<TableId> droppedUnflushed = ConcurrentHashMap.newKeySet();
   private final Set<TableScan> scans = ConcurrentHashMap.newKeySet();
 
   private StateStore(
-      Path directory, StateSettings settings, RocksOptions rocksOptions, RocksDB rocks) {
+      Path directory,
+      StateSettings settings,
+      RocksOptions rocksOptions,
+      RocksDB rocks,
+      boolean compacts) {
     this.directory = directory;
     this.settings = settings;
     this.rocksOptions = rocksOptions;
@@ -71,6 +77,9 @@ public final class StateStore implements RowStore, AutoCloseable {
         new BatchWriter(
             rocks, family, withoutWal, errors, new AtomicLong(), settings.memtableBytes() / 3);
     guard = new NativeGuard("the state in " + directory);
+    compactor =
+        new Compactor(directory, rocks, rocksOptions.statistics(), guard, errors, tables.keySet());
+    this.compacts = compacts;
   }
 
   /**
@@ -111,7 +120,7 @@ public final class StateStore implements RowStore, AutoCloseable {
     StateStore store;
     try {
       RocksDB rocks = RocksDB.open(rocksOptions.options(), directory.toString());
-      store = new StateStore(directory, settings, rocksOptions, rocks);
+      store = new StateStore(directory, settings, rocksOptions, rocks, compacts);
     } catch (RocksDBException e) {
       rocksOptions.close();
       throw RocksErrors.ofOpen(e, directory);
@@ -312,6 +321,19 @@ public final class StateStore implements RowStore, AutoCloseable {
     return StoreDirectory.space(directory, settings.reserveBytes());
   }
 
+  Path directory() {
+    return directory;
+  }
+
+  /** Returns false if the store was opened with compaction disabled. */
+  boolean compacts() {
+    return compacts;
+  }
+
+  Compactor compactor() {
+    return compactor;
+  }
+
   public StateStatistics statistics() {
     long stamp = guard.enter();
     try {
@@ -333,6 +355,7 @@ public final class StateStore implements RowStore, AutoCloseable {
   @Override
   public void close() {
     List<StorageException> failures = new ArrayList<>();
+    compactor.cancel();
     guard.close(
         () -> {
           try {
@@ -430,6 +453,7 @@ public final class StateStore implements RowStore, AutoCloseable {
     now.close();
     waiting.close();
     withoutWal.close();
+    compactor.free();
     rocks.close();
     rocksOptions.close();
   }

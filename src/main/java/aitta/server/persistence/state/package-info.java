@@ -29,6 +29,8 @@
  * deletes its files, and corruption affects one table. Level-0 files, which are only minutes old,
  * are shared by several tables.
  *
+ * <p>{@link aitta.server.persistence.state.SpaceReclaimer} frees the space of deleted rows.
+ *
  * <h2>When the disk fails</h2>
  *
  * <ul>

@@ -1,6 +1,7 @@
 package aitta.server.support.config;
 
 import com.sun.management.OperatingSystemMXBean;
+import com.sun.management.UnixOperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 
 /**
@@ -11,12 +12,21 @@ import java.lang.management.ManagementFactory;
  * @param heapBytes the usable size of the Java heap, which can be slightly less than {@code -Xmx}
  */
 public record Resources(long memoryBytes, long heapBytes, int cores) {
+  private static final long UNKNOWN_FILE_DESCRIPTORS = 2048;
+
   public static Resources ofThisProcess() {
     Runtime runtime = Runtime.getRuntime();
     OperatingSystemMXBean system =
         (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
     return new Resources(
         system.getTotalMemorySize(), runtime.maxMemory(), runtime.availableProcessors());
+  }
+
+  /** Returns the number of files and sockets that this process may have open. */
+  public static long fileDescriptors() {
+    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+        ? unix.getMaxFileDescriptorCount()
+        : UNKNOWN_FILE_DESCRIPTORS;
   }
 
   /** Returns the number of selector threads for each client port. */

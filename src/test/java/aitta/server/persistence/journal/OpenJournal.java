@@ -92,6 +92,12 @@ final class OpenJournal implements AutoCloseable {
     await(future);
   }
 
+  void shrink() {
+    CompletableFuture<Void> future = new CompletableFuture<>();
+    store.submit(new Submission.Shrink(new FutureOutcome(future)));
+    await(future);
+  }
+
   /** Returns a future that completes after all earlier submissions have completed. */
   CompletableFuture<Void> barrier() {
     CompletableFuture<Void> future = new CompletableFuture<>();

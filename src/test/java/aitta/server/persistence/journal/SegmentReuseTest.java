@@ -1,8 +1,10 @@
 package aitta.server.persistence.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import aitta.server.persistence.journal.segment.JournalException;
 import aitta.server.persistence.journal.segment.JournalFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -92,6 +94,61 @@ class SegmentReuseTest {
       assertThat(files(".spare")).hasSize(2);
       assertThat(journal.store.statistics().bytesOnDisk())
           .isLessThanOrEqualTo(3L * OpenJournal.SEGMENT_BYTES + 100);
+    }
+  }
+
+  @Test
+  void shrunkJournalKeepsOnlyTheReservedFileAndAShortSegment() {
+    long last;
+    try (OpenJournal journal = OpenJournal.in(dir)) {
+      last = fill(journal, "a", 1, 4);
+      journal.delete("a", last);
+      journal.shrink();
+      awaitShrunk(journal);
+      journal.write("a", ++last, "short");
+    }
+    try (OpenJournal journal = OpenJournal.in(dir)) {
+      assertThat(journal.store.damages()).isEmpty();
+      assertThat(journal.replay("a")).containsExactly(last + "=short");
+      journal.delete("a", last);
+      journal.shrink();
+      awaitShrunk(journal);
+    }
+  }
+
+  private static void awaitShrunk(OpenJournal journal) {
+    await()
+        .until(
+            journal.store::statistics,
+            now -> now.spares() == 1 && now.bytesOnDisk() < OpenJournal.SEGMENT_BYTES * 5 / 4);
+  }
+
+  @Test
+  void shrinkingKeepsUndeletedEventsAndTheJournalGrowsAgain() {
+    long last;
+    try (OpenJournal journal = OpenJournal.in(dir)) {
+      journal.write("kept", 1, "one");
+      journal.shrink();
+      journal.write("kept", 2, "x".repeat(OpenJournal.SEGMENT_BYTES / 2));
+      journal.shrink();
+      last = fill(journal, "a", 1, 2);
+    }
+    try (OpenJournal journal = OpenJournal.in(dir)) {
+      assertThat(journal.store.damages()).isEmpty();
+      assertThat(journal.replay("kept")).hasSize(2);
+      assertThat(journal.replay("a")).hasSize((int) last);
+    }
+  }
+
+  @Test
+  void journalThatCannotShrinkOnAFullDiskStillAcceptsEvents() {
+    FaultyDisk disk = new FaultyDisk();
+    try (OpenJournal journal = OpenJournal.in(dir, disk)) {
+      journal.write("a", 1, "one");
+      disk.usableBytes = 0;
+      assertThatThrownBy(journal::shrink).isInstanceOf(JournalException.class);
+      journal.write("a", 2, "two");
+      assertThat(journal.replay("a")).containsExactly("1=one", "2=two");
     }
   }
 

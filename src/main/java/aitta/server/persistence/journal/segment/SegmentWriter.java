@@ -43,6 +43,11 @@ public final class SegmentWriter implements AutoCloseable {
     return durable;
   }
 
+  /** Returns the size of the segment's file. */
+  public int capacity() {
+    return header.segmentBytes();
+  }
+
   public int freeBytes() {
     return header.segmentBytes() - position();
   }

@@ -95,7 +95,31 @@ public final class SparePool implements AutoCloseable {
         return spares.remove();
       }
     }
-    return create();
+    return create(segmentBytes);
+  }
+
+  /** Returns whether the disk clearly has room for another reserved file. */
+  public boolean canReplaceReserve() {
+    try {
+      return disk.usableBytes(files.dir()) >= 2L * segmentBytes;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** Reduces the pool to the file reserved for deletions, or replaces that, in the background. */
+  public void keepOnlyReserve() {
+    executor.execute(
+        () -> {
+          for (Path spare = takeSurplus(); spare != null; spare = takeSurplus()) {
+            deleteQuietly(spare);
+          }
+        });
+    prepare(1);
+  }
+
+  private synchronized Path takeSurplus() {
+    return spares.size() > 1 ? spares.remove() : null;
   }
 
   /** Preallocates files in the background until the pool has {@code wanted} of them. */
@@ -113,7 +137,7 @@ public final class SparePool implements AutoCloseable {
   private void prepareNow(int target) {
     try {
       while (count() < target) {
-        Path made = create();
+        Path made = create(segmentBytes);
         Path spare = newSpareName();
         disk.rename(made, spare);
         add(spare);
@@ -179,15 +203,20 @@ public final class SparePool implements AutoCloseable {
         });
   }
 
-  private Path create() throws IOException {
-    if (disk.usableBytes(files.dir()) < segmentBytes) {
-      throw JournalException.noRoom(files.dir(), segmentBytes, null);
+  /**
+   * Creates a preallocated file that does not belong to the pool. The caller renames the file.
+   *
+   * @throws JournalException if the disk has no space for the file
+   */
+  public Path create(int bytes) throws IOException {
+    if (disk.usableBytes(files.dir()) < bytes) {
+      throw JournalException.noRoom(files.dir(), bytes, null);
     }
     Path path = files.preparing(newNumber());
     try (Disk.Handle file = disk.write(path)) {
-      ByteBuffer zeros = ByteBuffer.allocate(Math.min(CHUNK_BYTES, segmentBytes));
-      for (int at = 0; at < segmentBytes; at += zeros.capacity()) {
-        file.write(zeros.clear().limit(Math.min(zeros.capacity(), segmentBytes - at)), at);
+      ByteBuffer zeros = ByteBuffer.allocate(Math.min(CHUNK_BYTES, bytes));
+      for (int at = 0; at < bytes; at += zeros.capacity()) {
+        file.write(zeros.clear().limit(Math.min(zeros.capacity(), bytes - at)), at);
         if ((at + zeros.capacity()) % FORCE_BYTES == 0) {
           file.force();
         }

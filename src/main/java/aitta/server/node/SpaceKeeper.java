@@ -1,0 +1,91 @@
+package aitta.server.node;
+
+import aitta.server.persistence.Checkpointer;
+import aitta.server.persistence.journal.JournalMonitor;
+import aitta.server.persistence.journal.JournalStatistics;
+import aitta.server.persistence.state.SpaceReclaimer;
+import aitta.server.persistence.state.StateStore;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.support.concurrent.Daemons;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives disk space back without waiting for further writes. It runs the {@link SpaceReclaimer}, and
+ * shrinks the event journal while the node is quiet. It has its own thread, because a compaction
+ * blocks for seconds.
+ */
+final class SpaceKeeper {
+  private static final Logger LOG = LoggerFactory.getLogger(SpaceKeeper.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(3);
+
+  /** A node is quiet if its journal has grown by less than this in {@link #QUIET_RUNS} runs. */
+  private static final long QUIET_BYTES = 256 << 10;
+
+  private static final int QUIET_RUNS = 7;
+
+  private final SpaceReclaimer reclaimer;
+  private final JournalMonitor journal;
+  private final Checkpointer checkpointer;
+  private final long shrunkJournalBytes;
+  private final Supplier<Map<TableId, Long>> liveBytes;
+  private final Deque<Long> written = new ArrayDeque<>(); // The journal's counter in the last runs.
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(Daemons.named("aitta-space"));
+
+  /**
+   * Starts the thread.
+   *
+   * @param segmentBytes the size of a journal segment
+   * @param liveBytes supplies the size of the live values of each table
+   */
+  SpaceKeeper(
+      StateStore store,
+      JournalMonitor journal,
+      Checkpointer checkpointer,
+      long segmentBytes,
+      Supplier<Map<TableId, Long>> liveBytes) {
+    this.reclaimer = new SpaceReclaimer(store, System::nanoTime);
+    this.journal = journal;
+    this.checkpointer = checkpointer;
+    // A shrunk journal has the reserved file and a short segment.
+    this.shrunkJournalBytes = segmentBytes + segmentBytes / 2;
+    this.liveBytes = liveBytes;
+    long millis = INTERVAL.toMillis();
+    thread.scheduleWithFixedDelay(this::attempt, millis, millis, TimeUnit.MILLISECONDS);
+  }
+
+  private void attempt() {
+    try {
+      journal.statistics().ifPresent(this::run);
+    } catch (RuntimeException e) {
+      if (!thread.isShutdown()) {
+        LOG.error("Cannot free the disk space of deleted data; will retry: {}", e.toString());
+      }
+    }
+  }
+
+  private void run(JournalStatistics statistics) {
+    written.add(statistics.recordBytes());
+    boolean isQuiet =
+        written.size() > QUIET_RUNS && statistics.recordBytes() - written.remove() < QUIET_BYTES;
+    if (isQuiet && statistics.bytesOnDisk() > shrunkJournalBytes) {
+      checkpointer.shrinkJournal();
+      written.clear(); // If the journal cannot shrink, the next attempt waits.
+    }
+    reclaimer.run(liveBytes.get(), isQuiet);
+  }
+
+  /** Starts no further work. Closing the store cancels a running compaction. */
+  void stop() {
+    thread.shutdown();
+  }
+}
