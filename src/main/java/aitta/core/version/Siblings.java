@@ -38,7 +38,8 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
   /**
    * Merges two states. A version stays unless the other side has seen and dropped it. For example,
    * A has a1, B has replaced a1 with b1, and C has written c1 without seeing either. In the join,
-   * b1 and c1 are siblings.
+   * b1 and c1 are siblings. If one side has {@linkplain #withoutValuesExpiredBy discarded the
+   * value} of an expired version, the result lacks that value too.
    *
    * <p>The join is commutative, associative and idempotent, and depends on nothing but the two
    * states. Preguiça et al., <em>Dotted Version Vectors</em>, 2012, section 5: {@code sync}.
@@ -52,8 +53,13 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
     }
     List<Version> kept = new ArrayList<>(versions.size() + other.versions.size());
     for (Version version : versions) {
-      if (!other.context.covers(version.dot()) || other.has(version.dot())) {
+      if (!other.context.covers(version.dot())) {
         kept.add(version);
+      } else {
+        Version same = other.find(version.dot());
+        if (same != null) {
+          kept.add(same.deleted() ? same : version);
+        }
       }
     }
     for (Version version : other.versions) {
@@ -193,6 +199,33 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
       sum += version.value().length;
     }
     return sum;
+  }
+
+  /** Returns whether the newest version is a tombstone. Concurrent values may exist. */
+  public boolean endsWithDelete() {
+    Version last = null;
+    for (Version version : versions) {
+      last = last == null || version.isNewerThan(last) ? version : last;
+    }
+    return last != null && last.deleted();
+  }
+
+  /** Returns whether any version is a value, even an expired one, rather than a tombstone. */
+  public boolean holdsValues() {
+    for (Version version : versions) {
+      if (!version.deleted()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Turns the versions that have expired by {@code millis} into tombstones with the same dots. That
+   * is how clients see them anyway, and the {@link #digest} stays the same.
+   */
+  public Siblings withoutValuesExpiredBy(long millis) {
+    return new Siblings(context, versions.stream().map(one -> one.at(millis)).toList(), newest);
   }
 
   public boolean hasLive(long nowMillis) {

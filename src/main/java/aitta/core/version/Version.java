@@ -9,7 +9,8 @@ import java.util.Arrays;
  * @param timestamp the hybrid logical time of that write, see {@link HybridTime}
  * @param latest whether the version was written under the conflict policy {@code latest} (last
  *     write wins). Of all such versions of a key, only the newest is kept
- * @param deleted whether the version is a tombstone, whose value is empty
+ * @param deleted whether the version is a tombstone, whose value is empty. A tombstone with an
+ *     expiry time is what remains of an expired value
  * @param expiresAtMillis the wall-clock time in ms since 1970 from which the version reads as
  *     deleted, or 0 if it never expires
  * @param contentType the content type that the client supplied

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Routes messages to this node's replica of a key range, or to its hint store. This class is
@@ -225,10 +226,18 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
   }
 
   @Override
-  public void deadKeys(int range, int max, ActorRef<RangeReplica.DeadKeys> replyTo) {
-    RangeReplica.FindDeadKeys request = new RangeReplica.FindDeadKeys(range, max, replyTo);
+  public void deadKeys(
+      int range, byte @Nullable [] from, int max, ActorRef<RangeReplica.DeadKeys> replyTo) {
+    RangeReplica.FindDeadKeys request = new RangeReplica.FindDeadKeys(range, from, max, replyTo);
     if (!tell(range, request)) {
       request.refuse(PeerMessage.Reason.NOT_OWNER, noReplicaOf(range));
+    }
+  }
+
+  @Override
+  public void discardExpired(RangeReplica.DiscardExpired request) {
+    if (!tell(request.range(), request)) {
+      request.refuse(PeerMessage.Reason.NOT_OWNER, noReplicaOf(request.range()));
     }
   }
 }

@@ -52,6 +52,9 @@ public record EngineLimits(
    * runtime.
    *
    * @param pieceBytes the size limit for the pieces in which an empty replica copies its range
+   * @param backlogBytes the heap for the tombstones that wait for the settle time
+   * @param cleanupsAtOnce the number of ranges that work through a backlog of tombstones at once,
+   *     and likewise through one of expired values
    */
   public record Repair(
       Duration interval,
@@ -59,7 +62,9 @@ public record EngineLimits(
       IntSupplier repairsAtOnce,
       Rate handoffRate,
       IntSupplier handoffsAtOnce,
-      long pieceBytes) {}
+      long pieceBytes,
+      long backlogBytes,
+      int cleanupsAtOnce) {}
 
   /** The limits of the actors that run clients' requests. */
   public record Requests(
@@ -126,7 +131,9 @@ public record EngineLimits(
             () -> rates.handoff().concurrency(runtime.number(RuntimeSetting.HANDOFF_CONCURRENCY)),
             Math.min(
                 RangeMessage.MAX_PIECE_BYTES,
-                settings.journal().segmentBytes() / PIECES_PER_SEGMENT)),
+                settings.journal().segmentBytes() / PIECES_PER_SEGMENT),
+            memory.resources().heapBytes() / 64,
+            Math.max(2, memory.resources().cores() / 2)),
         new Requests(
             settings.http().maxRequestsInFlight(),
             ACTORS_PER_PROCESSOR * memory.resources().cores(),

@@ -2,6 +2,7 @@ package aitta.server.node;
 
 import static aitta.server.support.concurrent.Supervision.STORAGE;
 
+import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
@@ -10,6 +11,7 @@ import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.RangeTransfer;
 import aitta.server.eventual.ReplicaRouter;
 import aitta.server.eventual.antientropy.ComparedEpochs;
+import aitta.server.eventual.antientropy.ExpirySweeper;
 import aitta.server.eventual.antientropy.LocalReplicas;
 import aitta.server.eventual.antientropy.RecoverySupervisor;
 import aitta.server.eventual.antientropy.RepairScheduler;
@@ -21,11 +23,14 @@ import aitta.server.node.Instrumentation.RandomUse;
 import aitta.server.store.admin.RepairRequestHandler;
 import aitta.server.strong.replica.RaftRouter;
 import aitta.server.support.concurrent.Supervision;
+import aitta.server.support.config.TombstoneSettings;
 import aitta.server.support.throttle.Rate;
 import aitta.server.support.throttle.RateLimiter;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -72,14 +77,7 @@ public final class RepairWiring {
                 replicas, disk::isSuspect, disk::isCopied, repairs, disk::trustDirectory)),
         "recovery",
         STORAGE);
-    ActorRef<TombstoneCollector.Command> collector =
-        setup.spawn(
-            TombstoneCollector.create(
-                setup.shared(RandomUse.TOMBSTONES),
-                replicas,
-                setup.limits().replicas().tombstones()),
-            "tombstone-collector",
-            Props.empty());
+    ActorRef<TombstoneCollector.Command> collector = startCollection(setup);
     answers =
         new RepairRequestHandler(
             repairs,
@@ -90,6 +88,39 @@ public final class RepairWiring {
             router.peerPositions(),
             logs);
     ownerAnswers = startHandoff(setup, local, logs);
+  }
+
+  /**
+   * Starts the actors that remove deleted and expired data. Until all nodes support feature level
+   * 2, they work as release 1.0.0 does. That release would collect the tombstone of an expired
+   * value too early, and can take rounds in quick succession for rounds that a replica has missed.
+   */
+  private ActorRef<TombstoneCollector.Command> startCollection(EngineSetup setup) {
+    TombstoneSettings settings = setup.limits().replicas().tombstones();
+    BooleanSupplier isSupported =
+        () -> setup.topology().view().level().number() >= FeatureLevel.SECOND.number();
+    EngineLimits.Repair limits = setup.limits().repair();
+    int pages = (int) (limits.backlogBytes() / TombstoneCollector.Backlog.PAGE_BYTES);
+    setup.spawn(
+        ExpirySweeper.create(
+            replicas,
+            settings.grace(),
+            () ->
+                isSupported.getAsBoolean()
+                    ? shared.clock().earliestMillis(shared.owners().members().size())
+                    : OptionalLong.empty(),
+            limits.cleanupsAtOnce()),
+        "expiry-sweeper",
+        Props.empty());
+    return setup.spawn(
+        TombstoneCollector.create(
+            setup.shared(RandomUse.TOMBSTONES),
+            replicas,
+            settings,
+            new TombstoneCollector.Backlog(
+                () -> isSupported.getAsBoolean() ? pages : 0, limits.cleanupsAtOnce())),
+        "tombstone-collector",
+        Props.empty());
   }
 
   private OwnershipRequestHandler startHandoff(

@@ -41,6 +41,12 @@ final class CollectionRound {
   record Apply(long number, long proposal, List<DeadKey> keys) implements Step {}
 
   /**
+   * Asks the local replica for another page of deleted keys. Only a {@link CollectionPass} takes
+   * this step.
+   */
+  record ListPage(byte[] from) implements Step {}
+
+  /**
    * The round of tombstone garbage collection has finished.
    *
    * @param keys number of keys removed
@@ -107,6 +113,20 @@ final class CollectionRound {
 
   Step start() {
     return approve();
+  }
+
+  /**
+   * Begins the round in place of {@link #start}, for keys that all owners approved at least the
+   * settle time ago.
+   */
+  Step startSettled() {
+    phase = Phase.SETTLING;
+    return keys.isEmpty() ? end("the deleted keys have changed") : settled();
+  }
+
+  /** Returns the keys to which no node has objected so far. */
+  List<DeadKey> keys() {
+    return keys;
   }
 
   private Step approve() {

@@ -5,6 +5,7 @@ import aitta.server.eventual.replica.ReplicaStatistics;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives recovery and anti-entropy access to this node's replicas. Implementations are thread-safe
@@ -55,6 +56,13 @@ public interface LocalReplicas {
   /**
    * Requests up to {@code max} keys that have been deleted or expired for at least the grace
    * period.
+   *
+   * @param from the {@link RangeReplica.DeadKeys#next} of an earlier response, or null for the
+   *     oldest keys
    */
-  void deadKeys(int range, int max, ActorRef<RangeReplica.DeadKeys> replyTo);
+  void deadKeys(
+      int range, byte @Nullable [] from, int max, ActorRef<RangeReplica.DeadKeys> replyTo);
+
+  /** Passes a request to discard expired values to its replica, or refuses it if there is none. */
+  void discardExpired(RangeReplica.DiscardExpired request);
 }

@@ -16,10 +16,12 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -33,13 +35,12 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * The actor that garbage-collects deleted and expired keys in the ranges whose first owner is this
- * node. It runs at most one {@link CollectionRound} per range at a time. The range's scheduler (its
+ * node. It runs at most one {@link CollectionPass} per range at a time. The range's scheduler (its
  * steward) normally requests the rounds. If no request arrives for three intervals, this actor
  * starts them itself.
  *
  * <p>No round starts while a member of the ring is unreachable, because any member may hold a hint.
- * Two rounds of a range are always at least the settle time apart, because a replica that misses
- * two rounds must be dropped and rebuilt.
+ * An owner approves a round only after it has applied the previous one, so it never misses two.
  */
 public final class TombstoneCollector extends AbstractBehavior<TombstoneCollector.Command> {
   public sealed interface Command {}
@@ -47,11 +48,22 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
   /** Requests garbage collection of a range's tombstones that are older than the grace period. */
   public record Collect(int range) implements Command {}
 
+  /**
+   * How much of a backlog of tombstones the node takes on at once.
+   *
+   * @param pages supplies the number of pages that all passes together may remember in addition to
+   *     their first ones; each takes {@link #PAGE_BYTES} of the heap
+   * @param concurrency the number of ranges that may work on such pages at once
+   */
+  public record Backlog(IntSupplier pages, int concurrency) {
+    public static final int PAGE_BYTES = MAX_KEYS * Long.BYTES;
+  }
+
   private enum CheckStewards implements Command {
     INSTANCE
   }
 
-  private record Dead(int range, List<DeadKey> keys) implements Command {}
+  private record Dead(RangeReplica.DeadKeys page) implements Command {}
 
   private record Replied(int range, NodeId from, PeerMessage.PeerResponse reply)
       implements Command {}
@@ -61,18 +73,19 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
   private record Late(int range) implements Command {}
 
   /**
-   * A round of tombstone garbage collection that is in progress, with the ids of its outstanding
+   * A pass of tombstone garbage collection that is in progress, with the ids of its outstanding
    * requests.
    */
   private static final class Running {
-    private final CollectionRound round;
+    private final CollectionPass pass;
     private final int epoch; // The replica set epoch in which the round started.
     private final Set<NodeId> members;
     private final Set<Long> open = new HashSet<>();
     private long proposal;
+    private boolean isListing;
 
-    private Running(CollectionRound round, int epoch, Set<NodeId> members) {
-      this.round = round;
+    private Running(CollectionPass pass, int epoch, Set<NodeId> members) {
+      this.pass = pass;
       this.epoch = epoch;
       this.members = members;
     }
@@ -98,6 +111,7 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
   private final Owners owners;
   private final LocalReplicas replicas;
   private final TombstoneSettings settings;
+  private final Backlog backlog;
   private final TimerScheduler<Command> timers;
   private final ActorRef<RangeReplica.DeadKeys> deadKeys;
   private final Map<Integer, Running> running = new HashMap<>();
@@ -107,33 +121,39 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
   private final Set<Integer> looking = new HashSet<>();
   // The ranges to check for tombstones, in FIFO order.
   private final Set<Integer> due = new LinkedHashSet<>();
+  // The ranges that are working through further pages, and those that wait to list a page.
+  private final Set<Integer> paging = new HashSet<>();
+  private final Map<Integer, CollectionRound.ListPage> waiting = new LinkedHashMap<>();
+  // The ranges whose last pass was cut short, as happens each time during a continuous backup.
+  private final Set<Integer> cutShort = new HashSet<>();
 
   private TombstoneCollector(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       SharedContext shared,
       LocalReplicas replicas,
-      TombstoneSettings settings) {
+      TombstoneSettings settings,
+      Backlog backlog) {
     super(context);
     context.setLoggerName(TombstoneCollector.class);
     this.shared = shared;
     this.owners = shared.owners();
     this.replicas = replicas;
     this.settings = settings;
+    this.backlog = backlog;
     this.timers = timers;
-    this.deadKeys =
-        context.messageAdapter(
-            RangeReplica.DeadKeys.class, found -> new Dead(found.range(), found.keys()));
+    this.deadKeys = context.messageAdapter(RangeReplica.DeadKeys.class, Dead::new);
     this.startNanos = shared.clock().nanos();
     timers.startTimerWithFixedDelay(CheckStewards.INSTANCE, interval(settings.grace()));
   }
 
   public static Behavior<Command> create(
-      SharedContext shared, LocalReplicas replicas, TombstoneSettings settings) {
+      SharedContext shared, LocalReplicas replicas, TombstoneSettings settings, Backlog backlog) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new TombstoneCollector(context, timers, shared, replicas, settings)));
+                timers ->
+                    new TombstoneCollector(context, timers, shared, replicas, settings, backlog)));
   }
 
   /**
@@ -195,12 +215,21 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
   private void findDeadKeys(int range) {
     boolean first = owners.of(range).get(0).equals(owners.self());
     boolean caughtUp = caughtUpReplica(range) != null;
-    // Skip ranges that are moving to a new owner. If that node missed two rounds of garbage
-    // collection, its transfer would have to start from scratch.
-    boolean isMoving = !owners.of(range).containsAll(owners.ring().target().get(range));
-    if (first && caughtUp && !isMoving && !running.containsKey(range) && looking.add(range)) {
-      replicas.deadKeys(range, MAX_KEYS, deadKeys);
+    if (first
+        && caughtUp
+        && !isMoving(range)
+        && !running.containsKey(range)
+        && looking.add(range)) {
+      replicas.deadKeys(range, null, MAX_KEYS, deadKeys);
     }
+  }
+
+  /**
+   * Returns whether a range is moving to a new owner. If that node missed two rounds of garbage
+   * collection, its transfer would have to start from scratch.
+   */
+  private boolean isMoving(int range) {
+    return !owners.of(range).containsAll(owners.ring().target().get(range));
   }
 
   private ReplicaSummary caughtUpReplica(int range) {
@@ -208,24 +237,43 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
   }
 
   private Behavior<Command> onDead(Dead message) {
-    int range = message.range();
-    looking.remove(range);
-    ReplicaSummary replica = caughtUpReplica(range);
-    if (!message.keys().isEmpty() && replica != null) {
-      int epoch = owners.replicaSet(range).epoch();
-      Set<NodeId> members = Set.copyOf(owners.members());
-      CollectionRound round =
-          new CollectionRound(
-              replica.status().collections() + 1,
-              shared.random()::nextLong,
-              Set.copyOf(owners.of(range)),
-              members,
-              message.keys());
-      running.put(range, new Running(round, epoch, members));
-      follow(range, round.start());
+    RangeReplica.DeadKeys page = message.page();
+    int range = page.range();
+    Running one = running.get(range);
+    if (looking.remove(range)) {
+      startPass(page);
+      startDueRounds();
+    } else if (one != null && one.isListing) {
+      one.isListing = false;
+      follow(range, one.pass.listed(page.keys(), page.next()));
     }
-    startDueRounds();
     return this;
+  }
+
+  private void startPass(RangeReplica.DeadKeys page) {
+    int range = page.range();
+    ReplicaSummary replica = caughtUpReplica(range);
+    if (page.keys().isEmpty() || replica == null) {
+      return;
+    }
+    Set<NodeId> members = Set.copyOf(owners.members());
+    Set<NodeId> approvers = Set.copyOf(owners.of(range));
+    CollectionPass pass =
+        new CollectionPass(
+            replica.status().collections() + 1,
+            page.keys(),
+            page.next(),
+            (number, keys) ->
+                new CollectionRound(number, shared.random()::nextLong, approvers, members, keys),
+            pages -> mayAddPage(range, pages));
+    running.put(range, new Running(pass, owners.replicaSet(range).epoch(), members));
+    follow(range, pass.start());
+  }
+
+  /** After a pass was cut short, the next one tests with a single page whether more would work. */
+  private boolean mayAddPage(int range, int pages) {
+    int remembered = running.values().stream().mapToInt(one -> one.pass.rememberedPages()).sum();
+    return remembered < backlog.pages().getAsInt() && (pages == 0 || !cutShort.contains(range));
   }
 
   private void follow(int range, CollectionRound.Step step) {
@@ -257,10 +305,34 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
     } else if (step instanceof CollectionRound.AskHints hints) {
       List<Key> keys = hints.keys().stream().map(DeadKey::key).toList();
       ask(range, owners.members(), id -> new RangeMessage.FindHints(id, range, keys));
+    } else if (step instanceof CollectionRound.ListPage page) {
+      listPage(range, page);
     } else if (step instanceof CollectionRound.End end) {
       ended(range, end);
     } else {
       timers.startSingleTimer(new Settled(range), new Settled(range), settings.settleTime());
+      stopPaging(range);
+    }
+  }
+
+  private void listPage(int range, CollectionRound.ListPage page) {
+    if (isMoving(range)) {
+      ended(range, new CollectionRound.End(0, "the range is about to get a new owner"));
+    } else if (paging.contains(range) || paging.size() < backlog.concurrency()) {
+      paging.add(range);
+      running.get(range).isListing = true;
+      timers.startSingleTimer(new Late(range), new Late(range), RESPONSE_TIMEOUT);
+      replicas.deadKeys(range, page.from(), MAX_KEYS, deadKeys);
+    } else {
+      waiting.put(range, page);
+    }
+  }
+
+  private void stopPaging(int range) {
+    paging.remove(range);
+    while (paging.size() < backlog.concurrency() && !waiting.isEmpty()) {
+      int next = waiting.keySet().iterator().next();
+      listPage(next, waiting.remove(next));
     }
   }
 
@@ -273,8 +345,13 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
   }
 
   private void ended(int range, CollectionRound.End end) {
-    running.remove(range);
+    if (running.remove(range).pass.isCutShort()) {
+      cutShort.add(range);
+    } else {
+      cutShort.remove(range);
+    }
     timers.cancel(new Late(range));
+    stopPaging(range);
     if (end.why() == null) {
       getContext().getLog().debug("range {}: {} deleted keys collected", range, end.keys());
       due.add(range); // The range may have more tombstones, so queue it again.
@@ -306,40 +383,44 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
       return this;
     }
     shared.peers().close(message.reply().id());
-    follow(message.range(), answered(one, message.from(), message.reply()));
+    follow(message.range(), one.pass.after(answered(one, message.from(), message.reply())));
     return this;
   }
 
   private static CollectionRound.Step answered(
       Running one, NodeId from, PeerMessage.PeerResponse reply) {
     if (reply instanceof RangeMessage.Approved approved) {
-      return one.round.approved(from, one.proposal, approved.held());
+      return one.pass.round().approved(from, one.proposal, approved.held());
     }
     if (reply instanceof RangeMessage.HeldHints hints) {
-      return one.round.hinted(from, hints.held());
+      return one.pass.round().hinted(from, hints.held());
     }
     if (reply instanceof PeerMessage.Stored) {
-      return one.round.applied(from);
+      return one.pass.round().applied(from);
     }
-    return one.round.failed(
-        from,
-        reply instanceof PeerMessage.Refused refused
-            ? refused.reason() + ", " + refused.detail()
-            : reply.getClass().getSimpleName());
+    return one.pass
+        .round()
+        .failed(
+            from,
+            reply instanceof PeerMessage.Refused refused
+                ? refused.reason() + ", " + refused.detail()
+                : reply.getClass().getSimpleName());
   }
 
   private Behavior<Command> onSettled(Settled message) {
     Running one = running.get(message.range());
     if (one != null) {
-      follow(message.range(), one.round.settled());
+      follow(message.range(), one.pass.settled());
     }
     return this;
   }
 
   private Behavior<Command> onLate(Late message) {
     Running one = running.get(message.range());
-    if (one != null) {
-      follow(message.range(), one.round.late());
+    if (one != null && one.isListing) {
+      ended(message.range(), new CollectionRound.End(0, "the local replica did not respond"));
+    } else if (one != null) {
+      follow(message.range(), one.pass.after(one.pass.round().late()));
     }
     return this;
   }

@@ -11,8 +11,9 @@
  * aitta.server.eventual.antientropy.RecoverySupervisor} checks whether restarted replicas have lost
  * writes, and lets such replicas catch up. {@link
  * aitta.server.eventual.antientropy.TombstoneCollector} reclaims the space of deleted keys, in
- * numbered rounds. A range's <em>steward</em>, {@link aitta.server.store.sharding.RangeSteward},
- * schedules both exchanges and garbage collection.
+ * numbered rounds, and {@link aitta.server.eventual.antientropy.ExpirySweeper} that of expired
+ * values. A range's <em>steward</em>, {@link aitta.server.store.sharding.RangeSteward}, schedules
+ * both exchanges and garbage collection.
  *
  * <p>Invariants:
  *

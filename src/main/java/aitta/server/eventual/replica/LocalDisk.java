@@ -22,7 +22,15 @@ public record LocalDisk(
     RowStore store, Permit budget, BooleanSupplier isFull, Consumer<TableId> discard) {
   /** Returns the reason why writes must be refused right now, or null if they are accepted. */
   public @Nullable Reason refusal() {
-    if (isFull.getAsBoolean()) {
+    return refusal(false);
+  }
+
+  /**
+   * Returns the reason why a write must be refused right now, or null if it is accepted. A delete
+   * may use the reserve of a full disk, because it is the only way to free space.
+   */
+  @Nullable Reason refusal(boolean isDelete) {
+    if (!isDelete && isFull.getAsBoolean()) {
       return Reason.DISK;
     }
     // Other work draws from the same account, and must not be able to stop all writes.

@@ -124,6 +124,18 @@ final class PendingBatch {
   }
 
   /**
+   * Turns the versions of a key into tombstones if all of them have expired by {@code millis}.
+   * Returns the size of the values that were read.
+   */
+  long discardExpired(Key key, long millis) {
+    Siblings held = newest(key);
+    if (held.holdsValues() && !held.hasLive(millis)) {
+      put(key, held.withoutValuesExpiredBy(millis));
+    }
+    return held.valueBytes();
+  }
+
+  /**
    * Adds a round of tombstone garbage collection to the batch.
    *
    * @param deleted the keys to remove; this excludes keys that have newer versions on this replica

@@ -55,7 +55,9 @@ public record RangeReads(TableId table, RowStore store, MerkleTree tree) {
 
     private boolean include(Version version) {
       long written = version.lastModifiedMillis();
-      return version.deleted() ? written <= before || written > horizon : !version.isLive(before);
+      return version.expiresAtMillis() != 0
+          ? version.expiresAtMillis() <= before
+          : version.deleted() && (written <= before || written > horizon);
     }
   }
 
@@ -64,7 +66,7 @@ public record RangeReads(TableId table, RowStore store, MerkleTree tree) {
    *
    * @param next the first index row of the next page, or null after the last page
    */
-  record DeadPage(List<DeadKey> keys, byte @Nullable [] next) {}
+  public record DeadPage(List<DeadKey> keys, byte @Nullable [] next) {}
 
   /**
    * Compares a peer's Merkle root with the local one. If the roots differ, the response includes
@@ -267,11 +269,15 @@ public record RangeReads(TableId table, RowStore store, MerkleTree tree) {
    * Lists the keys that were deleted or expired before the time {@code before}, oldest first. The
    * list is limited to what fits into one message and can be read in one step. The first key is
    * included even if it exceeds these size limits.
+   *
+   * @param from the first index row of the page, or null for the first page
    */
-  public List<DeadKey> deadKeys(long before, int max) {
-    return before < 0
-        ? List.of()
-        : deadPage(RowNames.deadKeys(), RowNames.dead(before, NONE), max, held -> true).keys();
+  public DeadPage deadKeys(byte @Nullable [] from, long before, int max) {
+    byte[] first = from == null ? RowNames.deadKeys() : from;
+    byte[] end = RowNames.dead(Math.max(0, before), NONE);
+    return Arrays.compareUnsigned(first, end) < 0
+        ? deadPage(first, end, max, held -> true)
+        : new DeadPage(List.of(), null);
   }
 
   /**

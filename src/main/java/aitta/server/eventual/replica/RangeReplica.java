@@ -93,6 +93,11 @@ public final class RangeReplica
     default long addedBytes() {
       return 0;
     }
+
+    /** Returns whether the command only deletes, so that a full disk accepts it. */
+    default boolean isDelete() {
+      return false;
+    }
   }
 
   /**
@@ -125,6 +130,11 @@ public final class RangeReplica
     public long addedBytes() {
       return SiblingsFormat.sizeBound(request.siblings());
     }
+
+    @Override
+    public boolean isDelete() {
+      return request.siblings().endsWithDelete();
+    }
   }
 
   /**
@@ -151,6 +161,11 @@ public final class RangeReplica
     @Override
     public long addedBytes() {
       return VersionAssignment.sizeOf(write);
+    }
+
+    @Override
+    public boolean isDelete() {
+      return write.content() == null;
     }
   }
 
@@ -203,13 +218,25 @@ public final class RangeReplica
                   .sum()
           : 0;
     }
+
+    @Override
+    public boolean isDelete() {
+      return request instanceof RangeMessage.StoreSiblings store
+          && !store.siblings().isEmpty()
+          && store.siblings().stream().allMatch(key -> key.siblings().endsWithDelete());
+    }
   }
 
-  /** Lists up to {@code max} keys whose tombstones are older than the grace period. */
-  public record FindDeadKeys(int range, int max, ActorRef<DeadKeys> replyTo) implements Refusable {
+  /**
+   * Lists up to {@code max} keys whose tombstones are older than the grace period.
+   *
+   * @param from the {@link DeadKeys#next} of an earlier response, or null for the oldest keys
+   */
+  public record FindDeadKeys(int range, byte @Nullable [] from, int max, ActorRef<DeadKeys> replyTo)
+      implements Refusable {
     @Override
     public void refuse(Reason reason, String detail) {
-      replyTo.tell(new DeadKeys(range, List.of()));
+      replyTo.tell(new DeadKeys(range, List.of(), null));
     }
 
     @Override
@@ -221,8 +248,30 @@ public final class RangeReplica
   /**
    * The response to {@link FindDeadKeys}. The list is empty if the replica cannot serve the request
    * right now.
+   *
+   * @param next the position of the next page, or null if there is none
    */
-  public record DeadKeys(int range, List<DeadKey> keys) {}
+  public record DeadKeys(int range, List<DeadKey> keys, byte @Nullable [] next) {}
+
+  /**
+   * Discards the values of one page of keys whose versions have all expired by {@code millis}, in
+   * ms since 1970. The keys stay as tombstones.
+   */
+  public record DiscardExpired(int range, long millis, ActorRef<ExpiredDiscarded> replyTo)
+      implements Refusable {
+    @Override
+    public void refuse(Reason reason, String detail) {
+      replyTo.tell(new ExpiredDiscarded(range, false));
+    }
+
+    @Override
+    public boolean isLate(long nowNanos) {
+      return false;
+    }
+  }
+
+  /** The response to {@link DiscardExpired}. */
+  public record ExpiredDiscarded(int range, boolean hasMore) {}
 
   /**
    * Notifies the replica of a new replica set, which the owners have agreed on or an operator has
@@ -496,6 +545,7 @@ public final class RangeReplica
             RangeRequest.class,
             (state, request) -> ifAdmitted(request, () -> onRangeRequest(state, request)))
         .onCommand(FindDeadKeys.class, find -> ifAdmitted(find, () -> onFindDeadKeys(find)))
+        .onCommand(DiscardExpired.class, discard -> ifAdmitted(discard, () -> onDiscard(discard)))
         .onCommand(Learn.class, this::onLearn)
         .onCommand(ApplyVerdict.class, this::onVerdict)
         .onCommand(Rebuild.class, this::onRebuild)
@@ -616,7 +666,7 @@ public final class RangeReplica
    * full or overloaded, the table cannot be read, or the handler throws.
    */
   private Effect<Event, State> ifAdmitted(Refusable command, Runnable handler) {
-    Reason refusal = command.addedBytes() > 0 ? setup.disk().refusal() : null;
+    Reason refusal = command.addedBytes() > 0 ? setup.disk().refusal(command.isDelete()) : null;
     if (command instanceof PeerCommand && command.isLate(setup.clock().nanos())) {
       refusal = Reason.LATE;
     }
@@ -756,7 +806,16 @@ public final class RangeReplica
   }
 
   private void onFindDeadKeys(FindDeadKeys command) {
-    command.replyTo().tell(new DeadKeys(range, rangeRequests.deadKeys(command.max())));
+    RangeReads.DeadPage page = rangeRequests.deadKeys(command.from(), command.max());
+    command.replyTo().tell(new DeadKeys(range, page.keys(), page.next()));
+  }
+
+  private void onDiscard(DiscardExpired command) {
+    boolean hasMore =
+        tracker.isCaughtUp()
+            && table.visitExpired(
+                command.millis(), key -> pending.discardExpired(key, command.millis()));
+    command.replyTo().tell(new ExpiredDiscarded(range, hasMore));
   }
 
   private Effect<Event, State> onLearn(State state, Learn command) {
@@ -783,7 +842,7 @@ public final class RangeReplica
 
   private Effect<Event, State> onRebuild(Rebuild command) {
     if (command.incarnation() == tracker.incarnation()) {
-      rangeRequests.missedCollections(command.collections());
+      rangeRequests.rebuildIfOutdated(command.collections());
     }
     return Effect().none();
   }

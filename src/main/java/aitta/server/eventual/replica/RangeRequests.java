@@ -39,6 +39,7 @@ final class RangeRequests {
   private final MisdatedTombstones misdated;
   private long collections;
   private long skippedCollections;
+  private boolean hasRefusedCollection; // Whether the next round has proved inapplicable.
 
   /**
    * Creates the handler for a replica that has just replayed its journal.
@@ -185,10 +186,12 @@ final class RangeRequests {
    * Lists keys that were deleted or expired longer ago than the grace period; see {@link
    * RangeReads#deadKeys} and {@link MisdatedTombstones}.
    */
-  List<DeadKey> deadKeys(int max) {
+  RangeReads.DeadPage deadKeys(byte @Nullable [] from, int max) {
     RangeReads.DeadDates dates = deadDates();
-    List<DeadKey> due = misdated.next(dates, max);
-    return due.isEmpty() ? reads.deadKeys(dates.before(), max) : due;
+    List<DeadKey> due = from == null ? misdated.next(dates, max) : List.of();
+    return due.isEmpty()
+        ? reads.deadKeys(from, dates.before(), max)
+        : new RangeReads.DeadPage(due, null);
   }
 
   private RangeReads.DeadDates deadDates() {
@@ -217,6 +220,7 @@ final class RangeRequests {
       acknowledgeWhenDurable(apply.id(), replyTo);
       return;
     }
+    hasRefusedCollection = true;
     replyTo.tell(otherCollections(apply.id()));
     // Rebuild the replica, unless the request came from this node. In that case, the sender
     // requests the rebuild itself.
@@ -246,8 +250,21 @@ final class RangeRequests {
       feed.missedDeletes();
     }
     collections = apply.number();
+    hasRefusedCollection = false;
     pending.collect(new TombstoneCollection(collections, apply.proposal(), apply.keys()), deleted);
     return true;
+  }
+
+  /**
+   * Handles an exchange's finding that this replica is outdated. Rounds can follow each other
+   * within milliseconds, so the finding may rest on an old status of this replica. For example, an
+   * exchange reads round 5 here and then round 7 on the peer, by which time this replica has
+   * applied round 6 or 7 too.
+   */
+  void rebuildIfOutdated(long theirs) {
+    if (theirs > collections + 1 || hasRefusedCollection) {
+      missedCollections(theirs);
+    }
   }
 
   /**
@@ -255,8 +272,9 @@ final class RangeRequests {
    * to round {@code theirs}. A replica that holds only writes made after its creation skips those
    * rounds. Any other replica is reported as outdated, and is then rebuilt.
    */
-  void missedCollections(long theirs) {
+  private void missedCollections(long theirs) {
     if (tracker.hasOnlyNewWrites()) {
+      hasRefusedCollection = false;
       collections = Math.max(collections, theirs);
       skippedCollections = Math.max(skippedCollections, theirs);
       feed.missedDeletes();

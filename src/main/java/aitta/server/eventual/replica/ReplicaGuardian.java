@@ -290,7 +290,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     if (shouldFailOver(request)) {
       return Reason.STALLED;
     }
-    return bytes > 0 ? setup.disk().refusal() : null;
+    return bytes > 0 ? setup.disk().refusal(request.isDelete()) : null;
   }
 
   /**

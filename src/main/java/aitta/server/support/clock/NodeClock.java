@@ -3,6 +3,7 @@ package aitta.server.support.clock;
 import aitta.core.version.HybridTime;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -78,6 +79,24 @@ public final class NodeClock {
     boolean isOutvoted =
         (countsSuspension ? Math.abs(median - own) : median - own) > AGREEMENT_MILLIS;
     return isOutvoted ? median : own;
+  }
+
+  /**
+   * Returns the earliest of this node's clock and the clocks that it {@linkplain #follow follows},
+   * in ms since 1970. Use this time for steps that cannot be undone if a clock is ahead.
+   *
+   * @param nodes the number of nodes in the cluster
+   * @return empty unless the clocks of a majority of the nodes are known
+   */
+  public OptionalLong earliestMillis(int nodes) {
+    PeerClocks known = peers;
+    long now = TimeUnit.NANOSECONDS.toMillis(nanos());
+    int others = now > known.untilMillis() ? 0 : known.aheadMillis().length;
+    if (others + 1 <= nodes / 2) {
+      return OptionalLong.empty();
+    }
+    long own = ownMillis();
+    return OptionalLong.of(others == 0 ? own : Math.min(own, now + known.aheadMillis()[0]));
   }
 
   /** Reads this machine's wall clock, in milliseconds since the Unix epoch. */

@@ -21,6 +21,7 @@ import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.support.clock.NodeClock;
 import aitta.testing.DirectRef;
 import java.time.Duration;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -89,8 +91,23 @@ final class ExchangingNode implements LocalHandlers {
         }
 
         @Override
-        public void deadKeys(int range, int max, ActorRef<RangeReplica.DeadKeys> replyTo) {
-          replyTo.tell(new RangeReplica.DeadKeys(range, dead));
+        public void deadKeys(
+            int range, byte[] from, int max, ActorRef<RangeReplica.DeadKeys> replyTo) {
+          List<DeadKey> all = dead;
+          int first = from == null ? 0 : ByteBuffer.wrap(from).getInt();
+          int end = Math.min(all.size(), first + max);
+          byte[] next = end == all.size() ? null : ByteBuffer.allocate(4).putInt(end).array();
+          replyTo.tell(new RangeReplica.DeadKeys(range, all.subList(first, end), next));
+        }
+
+        @Override
+        public void discardExpired(RangeReplica.DiscardExpired request) {
+          events.add("discard " + request.range() + " by " + request.millis());
+          request
+              .replyTo()
+              .tell(
+                  new RangeReplica.ExpiredDiscarded(
+                      request.range(), expiredPages.getAndDecrement() > 1));
         }
       };
   final SimulatedReplica replica = new SimulatedReplica();
@@ -104,6 +121,7 @@ final class ExchangingNode implements LocalHandlers {
   final Set<NodeId> unreachable = ConcurrentHashMap.newKeySet();
   final Set<Integer> notOwned = ConcurrentHashMap.newKeySet(); // ranges that this node does not own
   volatile List<DeadKey> dead = List.of();
+  final AtomicInteger expiredPages = new AtomicInteger();
   volatile int[] hints = new int[0];
   private Ring ring; // The ring is cached until the epoch changes.
   volatile boolean silent;

@@ -6,12 +6,14 @@ import static org.awaitility.Awaitility.await;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.version.Digest;
+import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.eventual.replica.Writes;
 import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.support.config.TombstoneSettings;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -24,6 +26,7 @@ class TombstoneCollectorTest {
   private static final Key KEY = Key.of("b", "dead");
   private final ExchangingCluster cluster = new ExchangingCluster(3);
   private final ExchangingNode first = cluster.node("n1");
+  private volatile int backlogPages = 100;
 
   @AfterEach
   void close() {
@@ -152,6 +155,73 @@ class TombstoneCollectorTest {
     assertThat(asked(RangeMessage.FindHints.class)).isZero();
   }
 
+  @Test
+  void backlogOfManyPagesIsCollectedAfterOneSettleTime() {
+    holdMany(5000);
+    collectForOneSettleTime(5, () -> {});
+    awaitKeysLeft(0);
+    assertThat(first.replica.collections).isEqualTo(5);
+  }
+
+  @Test
+  void passRemembersNoMorePagesThanItsLimit() {
+    backlogPages = 0;
+    holdMany(5000);
+    collectForOneSettleTime(1, () -> {});
+    awaitKeysLeft(5000 - 1024);
+  }
+
+  @Test
+  void tombstoneThatChangedDuringTheSettleTimeWaitsForAnotherPass() {
+    holdMany(3000);
+    Key changed = first.dead.get(2000).key();
+    collectForOneSettleTime(
+        3,
+        () -> {
+          joinEverywhere(changed, Writes.set(9, 2, "again"));
+          List<DeadKey> dead = new ArrayList<>(first.dead);
+          dead.set(2000, new DeadKey(changed, first.replica.get(changed).digest()));
+          first.dead = dead;
+        });
+    awaitKeysLeft(1);
+    assertThat(first.replica.get(changed).isEmpty()).isFalse();
+  }
+
+  private void holdMany(int count) {
+    List<DeadKey> dead = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      Key key = Key.of("b", "dead-" + i);
+      joinEverywhere(key, Writes.set(9, 1, "v"));
+      dead.add(new DeadKey(key, first.replica.get(key).digest()));
+    }
+    first.dead = dead;
+  }
+
+  private void joinEverywhere(Key key, Siblings siblings) {
+    List.of("n1", "n2", "n3").forEach(node -> cluster.node(node).replica.join(key, siblings));
+  }
+
+  private void collectForOneSettleTime(int pages, Runnable duringSettleTime) {
+    start("n1").tell(new TombstoneCollector.Collect(ExchangingNode.RANGE));
+    await().until(() -> approvals() == 3L * pages);
+    cluster.settle();
+    duringSettleTime.run();
+    assertThat(asked(RangeMessage.FindHints.class)).isZero();
+    pass(3);
+  }
+
+  private void awaitKeysLeft(int count) {
+    SimulatedReplica replica = cluster.node("n3").replica;
+    await()
+        .until(
+            () -> {
+              synchronized (replica) {
+                return replica.contents.size() == count;
+              }
+            });
+    cluster.settle();
+  }
+
   private void passUntilGone() {
     await()
         .until(
@@ -200,6 +270,7 @@ class TombstoneCollectorTest {
         TombstoneCollector.create(
             node.shared(),
             node.replicas(),
-            new TombstoneSettings(Duration.ofSeconds(1), Duration.ofSeconds(3))));
+            new TombstoneSettings(Duration.ofSeconds(1), Duration.ofSeconds(3)),
+            new TombstoneCollector.Backlog(() -> backlogPages, 1)));
   }
 }

@@ -12,6 +12,19 @@ class NodeClockTest {
   private final NodeClock clock = new NodeClock(wall::get, () -> 7, Duration.ofSeconds(10));
 
   @Test
+  void earliestTimeNeedsTheClocksOfAMajorityAndIgnoresThoseThatAreAhead() {
+    assertThat(clock.earliestMillis(1)).hasValue(1_000_000);
+    assertThat(clock.earliestMillis(2)).isEmpty();
+    clock.follow(new long[] {5_000_000, 900_000}, 10);
+    assertThat(clock.earliestMillis(5)).hasValue(900_000);
+    assertThat(clock.earliestMillis(6)).isEmpty();
+    clock.follow(new long[] {5_000_000, 5_000_000}, 10);
+    assertThat(clock.earliestMillis(3)).hasValue(1_000_000);
+    clock.follow(new long[] {900_000, 900_000}, -1); // These readings are outdated.
+    assertThat(clock.earliestMillis(3)).isEmpty();
+  }
+
+  @Test
   void hybridClockStaysMonotonicIfWallClockMovesBackByAtMostMaxSkew() {
     assertThat(clock.hybrid()).isZero();
     clock.observe(HybridTime.ofMillis(1_000_005));

@@ -29,6 +29,7 @@ public final class KeyIndex {
 
   private final int ranges;
   private final MerkleTree tree;
+  private final ExpiringKeys expiring = new ExpiringKeys();
 
   private KeyIndex(int ranges) {
     this.ranges = ranges;
@@ -51,6 +52,10 @@ public final class KeyIndex {
     return tree;
   }
 
+  ExpiringKeys expiring() {
+    return expiring;
+  }
+
   /** Stages the index rows for the changes of one event, and updates the Merkle tree. */
   void stage(List<KeyChange> changes, EventSourcedTable<?> rows) {
     Map<Integer, Long> leaves = new HashMap<>();
@@ -67,7 +72,7 @@ public final class KeyIndex {
       if (hasSiblings(before) != hasSiblings(after)) {
         rows.stage(new RowChange(RowNames.conflict(row), hasSiblings(after) ? LISTED : null));
       }
-      stageDead(row, deadFrom(before), deadFrom(after), rows);
+      stageDead(row, before, after, rows);
     }
     leaves.forEach(
         (leaf, hash) ->
@@ -83,14 +88,14 @@ public final class KeyIndex {
     return siblings.versions().size() > 1;
   }
 
-  private static void stageDead(byte[] row, long before, long after, EventSourcedTable<?> rows) {
-    if (before != after) {
-      if (before != NEVER) {
-        rows.stage(new RowChange(RowNames.dead(before, row), null));
-      }
-      if (after != NEVER) {
-        rows.stage(new RowChange(RowNames.dead(after, row), LISTED));
-      }
+  private void stageDead(byte[] row, Siblings before, Siblings after, EventSourcedTable<?> rows) {
+    long was = deadFrom(before);
+    long now = deadFrom(after);
+    if (was != NEVER && was != now) {
+      rows.stage(RowChange.delete(RowNames.dead(was, row)));
+    }
+    if (now != NEVER) {
+      rows.stage(expiring.listed(RowNames.dead(now, row), after.holdsValues()));
     }
   }
 
@@ -109,9 +114,8 @@ public final class KeyIndex {
       if (!version.deleted() && version.expiresAtMillis() == 0) {
         return NEVER;
       }
-      from =
-          Math.max(
-              from, version.deleted() ? version.lastModifiedMillis() : version.expiresAtMillis());
+      long expiry = version.expiresAtMillis();
+      from = Math.max(from, expiry != 0 ? expiry : version.lastModifiedMillis());
     }
     return from;
   }
@@ -124,7 +128,8 @@ public final class KeyIndex {
     return siblings.isEmpty() ? 0 : hash(keyRow, siblings.digest());
   }
 
-  private static long hash(byte[] keyRow, Digest digest) {
+  /** Returns the {@linkplain #hash(byte[], Siblings) hash} of a key from its digest. */
+  public static long hash(byte[] keyRow, Digest digest) {
     Output out = new Output(keyRow.length + 128).putBytes(keyRow);
     digest.writeTo(out);
     return ByteBuffer.wrap(Md5.of(out.toBytes())).getLong();

@@ -3,7 +3,6 @@ package aitta.server.eventual.replica.table;
 import aitta.core.codec.Input;
 import aitta.core.codec.Output;
 import aitta.core.version.Siblings;
-import aitta.core.version.Version;
 
 /**
  * The number and total size of the keys in a range, or in one bucket within a range. The record is
@@ -35,11 +34,6 @@ public record RangeStatistics(long keys, long bytes) {
   }
 
   private static int held(Siblings siblings) {
-    for (Version version : siblings.versions()) {
-      if (!version.deleted()) {
-        return 1;
-      }
-    }
-    return 0;
+    return siblings.holdsValues() ? 1 : 0;
   }
 }

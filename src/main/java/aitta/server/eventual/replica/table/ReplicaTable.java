@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -154,8 +155,15 @@ public final class ReplicaTable {
   }
 
   private KeyChange change(Key key, KeyMetadata before, Siblings after, int position) {
-    long number = FeedPosition.numberOf(rows.currentSeqNr(), position);
+    long number =
+        onlyDiscardsValues(before.siblings(), after)
+            ? before.change() // Change feeds and backups have nothing new to report.
+            : FeedPosition.numberOf(rows.currentSeqNr(), position);
     return new KeyChange(key, RowNames.of(key), before, new StoredSiblings(after, number));
+  }
+
+  private static boolean onlyDiscardsValues(Siblings before, Siblings after) {
+    return !after.holdsValues() && before.holdsValues() && before.digest().equals(after.digest());
   }
 
   private RangeStatistics stage(List<KeyChange> changes) {
@@ -274,6 +282,11 @@ public final class ReplicaTable {
       keyIndex = KeyIndex.read(rows.id(), rows.store(), ranges);
     }
     return keyIndex;
+  }
+
+  /** See {@link ExpiringKeys#visitPage}. */
+  public boolean visitExpired(long millis, ToLongFunction<Key> discard) {
+    return keyIndex().expiring().visitPage(rows.store(), rows.id(), millis, discard);
   }
 
   public MerkleTree tree() {

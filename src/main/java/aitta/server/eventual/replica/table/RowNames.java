@@ -19,7 +19,7 @@ import java.util.Arrays;
  *   <li>{@code b} counts a bucket's objects and their size. The suffix is the bucket and a zero
  *       byte. If a time follows, the row counts only the objects that expire at about that time.
  *   <li>{@code d} lists a deleted or expiring key. The suffix is the time from which the key has no
- *       live version, followed by the key's row name.
+ *       live version, followed by the key's row name. {@link ExpiringKeys} defines the value.
  *   <li>{@code f} holds the directory id and the epoch in which the replica was caught up.
  *   <li>{@code k} lists a key under its Merkle tree leaf, and holds the key's hash. The suffix is
  *       the leaf number, followed by the key's row name.

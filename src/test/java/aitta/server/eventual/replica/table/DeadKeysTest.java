@@ -85,7 +85,7 @@ class DeadKeysTest {
 
   private List<DeadKey> dead() {
     MerkleTree tree = new MerkleTree(MerkleTree.leavesFor(128));
-    return new RangeReads(TABLE, system.store(), tree).deadKeys(1L << 40, MAX);
+    return new RangeReads(TABLE, system.store(), tree).deadKeys(null, 1L << 40, MAX).keys();
   }
 
   private void expired(long atMillis, String name, int bytes) {

@@ -509,7 +509,7 @@ class WholeRangeTest extends ReplicaFixture {
     CompletableFuture<List<DeadKey>> found = new CompletableFuture<>();
     replica.actor.tell(
         new RangeReplica.FindDeadKeys(
-            RANGE, 100, DirectRef.of(dead -> found.complete(dead.keys()))));
+            RANGE, null, 100, DirectRef.of(dead -> found.complete(dead.keys()))));
     return get(found);
   }
 

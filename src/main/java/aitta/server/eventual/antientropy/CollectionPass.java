@@ -1,0 +1,144 @@
+package aitta.server.eventual.antientropy;
+
+import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
+import aitta.server.eventual.antientropy.CollectionRound.End;
+import aitta.server.eventual.antientropy.CollectionRound.ListPage;
+import aitta.server.eventual.antientropy.CollectionRound.Settle;
+import aitta.server.eventual.antientropy.CollectionRound.Step;
+import aitta.server.eventual.replica.table.KeyIndex;
+import aitta.server.eventual.replica.table.RowNames;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets many {@link CollectionRound}s of a range share one settle time, which would otherwise limit
+ * the range to one page of keys in that time. Not thread-safe.
+ *
+ * <p>The pass first gets the owners' approval for page after page. Of each page after the first, it
+ * remembers only a hash of each approved key with its versions. After the settle time, it lists
+ * each page again, and finishes one round for the keys whose hashes it knows.
+ */
+final class CollectionPass {
+  /** A page that the owners have approved, with its hashes in ascending order. */
+  private record Page(byte[] from, long[] hashes) {}
+
+  private final BiFunction<Long, List<DeadKey>, CollectionRound> rounds;
+  private final IntPredicate mayAddPage;
+  private final CollectionRound first;
+  private final Deque<Page> pages = new ArrayDeque<>();
+  private CollectionRound round;
+  private long number;
+  private byte[] from = {}; // The position of the page that was requested last.
+  private byte @Nullable [] next;
+  private boolean isSettled;
+  private boolean isCutShort;
+  private int collected;
+
+  /**
+   * Creates a pass, which begins with {@link #start}.
+   *
+   * @param number the sequence number of the first round
+   * @param keys the first page
+   * @param next the position of the second page, or null if there is none
+   * @param rounds creates a round from its number and its keys
+   * @param mayAddPage tests whether a pass that remembers this many pages may add another
+   */
+  CollectionPass(
+      long number,
+      List<DeadKey> keys,
+      byte @Nullable [] next,
+      BiFunction<Long, List<DeadKey>, CollectionRound> rounds,
+      IntPredicate mayAddPage) {
+    this.number = number;
+    this.next = next;
+    this.rounds = rounds;
+    this.mayAddPage = mayAddPage;
+    this.first = rounds.apply(number, keys);
+    this.round = first;
+  }
+
+  Step start() {
+    return after(round.start());
+  }
+
+  /** Returns the round that expects the responses. Pass the steps it returns to {@link #after}. */
+  CollectionRound round() {
+    return round;
+  }
+
+  /** Returns the number of pages whose hashes are in memory. */
+  int rememberedPages() {
+    return pages.size();
+  }
+
+  /** Returns whether a failure has ended the pass before its last page. */
+  boolean isCutShort() {
+    return isCutShort;
+  }
+
+  /** Turns a step of the current round into the next step of the pass. */
+  Step after(Step step) {
+    if (step == Settle.INSTANCE) {
+      return approved();
+    }
+    if (!(step instanceof End end)) {
+      return step;
+    }
+    if (!isSettled) {
+      return round == first ? end : Settle.INSTANCE;
+    }
+    collected += end.keys();
+    number += end.why() == null ? 1 : 0;
+    isCutShort = end.why() != null && !round.keys().isEmpty();
+    if (isCutShort || pages.isEmpty()) {
+      return collected > 0 ? new End(collected, null) : end;
+    }
+    return new ListPage(pages.element().from());
+  }
+
+  private Step approved() {
+    if (round != first) {
+      long[] hashes = round.keys().stream().mapToLong(CollectionPass::hash).sorted().toArray();
+      pages.add(new Page(from, hashes));
+    }
+    if (next == null || !mayAddPage.test(pages.size())) {
+      return Settle.INSTANCE;
+    }
+    from = next;
+    return new ListPage(from);
+  }
+
+  private static long hash(DeadKey key) {
+    return KeyIndex.hash(RowNames.of(key.key()), key.digest());
+  }
+
+  /**
+   * Handles the response to {@link ListPage}.
+   *
+   * @param following the position of the following page, or null if there is none
+   */
+  Step listed(List<DeadKey> keys, byte @Nullable [] following) {
+    if (!isSettled) {
+      next = following;
+      round = rounds.apply(number, keys);
+      return after(round.start());
+    }
+    long[] approved = pages.remove().hashes();
+    List<DeadKey> unchanged =
+        keys.stream().filter(key -> Arrays.binarySearch(approved, hash(key)) >= 0).toList();
+    round = rounds.apply(number, unchanged);
+    return after(round.startSettled());
+  }
+
+  /** Handles the end of the settle time. */
+  Step settled() {
+    isSettled = true;
+    round = first;
+    return after(first.settled());
+  }
+}
