@@ -55,6 +55,7 @@ public record ClusterReport(
    * @param version the release of Aitta that the node last reported; null if the reporting node has
    *     not heard from it since its own start
    * @param commit the Git commit from which that release was built; null if {@code version} is
+   * @param bytes the total size of the live values on the node, before compression
    * @param hintsHeld the number of writes that the node holds for other nodes (hinted handoff)
    * @param hintsFor the number of those writes by target node
    * @param catchingUp the number of the node's replicas that may still lack data and therefore do
@@ -63,6 +64,9 @@ public record ClusterReport(
    *     that the node no longer serves and that other nodes may lack.
    * @param start the script that restarts the node; null unless the node is unreachable and {@code
    *     aitta cluster} started it on this machine
+   * @param usedBytes the disk space that the node's data and event journal take, including deleted
+   *     data that has not been freed yet; null if the node has not reported it
+   * @param freeBytes the free space on the node's disk; null if {@code usedBytes} is
    */
   public record Node(
       String id,
@@ -81,7 +85,9 @@ public record ClusterReport(
       int catchingUp,
       boolean diskFull,
       int setAside,
-      String start) {
+      String start,
+      Long usedBytes,
+      Long freeBytes) {
     public Node {
       hintsFor = Collections.unmodifiableMap(new TreeMap<>(hintsFor)); // Sort by node id.
     }

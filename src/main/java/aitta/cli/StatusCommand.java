@@ -77,6 +77,10 @@ final class StatusCommand extends ClientSubcommand {
             .collect(Collectors.joining(", "));
   }
 
+  private static Object size(Long bytes, boolean forPeople) {
+    return bytes != null && forPeople ? Amounts.bytes(bytes) : bytes;
+  }
+
   private static Report nodes(ClusterReport report, boolean forPeople) {
     List<List<String>> rows =
         report.nodes().stream()
@@ -89,13 +93,15 @@ final class StatusCommand extends ClientSubcommand {
                         node.weight(),
                         node.rangesOwned(),
                         node.keys(),
-                        forPeople ? Amounts.bytes(node.bytes()) : node.bytes(),
+                        size(node.bytes(), forPeople),
                         forPeople ? hints(node) : node.hintsHeld(),
                         node.catchingUp(),
                         node.diskFull() ? "full" : "ok",
                         node.http(),
                         node.version(),
-                        node.commit()))
+                        node.commit(),
+                        size(node.usedBytes(), forPeople),
+                        size(node.freeBytes(), forPeople)))
             .toList();
     return new Report(
         List.of(
@@ -111,7 +117,9 @@ final class StatusCommand extends ClientSubcommand {
             "DISK",
             "HTTP",
             "VERSION",
-            "COMMIT"),
+            "COMMIT",
+            "USED",
+            "FREE"),
         rows,
         report);
   }

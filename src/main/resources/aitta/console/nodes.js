@@ -41,6 +41,8 @@ export class NodeTable {
       say(row.build, node.version ? `${node.version} · ${node.commit}` : '');
       say(cells[2].firstChild, count(node.keys));
       say(row.bytes, bytes(node.bytes));
+      say(row.used, node.usedBytes == null ? '' : `${bytes(node.usedBytes)} on disk`);
+      say(row.free, node.freeBytes == null ? '' : `${bytes(node.freeBytes)} free`);
       row.share.style.setProperty('--part', (node.bytes / most).toFixed(3));
       say(cells[4].firstChild, count(node.rangesOwned));
       say(row.hints, count(node.hintsHeld));
@@ -70,6 +72,8 @@ export class NodeTable {
       build: h('span', { class: 'note', title: 'Version and commit' }),
       bytes: h('span'),
       share: h('span', { class: 'share', 'aria-hidden': 'true' }),
+      used: h('span', { class: 'note', title: 'Data and event journal, including deleted data that has not been freed yet' }),
+      free: h('span', { class: 'note', title: 'Free space on the disk' }),
       hints: h('span'),
       hintsFor: h('span', { class: 'note' }),
       stop: button('Safe to stop?', () => checkStop(node.id), 'quiet small', { 'aria-label': `Safe to stop? Check ${node.id}` }),
@@ -78,7 +82,7 @@ export class NodeTable {
     };
     parts.actions = h('span', { class: 'actions' }, parts.stop, parts.leave, parts.removal);
     const contents = [
-      [pick, parts.note, parts.link], [parts.status, parts.build], [h('span')], [parts.bytes, parts.share],
+      [pick, parts.note, parts.link], [parts.status, parts.build], [h('span')], [parts.bytes, parts.share, parts.used, parts.free],
       [h('span')], [parts.hints, parts.hintsFor], [], [parts.actions],
     ];
     const row = h('tr', { role: 'row' }, contents.map((content, index) =>

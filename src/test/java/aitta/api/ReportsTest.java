@@ -43,7 +43,9 @@ class ReportsTest {
                     1,
                     true,
                     2,
-                    "data/cluster/start-n1")),
+                    "data/cluster/start-n1",
+                    30L,
+                    40L)),
             List.of(new ClusterReport.Transfer(5, "n1", "n2", 1, 2, 3, null)),
             List.of(new HeldUpBy("n3", HeldUpBy.Reason.DISK_FULL, 4)));
     assertThat(json(report))
@@ -54,7 +56,8 @@ class ReportsTest {
                 + "\"version\":\"1.0.0\",\"commit\":\"0123456789ab\",\"rangesOwned\":43,"
                 + "\"keys\":10,\"bytes\":20,\"hintsHeld\":17,\"hintsFor\":{\"n2\":17,\"n3\":2},"
                 + "\"catchingUp\":1,\"diskFull\":true,\"setAside\":2,"
-                + "\"start\":\"data/cluster/start-n1\"}],\"transfers\":[{\"range\":5,"
+                + "\"start\":\"data/cluster/start-n1\",\"usedBytes\":30,\"freeBytes\":40}"
+                + "],\"transfers\":[{\"range\":5,"
                 + "\"from\":\"n1\",\"to\":\"n2\",\"bytesDone\":1,\"bytesTotal\":2,"
                 + "\"bytesPerSecond\":3,\"etaSeconds\":null}],\"heldUpBy\":[{\"node\":\"n3\","
                 + "\"reason\":\"disk-full\",\"ranges\":4}]}");

@@ -147,10 +147,13 @@ class ClusterSubcommandsTest {
                 200,
                 "{\"node\":\"n1\",\"replicas\":3,\"ranges\":16,\"ringVersion\":2,\"nodes\":[{\"id\":"
                     + "\"n1\",\"zone\":\"z\",\"weight\":1,\"status\":\"up\",\"hintsHeld\":9,"
-                    + "\"hintsFor\":{\"n2\":7,\"n3\":2},\"diskFull\":true,\"http\":\"here\"}],\"transfers\":[],\"heldUpBy\":[]}"));
+                    + "\"hintsFor\":{\"n2\":7,\"n3\":2},\"diskFull\":true,\"http\":\"here\","
+                    + "\"usedBytes\":2048,\"freeBytes\":512}],\"transfers\":[],\"heldUpBy\":[]}"));
     aitta.run("status");
     assertThat(aitta.out())
-        .containsPattern("DISK +HTTP +VERSION +COMMIT\nn1 .* 7 for n2, 2 for n3 .* full +here");
+        .containsPattern(
+            "DISK +HTTP +VERSION +COMMIT +USED +FREE\n"
+                + "n1 .* 7 for n2, 2 for n3 .* full +here .* 2.0 KiB +512 B");
   }
 
   @Test

@@ -166,6 +166,8 @@ final class SimulatedListings {
             0,
             "",
             "",
+            0,
+            0,
             0);
     for (NodeId other : node.view().peers().keySet()) {
       if (node.view().isReachable(other)) {

@@ -37,6 +37,7 @@ import aitta.server.frontend.redis.channel.Channels;
 import aitta.server.frontend.redis.execution.CombinedExecutor;
 import aitta.server.frontend.redis.execution.RedisCommandExecutor;
 import aitta.server.frontend.redis.script.LuaScripts;
+import aitta.server.persistence.journal.JournalMonitor;
 import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.store.ClusterStore;
@@ -104,6 +105,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 final class DataWiring {
   private final ActorSystem<?> system;
   private final Settings settings;
+  private final NodeStorage storage;
   private final BucketRegistry buckets;
   private final SharedContext shared;
   private final RouteTable routes;
@@ -145,6 +147,7 @@ final class DataWiring {
       Activity activity,
       IntFunction<MetricsReport> metrics) {
     settings = node.settings();
+    this.storage = storage;
     buckets = node.buckets();
     system = guardian.getSystem();
     Supplier<ClusterView> views = node.view();
@@ -412,7 +415,9 @@ final class DataWiring {
             repairWiring.transfers(),
             reimporter.count().kept(),
             logs,
-            logTables);
+            logTables,
+            storage.usedBytes(JournalMonitor.get(system)),
+            storage.disk().usableBytes());
     for (NodeId node : view.peers().keySet()) {
       if (view.isReachable(node)) {
         shared.peers().ask(node, report, 0);

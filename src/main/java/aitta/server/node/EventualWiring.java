@@ -189,13 +189,16 @@ public final class EventualWiring {
    *     need an anti-entropy exchange with that owner
    * @param orphanedFolders the number of directories that were set aside when this node was removed
    *     from the ring, and whose data may exist nowhere else
+   * @param usedBytes see {@link NodeReport#usedBytes}
    */
   NodeReport report(
       Map<NodeId, Long> toCompare,
       List<RangeTransfer> transfers,
       int orphanedFolders,
       RaftRouter logs,
-      RaftTables logTables) {
+      RaftTables logTables,
+      long usedBytes,
+      long freeBytes) {
     Map<NodeId, Long> counted = hintStatistics.counts();
     ReplicaStatistics statistics = router.statistics();
     BucketSize strong = logTables.size(logs.running().keySet());
@@ -216,7 +219,9 @@ public final class EventualWiring {
         logs.running().size(),
         Build.CURRENT.version(),
         Build.CURRENT.commit(),
-        shared.peers().clusterClock().ownMillis());
+        shared.peers().clusterClock().ownMillis(),
+        usedBytes,
+        freeBytes);
   }
 
   /** Returns a new map with the size of the live values of each replica and of the hint store. */

@@ -11,9 +11,11 @@ import aitta.server.eventual.replica.PeerPositionsFile;
 import aitta.server.persistence.DiskMonitor;
 import aitta.server.persistence.DroppedTables;
 import aitta.server.persistence.journal.JournalMonitor;
+import aitta.server.persistence.journal.JournalStatistics;
 import aitta.server.persistence.journal.index.JournalExpectation;
 import aitta.server.persistence.journal.segment.JournalException;
 import aitta.server.persistence.state.StateSettings;
+import aitta.server.persistence.state.StateStatistics;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.StorageSetup;
 import aitta.server.persistence.state.table.RowStore;
@@ -173,6 +175,17 @@ final class NodeStorage implements EngineDisk {
 
   DiskMonitor disk() {
     return disk;
+  }
+
+  /** Returns the size of the RocksDB files and the event journal, or 0 if it cannot be read. */
+  long usedBytes(JournalMonitor journal) {
+    try {
+      StateStatistics state = store().statistics();
+      long journalBytes = journal.statistics().map(JournalStatistics::bytesOnDisk).orElse(0L);
+      return state.tableBytes() + state.blobBytes() + journalBytes;
+    } catch (StorageException | JournalException e) {
+      return 0; // The status report must not fail.
+    }
   }
 
   DroppedTables dropped() {

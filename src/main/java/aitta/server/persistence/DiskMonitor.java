@@ -25,6 +25,7 @@ public final class DiskMonitor implements BooleanSupplier {
   private final Supplier<Optional<StorageException>> failure;
   private final Runnable flush;
   private volatile boolean full;
+  private volatile long usableBytes;
   private int failures; // accessed only by the timer thread
 
   /**
@@ -45,6 +46,7 @@ public final class DiskMonitor implements BooleanSupplier {
   public void checkFreeSpace() {
     try {
       DiskSpace now = space.get();
+      usableBytes = now.usableBytes();
       if (now.full() != full) {
         full = now.full();
         LOG.warn(
@@ -80,6 +82,11 @@ public final class DiskMonitor implements BooleanSupplier {
           e.getMessage());
     }
     return failures == MAX_FAILURES;
+  }
+
+  /** Returns the free space that the last check found. */
+  public long usableBytes() {
+    return usableBytes;
   }
 
   @Override

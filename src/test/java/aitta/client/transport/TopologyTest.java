@@ -143,7 +143,8 @@ class TopologyTest {
 
   private static ClusterReport.Node node(String id, String http, Status status) {
     return new ClusterReport.Node(
-        id, "p", http, "z", 1, status, null, null, 1, 0, 0, 0, Map.of(), 0, false, 0, null);
+        id, "p", http, "z", 1, status, null, null, 1, 0, 0, 0, Map.of(), 0, false, 0, null, null,
+        null);
   }
 
   private static URI uri(String address) {

@@ -36,9 +36,9 @@ public final class SpaceReclaimer {
   /** The size of the SST files that one step compacts. */
   private static final long STEP_BYTES = 256 << 20;
 
-  /** A quiet node starts a round after this many row changes, or after {@link #MAX_DELAY}. */
+  // A quiet node looks for garbage after this many row changes, new blob bytes, or this much time.
   private static final long MANY_CHANGES = 100_000;
-
+  private static final long MANY_BLOB_BYTES = 64 << 20;
   private static final Duration MAX_DELAY = Duration.ofMinutes(30);
 
   /** A key has up to this many entries, of which one is a deletion if the key was overwritten. */
@@ -70,6 +70,7 @@ public final class SpaceReclaimer {
   private long checkedNanos;
   private long nextStepNanos;
   private long roundNanos;
+  private long blobBytesAtRound;
   private long changesAtRound = -1; // The value before the first round differs from every count.
 
   /**
@@ -134,17 +135,24 @@ public final class SpaceReclaimer {
 
   private boolean isRoundDue() {
     long changes = compactor.changes() - changesAtRound;
-    boolean isOverdue = nanos.getAsLong() - roundNanos >= MAX_DELAY.toNanos();
-    boolean hasUnseenGarbage =
-        changes > 0 && (urgency == Urgency.DISK_FULL || changes >= MANY_CHANGES || isOverdue);
+    boolean hasWaited =
+        changes >= MANY_CHANGES
+            || compactor.blobBytes() - blobBytesAtRound >= MANY_BLOB_BYTES
+            || nanos.getAsLong() - roundNanos >= MAX_DELAY.toNanos();
+    boolean hasUnseenGarbage = changes > 0 && (urgency == Urgency.DISK_FULL || hasWaited);
     if (mayCompactOverwrites() && (hasUnseenGarbage || isWorthRelocating(blobGarbageBytes()))) {
       return true;
     }
     Map<TableId, Long> shrinkage = peaks.shrinkage();
+    // A round is cheap while the SST files are small.
+    long least =
+        Math.min(
+            urgency.leastBytes,
+            Math.max(
+                Urgency.DISK_FULL.leastBytes, compactor.sortedBytes() / urgency.rewrittenPerFreed));
     return isWorthRelocating(droppedBlobBytes())
-        || (sum(shrinkage) >= urgency.leastBytes
-            && sum(worthCompacting(shrinkage, compactor.files().belowLevel0()))
-                >= urgency.leastBytes);
+        || (sum(shrinkage) >= least
+            && sum(worthCompacting(shrinkage, compactor.files().belowLevel0())) >= least);
   }
 
   private boolean mayCompactOverwrites() {
@@ -169,6 +177,7 @@ public final class SpaceReclaimer {
     Map<TableId, Long> shrinkage = peaks.shrinkage(); // The flush includes these deletions.
     store.flush();
     changesAtRound = compactor.changes();
+    blobBytesAtRound = compactor.blobBytes();
     roundNanos = nanos.getAsLong();
     // Until the tables are compacted, many blobs that look live are about to become garbage.
     compactor.relocateOldestBlobs(0);
@@ -221,6 +230,7 @@ public final class SpaceReclaimer {
   }
 
   private void planBlobs() {
+    blobBytesAtRound = Math.min(blobBytesAtRound, compactor.blobBytes());
     NavigableMap<Long, Long> blobs = compactor.blobFiles();
     if (blobs.isEmpty()) {
       peaks.droppedBlobsRemoved(peaks.droppedBytes());

@@ -139,6 +139,7 @@ public final class Reports {
     Map<String, Long> hintsFor = new TreeMap<>();
     report.hintsFor().forEach((target, count) -> hintsFor.put(target.value(), count));
     boolean hasReported = !report.version().isEmpty();
+    boolean hasDisk = report.usedBytes() > 0;
     return new ClusterReport.Node(
         id.value(),
         peer == null || peer.address() == null ? null : peer.address().hostPort(),
@@ -156,7 +157,9 @@ public final class Reports {
         report.catchingUp(),
         report.diskFull(),
         report.orphanedFolders(),
-        status == ClusterReport.Status.UNREACHABLE ? starts.get(id.value()) : null);
+        status == ClusterReport.Status.UNREACHABLE ? starts.get(id.value()) : null,
+        hasDisk ? report.usedBytes() : null,
+        hasDisk ? report.freeBytes() : null);
   }
 
   /**

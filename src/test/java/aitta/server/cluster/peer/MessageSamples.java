@@ -99,6 +99,8 @@ final class MessageSamples {
             0,
             "1.0.0",
             "0123456789ab",
+            0,
+            0,
             0));
     writes()
         .forEach(

@@ -74,6 +74,8 @@ public final class FakeAdministration implements Administration {
             0,
             false,
             0,
+            null,
+            null,
             null);
     return given(new ClusterReport("n1", 3, 128, 7, List.of(node), List.of(), List.of()));
   }

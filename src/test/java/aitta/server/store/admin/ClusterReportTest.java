@@ -115,10 +115,12 @@ class ClusterReportTest {
     NodeReports reports = new NodeReports(() -> 0);
     reports.put(
         id(1),
-        new NodeReport(0, 0, 0, Map.of(), Map.of(), 0, false, 0, List.of(), 0, "1.0.0", "a", 0));
+        new NodeReport(
+            0, 0, 0, Map.of(), Map.of(), 0, false, 0, List.of(), 0, "1.0.0", "a", 0, 0, 0));
     reports.put(
         id(2),
-        new NodeReport(0, 0, 0, Map.of(), Map.of(), 0, false, 0, List.of(), 0, "1.1.0", "b", 0));
+        new NodeReport(
+            0, 0, 0, Map.of(), Map.of(), 0, false, 0, List.of(), 0, "1.1.0", "b", 0, 0, 0));
     assertThat(Reports.cluster(view(FOUR, 1, 2, 3), reports, Map.of()).nodes())
         .extracting(node -> node.version() + " " + node.commit())
         .containsExactly("1.0.0 a", "1.1.0 b", "null null", "null null");
@@ -128,7 +130,8 @@ class ClusterReportTest {
   void nodesThatBlockRangeMovesAreListedWithTheReason() {
     NodeReports reports = new NodeReports(() -> 0);
     reports.put(
-        id(2), new NodeReport(0, 0, 0, Map.of(), Map.of(), 7, false, 0, List.of(), 0, "", "", 0));
+        id(2),
+        new NodeReport(0, 0, 0, Map.of(), Map.of(), 7, false, 0, List.of(), 0, "", "", 0, 0, 0));
     assertThat(Reports.cluster(view(FOUR, 1, 2), reports, Map.of()).heldUpBy()).isEmpty();
 
     Ring removed = FOUR.withoutMember(id(4));
@@ -151,9 +154,10 @@ class ClusterReportTest {
     List<RangeTransfer> toTwo = List.of(new RangeTransfer(3, id(1), 10, 100, 5, 18));
     List<RangeTransfer> toThree = List.of(new RangeTransfer(4, null, 0, 7, 0, -1));
     reports.put(
-        id(2), new NodeReport(0, 0, 0, Map.of(), Map.of(), 0, false, 3, toTwo, 0, "", "", 0));
+        id(2), new NodeReport(0, 0, 0, Map.of(), Map.of(), 0, false, 3, toTwo, 0, "", "", 0, 0, 0));
     reports.put(
-        id(3), new NodeReport(0, 0, 0, Map.of(), Map.of(), 0, false, 0, toThree, 0, "", "", 0));
+        id(3),
+        new NodeReport(0, 0, 0, Map.of(), Map.of(), 0, false, 0, toThree, 0, "", "", 0, 0, 0));
     assertThat(Reports.cluster(view(FOUR, 1, 2, 3, 4), reports, Map.of()).transfers())
         .containsExactly(
             new ClusterReport.Transfer(3, "n1", "n2", 10, 100, 5, 18L),

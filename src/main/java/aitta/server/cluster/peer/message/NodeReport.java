@@ -20,6 +20,8 @@ import java.util.Map;
  * @param version the release of Aitta that the node runs
  * @param commit the Git commit from which that release was built
  * @param wallMillis the node's wall clock in epoch milliseconds; 0 from release 1.0.0
+ * @param usedBytes the size of the node's RocksDB files and event journal; 0 from release 1.0.0
+ * @param freeBytes the free space on the node's disk; valid only if {@code usedBytes} is not 0
  */
 public record NodeReport(
     long id,
@@ -34,7 +36,9 @@ public record NodeReport(
     int logs,
     String version,
     String commit,
-    long wallMillis)
+    long wallMillis,
+    long usedBytes,
+    long freeBytes)
     implements PeerMessage.PeerRequest {
   static final int MAX_TRANSFERS = 64;
 
