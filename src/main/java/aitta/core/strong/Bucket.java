@@ -8,6 +8,12 @@ import java.util.random.RandomGenerator;
 
 /** A view of the objects that one strong bucket has in one range. */
 public final class Bucket {
+  /**
+   * A batch of deletions ends once it has read this much. A deletion reads the whole value, so the
+   * number of objects does not bound the work.
+   */
+  public static final long MAX_BATCH_READ_BYTES = 8 << 20;
+
   private static final byte[] NOTHING = new byte[0];
 
   private final ObjectStore store;
@@ -65,16 +71,20 @@ public final class Bucket {
    *
    * @param prefix empty to match all objects
    * @param max the maximum number of objects to delete. The call also stops when the Raft log entry
-   *     has reached half of its size limit, unless {@code max} is {@link Integer#MAX_VALUE}
+   *     has reached half of its size limit, or at {@link #MAX_BATCH_READ_BYTES}, unless {@code max}
+   *     is {@link Integer#MAX_VALUE}
    * @return whether matching objects may remain
    */
   public boolean delete(byte[] prefix, int max) {
     int left = max;
+    long readBytes = 0;
     byte[] from = Layout.joined(Layout.objects(name), prefix);
     for (Rows.Row row : store.meter().discardingEach(Scan.of(store.rows(), from))) {
-      if (left-- == 0 || max < Integer.MAX_VALUE && store.rows().isHalfFull()) {
+      boolean isLarge = readBytes >= MAX_BATCH_READ_BYTES || store.rows().isHalfFull();
+      if (left-- == 0 || max < Integer.MAX_VALUE && isLarge) {
         return true;
       }
+      readBytes += row.value().length;
       Key key = Layout.keyOf(row.name());
       store.delete(key);
     }

@@ -1,5 +1,6 @@
 package aitta.core.strong.request;
 
+import aitta.core.strong.Bucket;
 import aitta.core.strong.ChangeIndex;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.row.EntryEffects;
@@ -46,20 +47,29 @@ public final class Cleaner {
    */
   public boolean expire(int max) {
     int left = max;
+    long readBytes = 0;
     byte[] to = Layout.numbered(Layout.TIMES, rows.millis() + 1);
     for (Row end : new Scan<>(rows, Layout.TIMES, to, false, row -> row)) {
-      if (left-- == 0 || rows.isHalfFull()) {
+      if (left-- == 0 || isLarge(readBytes)) {
         return true;
       }
       byte[] ended = Layout.expiringRow(end.name());
       if (ended[Layout.OBJECTS.length - 1] == Layout.OBJECTS[Layout.OBJECTS.length - 1]) {
-        store.find(Layout.keyOf(ended));
+        byte[] object = rows.get(ended);
+        if (object != null) {
+          readBytes += object.length;
+          store.live(Layout.keyOf(ended), object);
+        }
       } else {
         rows.put(ended, null);
         rows.put(end.name(), null);
       }
     }
     return false;
+  }
+
+  private boolean isLarge(long readBytes) {
+    return readBytes >= Bucket.MAX_BATCH_READ_BYTES || rows.isHalfFull();
   }
 
   /**
@@ -96,12 +106,14 @@ public final class Cleaner {
    */
   public boolean clear(int max) {
     int left = max;
+    long readBytes = 0;
     for (Row ended : Scan.of(rows, Layout.ORPHANED)) {
       for (byte[] prefix : Layout.OF_GENERATIONS) {
         for (Row row : Scan.of(rows, Layout.numbered(prefix, Layout.numberOf(ended.name())))) {
-          if (left-- == 0 || rows.isHalfFull()) {
+          if (left-- == 0 || isLarge(readBytes)) {
             return true;
           }
+          readBytes += row.value().length;
           rows.put(row.name(), null);
         }
       }
