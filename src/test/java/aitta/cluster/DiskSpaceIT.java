@@ -130,8 +130,14 @@ class DiskSpaceIT {
             "done"::equals);
   }
 
-  /** Returns the size of a file or a directory tree. Files may vanish meanwhile. */
+  /**
+   * Returns the size of a file or a directory tree, in which files may vanish meanwhile. The
+   * unpacked native libraries do not count, because they would dominate at this scale.
+   */
   private static long size(File file) {
+    if (file.getName().equals("native")) {
+      return 0;
+    }
     File[] children = file.listFiles();
     long bytes = children == null ? file.length() : 0;
     for (File child : children == null ? new File[0] : children) {

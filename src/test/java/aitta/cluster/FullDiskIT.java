@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 @AcceptanceTest
 class FullDiskIT {
   private static final int KEYS = 40;
-  private static final long RESERVE = 64L << 20;
+  private static final long RESERVE = 160L << 20;
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   private final String bucket = Paths.fresh("full-disk");
@@ -23,7 +23,11 @@ class FullDiskIT {
 
   @Test
   @Tag("external")
-  @FaultyCluster(nodes = 4, separate = true)
+  // The node frees space when its disk is full, so the cluster must hold no garbage of other tests.
+  @FaultyCluster(
+      nodes = 4,
+      separate = true,
+      config = "aitta.storage.disk-reserve = " + RESERVE + "B")
   void nodeWithAFullDiskKeepsCoordinatingAndCatchesUpOnceSpaceIsFreed(Faults faults) {
     StallableDisk disk = faults.disk();
     TestCluster cluster = faults.cluster();

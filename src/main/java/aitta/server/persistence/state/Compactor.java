@@ -121,6 +121,9 @@ final class Compactor {
    */
   void relocateOldestBlobs(double share) {
     if (share != relocatedShare) {
+      // RocksDB applies the option even if a full disk keeps it from recording the option in a
+      // file.
+      relocatedShare = share;
       call(
           () -> {
             rocks.setOptions(
@@ -129,7 +132,6 @@ final class Compactor {
                     .build());
             return null;
           });
-      relocatedShare = share;
     }
   }
 

@@ -144,15 +144,18 @@ public final class SpaceReclaimer {
       return true;
     }
     Map<TableId, Long> shrinkage = peaks.shrinkage();
-    // A round is cheap while the SST files are small.
-    long least =
-        Math.min(
-            urgency.leastBytes,
-            Math.max(
-                Urgency.DISK_FULL.leastBytes, compactor.sortedBytes() / urgency.rewrittenPerFreed));
+    long least = leastBytes();
     return isWorthRelocating(droppedBlobBytes())
         || (sum(shrinkage) >= least
             && sum(worthCompacting(shrinkage, compactor.files().belowLevel0())) >= least);
+  }
+
+  /**
+   * Returns the least garbage that is worth a round, which is cheap while the SST files are small.
+   */
+  private long leastBytes() {
+    long byCost = compactor.sortedBytes() / urgency.rewrittenPerFreed;
+    return Math.min(urgency.leastBytes, Math.max(Urgency.DISK_FULL.leastBytes, byCost));
   }
 
   private boolean mayCompactOverwrites() {
@@ -224,7 +227,7 @@ public final class SpaceReclaimer {
 
   /** Relocation rewrites the SST files too, because they refer to the blobs. */
   private boolean isWorthRelocating(long garbageBytes) {
-    return garbageBytes >= urgency.leastBytes
+    return garbageBytes >= leastBytes()
         && garbageBytes * urgency.rewrittenPerFreed
             >= compactor.blobBytes() + compactor.sortedBytes();
   }
