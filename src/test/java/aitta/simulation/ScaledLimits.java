@@ -35,7 +35,14 @@ final class ScaledLimits {
         new EngineLimits.Replicas(siblings, tombstones, ROW_CACHE_BYTES),
         new EngineLimits.Hints(maxHintBytes, hintMaxAge, () -> SimulatedCluster.HINT_RATE),
         new EngineLimits.Repair(
-            SimulatedCluster.REPAIR_INTERVAL, TRANSFERS, () -> 2, TRANSFERS, () -> 2, PIECE_BYTES, BUDGET, 2),
+            SimulatedCluster.REPAIR_INTERVAL,
+            TRANSFERS,
+            () -> 2,
+            TRANSFERS,
+            () -> 2,
+            PIECE_BYTES,
+            BUDGET,
+            2),
         new EngineLimits.Requests(
             1000, 1, 1 << 20, SimulatedCluster.HEDGE_AFTER, SimulatedCluster.FALLBACK_AFTER),
         raft,
