@@ -24,7 +24,6 @@ import aitta.server.store.admin.RepairRequestHandler;
 import aitta.server.strong.replica.RaftRouter;
 import aitta.server.support.concurrent.Supervision;
 import aitta.server.support.config.TombstoneSettings;
-import aitta.server.support.memory.Account;
 import aitta.server.support.throttle.Rate;
 import aitta.server.support.throttle.RateLimiter;
 import java.util.List;

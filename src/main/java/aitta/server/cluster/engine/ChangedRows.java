@@ -51,7 +51,7 @@ public final class ChangedRows implements Iterable<byte[]> {
    * Returns the names in an index in unsigned byte order.
    *
    * @param keys the number of live keys in the replica
-   * @return null if so many keys have changed that backing up all keys is cheaper than sorting
+   * @return null if backing up all keys is cheaper than sorting the changed ones
    */
   public static @Nullable Iterable<byte[]> of(Index index, long keys) {
     return of(index, keys, PAGE_BYTES);
