@@ -13,7 +13,8 @@ import java.util.Locale;
  * <p>The heap is divided among the node's {@link Accounts}, the caches, the actors and the clients'
  * connections. With the default settings, these parts add up to at most the heap.
  *
- * @param bodyBytes the limit for the commands of one connection, and for the replies of all ports
+ * @param bodyBytes the limit for the commands of one connection
+ * @param replyBytes the capacity of the account for replies
  * @param journalQueueBytes the capacity of the account for storing
  * @param siblingsBytes the total size to which a client's write may grow the versions of one key
  * @param maxConnections the limit for the connections of each client port
@@ -25,6 +26,7 @@ public record MemoryBudget(
     long memtableBytes,
     long blockCacheBytes,
     long bodyBytes,
+    long replyBytes,
     long journalQueueBytes,
     long rowCacheBytes,
     long siblingsBytes,
@@ -110,7 +112,12 @@ public record MemoryBudget(
             - IDLE_HEAP
             - (redisPorts == 0 ? 0 : scriptCacheBytes(resources))
             - heap / 100 * DEFAULT_ROW_CACHE_PERCENT
-            - shares(heap, bodyBytesFor(heap), within(heap / 10, LARGEST_BODY, 64 * MIB)).total();
+            - shares(
+                    heap,
+                    bodyBytesFor(heap),
+                    replyBytesFor(heap),
+                    within(heap / 10, LARGEST_BODY, 64 * MIB))
+                .total();
     MemoryBudget budget =
         new MemoryBudget(
             resources,
@@ -119,6 +126,7 @@ public record MemoryBudget(
                 ? Math.max(8 * MIB, storage - memtables)
                 : reader.size(BLOCK_CACHE, "1MiB", "1TiB"),
             bodies,
+            reader.isAuto(BODIES) ? replyBytesFor(heap) : bodies,
             queue,
             rowCache,
             reader.isAuto(LimitSettings.SIBLINGS_SIZE)
@@ -143,6 +151,10 @@ public record MemoryBudget(
   /** Returns an eleventh of the heap, but at least 16 MiB, and 128 MiB on a heap of 1 GiB. */
   private static long bodyBytesFor(long heap) {
     return Math.max(heap / 11, within((heap - 320 * MIB) / 5, LARGEST_BODY, 128 * MIB));
+  }
+
+  private static long replyBytesFor(long heap) {
+    return Math.max(heap / 11, Math.min(96 * MIB, bodyBytesFor(heap)));
   }
 
   private void requireStorageFits(SettingReader reader, long forStorage) {
@@ -186,14 +198,15 @@ public record MemoryBudget(
 
   /** Returns the capacities of the node's accounts. */
   public Accounts.Shares shares() {
-    return shares(resources.heapBytes(), bodyBytes, journalQueueBytes);
+    return shares(resources.heapBytes(), bodyBytes, replyBytes, journalQueueBytes);
   }
 
-  private static Accounts.Shares shares(long heap, long bodies, long queue) {
+  private static Accounts.Shares shares(long heap, long bodies, long replies, long queue) {
     long requests = bodies + bodies / 2; // The turn of an account covers two thirds of it.
-    long execution = heap / 100 * 16;
+    // From a heap of 1 GiB, a request can hold the largest reply of 64 MiB and a copy of it.
+    long execution = Math.max(heap / 100 * 16, Math.min(176 * MIB, heap / 2 - 304 * MIB));
     return new Accounts.Shares(
-        requests, bodies, execution, Math.max(8 * MIB, heap / 20), queue, heap / 48, heap / 48);
+        requests, replies, execution, Math.max(8 * MIB, heap / 20), queue, heap / 48, heap / 48);
   }
 
   /** Returns the heap that the node uses if all accounts, caches and client ports are full. */

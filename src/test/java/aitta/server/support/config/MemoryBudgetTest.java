@@ -64,11 +64,11 @@ class MemoryBudgetTest {
     assertThat(budget.maxFeeds()).isEqualTo(feeds);
   }
 
-  /** A heap of 180 MiB leaves the program 174 MiB, and a heap of 1 GiB leaves it 989 MiB. */
+  /** A heap of 180 MiB leaves the program at least 171 MiB, and one of 1 GiB at least 972 MiB. */
   @ParameterizedTest
   @ValueSource(strings = {"", "port = 6379", "port = 6379, cluster-port = 7379"})
   void accountsCachesAndConnectionsFitEveryHeapFromTheMinimum(String ports) throws IOException {
-    for (long heap = 174; heap <= 4096; heap += heap / 16) {
+    for (long heap = 171; heap < 4096 + 256; heap += heap / 16) {
       MemoryBudget budget = budget(65536, heap, "aitta.redis { " + ports + " }");
       long accounts =
           Accounts.of(budget.shares()).all().stream().mapToLong(Account::capacity).sum();
@@ -85,10 +85,11 @@ class MemoryBudgetTest {
 
   @Test
   void heapOfOneGibibyteKeepsTheLimitsOfTheFirstRelease() throws IOException {
-    MemoryBudget budget = budget(65536, 989, "aitta.redis { port = 6379, cluster-port = 7379 }");
+    MemoryBudget budget = budget(65536, 972, "aitta.redis { port = 6379, cluster-port = 7379 }");
 
     assertThat(Accounts.of(budget.shares()).requests().largestTurn()).isEqualTo(128 * MIB);
-    assertThat(budget.shares().replies()).isEqualTo(128 * MIB);
+    assertThat(budget.shares().replies()).isGreaterThan(64 * MIB);
+    assertThat(Accounts.of(budget.shares()).execution().largestClaim()).isGreaterThan(2 * 64 * MIB);
     assertThat(budget.shares().storing()).isEqualTo(64 * MIB);
     assertThat(budget.maxConnections()).isEqualTo(4096);
   }

@@ -4,7 +4,7 @@
  * <p>Invariants:
  *
  * <ul>
- *   <li>A request that would exceed a limit on calls or memory is refused immediately with 429.
+ *   <li>A body waits for its memory only for a limited time, and is then refused with 429.
  *   <li>Every store call has a deadline, after which the client receives a response anyway.
  *   <li>A refusal reaches a client that is still sending its body: the rest of the body is read and
  *       discarded, within limits, before the connection closes.
