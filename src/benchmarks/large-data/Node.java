@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** One node process. Node number 3 is named n3, and has the address 127.0.0.13. */
 final class Node {
@@ -76,8 +77,16 @@ final class Node {
 
   /** Returns the sum of a metric over all its labels. */
   long metric(String metric) throws IOException {
+    return sumOf(line -> line.startsWith(metric + " ") || line.startsWith(metric + "{"));
+  }
+
+  long oldGenerationBytes() throws IOException {
+    return sumOf(line -> line.startsWith("jvm_memory_used_bytes{") && line.matches(".*(Old|Tenured) Gen.*"));
+  }
+
+  private long sumOf(Predicate<String> lines) throws IOException {
     return (long) Http.get(url + "/metrics").successful().text().lines()
-        .filter(line -> line.startsWith(metric + " ") || line.startsWith(metric + "{"))
+        .filter(lines)
         .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
         .sum();
   }

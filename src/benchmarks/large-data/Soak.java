@@ -184,7 +184,7 @@ final class Soak {
   private void write(int key) throws Exception {
     versions[key]++;
     byte[] value = value(key);
-    String query = "?strict=true" + (expires(key) ? "&ttl=" + ttlSeconds + "s" : "");
+    String query = "?strict=true" + (value != null && expires(key) ? "&ttl=" + ttlSeconds + "s" : "");
     expiresFrom[key] = now() + ttlSeconds - 2;
     request(key, query, url -> value == null ? Http.delete(url) : Http.put(url, value));
     expiresUntil[key] = now() + ttlSeconds + 2;
@@ -229,6 +229,9 @@ final class Soak {
     String failure = "";
     while (Cluster.secondsSince(began) < REQUEST_SECONDS) {
       List<Node> running = cluster.nodes.stream().filter(Node::isRunning).toList();
+      if (running.isEmpty()) {
+        throw new IllegalStateException("all nodes have exited; see their logs in " + Cluster.WORK);
+      }
       Node node = running.get(ThreadLocalRandom.current().nextInt(running.size()));
       try {
         Http response = request.send(node.url + "/v1/buckets/" + bucket(key) + "/keys/" + Cluster.key(key) + query);
@@ -236,6 +239,9 @@ final class Soak {
           return response;
         }
         failure = response.text();
+        if (response.status() < 500 && response.status() != 408 && response.status() != 429) {
+          throw new IllegalStateException("a request for " + Cluster.key(key) + " was rejected: " + failure);
+        }
       } catch (IOException e) {
         failure = e.toString();
       }
@@ -297,13 +303,13 @@ final class Soak {
     for (Node node : cluster.nodes) {
       String memory;
       try {
-        memory = node.residentBytes() / 1_000_000 + "/" + node.metric("jvm_gc_live_data_size_bytes") / 1_000_000;
+        memory = node.residentBytes() / 1_000_000 + "/" + node.oldGenerationBytes() / 1_000_000;
       } catch (IOException | RuntimeException e) {
         memory = "down";
       }
       columns.add(node.name + " " + Cluster.diskBytes(node.directory) / 1_000_000 + "/" + memory);
     }
-    LargeData.print("%6.0f s  %-12s writes %d, retries %d; MB on disk/resident/live heap: %s; backups %d",
+    LargeData.print("%6.0f s  %-12s writes %d, retries %d; MB on disk/resident/old generation: %s; backups %d",
         now(), phase, writes.sum(), retries.sum(), String.join(", ", columns), Cluster.diskBytes(Cluster.BACKUPS) / 1_000_000);
   }
 }

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * gone everywhere else. C is outdated, and its table is replaced.
  */
 final class RangeRequests {
+  /** A node serves no larger pieces than it would fetch, even to a node with a larger heap. */
+  private static final int PIECES_PER_ACCOUNT = 16;
+
   private final ReplicaSetup setup;
   private final ReplicaTable table;
   private final PendingBatch pending;
@@ -98,7 +101,9 @@ final class RangeRequests {
     } else if (request instanceof RangeMessage.StoreSiblings store) {
       storeSiblings(store, replyTo);
     } else if (request instanceof RangeMessage.FetchPiece fetch) {
-      replyTo.tell(reads.piece(fetch, collections, RangeMessage.MAX_PIECE_BYTES));
+      long ownLimit = setup.disk().budget().account().capacity() / PIECES_PER_ACCOUNT;
+      replyTo.tell(
+          reads.piece(fetch, collections, Math.min(ownLimit, RangeMessage.MAX_PIECE_BYTES)));
     } else if (request instanceof RangeMessage.ApproveCollection approve) {
       replyTo.tell(approve(approve));
     } else if (request instanceof RangeMessage.ApplyCollection apply) {
