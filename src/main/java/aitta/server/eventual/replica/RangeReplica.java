@@ -912,8 +912,7 @@ public final class RangeReplica
     try {
       if (rows.hasUncommittedEvents()) {
         rows.commit(state);
-        // A replica that catches up stores mostly keys that no client has asked for.
-        List<Key> changed = table.committed(tracker.recovery() != RecoveryState.CATCHING_UP);
+        List<Key> changed = table.committed();
         feed.committed(!changed.isEmpty());
         changed.forEach(key -> setup.published().signals().changed(range, key));
       }

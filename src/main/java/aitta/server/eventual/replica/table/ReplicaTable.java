@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaTable {
   private static final int MAX_REMEMBERED_READS = 4096;
 
+  /** A larger event is a bulk copy. Caching its keys would cost time and help no client. */
+  private static final int MAX_CACHED_PER_EVENT = 512;
+
   private final EventSourcedTable<?> rows;
   private final int ranges;
   private final RowCache.OfReplica cache;
@@ -203,10 +206,9 @@ public final class ReplicaTable {
   /**
    * Caches the siblings that the last commit wrote, and returns their keys. Must be called before
    * the writes are acknowledged.
-   *
-   * @param caches false to evict the keys from the cache instead
    */
-  public List<Key> committed(boolean caches) {
+  public List<Key> committed() {
+    boolean caches = uncommitted.size() <= MAX_CACHED_PER_EVENT;
     List<Key> keys = new ArrayList<>(uncommitted.size());
     for (KeyChange change : uncommitted) {
       cache.put(change.key(), caches ? change.after() : StoredSiblings.NONE);

@@ -89,7 +89,9 @@ class BucketIndexTest {
         Siblings siblings = SiblingsFormat.decode(scan.value());
         int leaf = MerkleTree.leafOf(RowNames.keyOf(row).token(), RANGES, LEAVES);
         tree.change(leaf, 0, KeyIndex.hash(row, siblings));
-        computed.put(text(RowNames.leafIndexRow(leaf, row)), "");
+        computed.put(
+            text(RowNames.leafIndexRow(leaf, row)),
+            text(RowNames.hash(KeyIndex.hash(row, siblings))));
         long dead = KeyIndex.deadFrom(siblings);
         if (dead != KeyIndex.NEVER) {
           computed.put(text(RowNames.dead(dead, row)), "");

@@ -112,6 +112,14 @@ class RangeTransferTest extends ReplicaFixture {
     assertThat(replica.replica().isUnfilled()).isFalse();
   }
 
+  @Test
+  void readSeesAPieceThatIsTooLargeToBeCached() {
+    List<KeySiblings> newer = keys(600, 2, "new");
+    store(keys(600, 1, "cached"));
+    get(replica.ask(new RangeMessage.StoreSiblings(1, RANGE, SENDER, newer)));
+    assertThat(replica.fetch(newer.get(0).key())).isEqualTo(newer.get(0).siblings());
+  }
+
   private List<KeyHash> listAll() {
     List<KeyHash> all = new ArrayList<>();
     RangeMessage.KeyList page;

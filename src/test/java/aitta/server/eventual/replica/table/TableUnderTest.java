@@ -62,7 +62,7 @@ final class TableUnderTest {
   /** Commits the last event, and returns the statistics of the range. */
   RangeStatistics commit() {
     rows.commit(statistics);
-    table.committed(true);
+    table.committed();
     return statistics;
   }
 }
