@@ -94,7 +94,7 @@ class BucketIndexTest {
             text(RowNames.hash(KeyIndex.hash(row, siblings))));
         long dead = KeyIndex.deadFrom(siblings);
         if (dead != KeyIndex.NEVER) {
-          computed.put(text(RowNames.dead(dead, row)), "");
+          computed.put(text(RowNames.dead(dead, row)), siblings.holdsValues() ? "" : "\1");
         }
         if (siblings.versions().size() > 1) {
           computed.put(text(RowNames.conflict(row)), "");
