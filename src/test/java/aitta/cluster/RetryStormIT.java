@@ -58,7 +58,7 @@ class RetryStormIT {
         node.client().get("/health/ready").expect(200);
         Faults.sleep(CLIENT_TIMEOUT);
         giveUp(attempts);
-        assertThat(patient.read()).isEqualTo(":" + (wave + 1));
+        assertThat(patient.read()).isEqualTo(Integer.toString(wave + 1));
       }
 
       assertThat(hasDroppedOnAllPorts()).as("the node has dropped requests on all ports").isTrue();
@@ -66,10 +66,10 @@ class RetryStormIT {
         node.client().get(Paths.key(bucket, key) + "?timeout=30s").expect(404);
       }
       for (String key : droppedKeys(Port.REDIS)) {
-        assertThat(patient.ask("EXISTS", key)).as(key).isEqualTo(":0");
+        assertThat(patient.ask("EXISTS", key)).as(key).isEqualTo("0");
       }
       for (String key : droppedKeys(Port.REDIS_CLUSTER)) {
-        assertThat(patientOfCluster.ask("EXISTS", key)).as(key).isEqualTo(":0");
+        assertThat(patientOfCluster.ask("EXISTS", key)).as(key).isEqualTo("0");
       }
     }
     assertThat(node.isReady()).isTrue();
