@@ -68,7 +68,7 @@ public record EngineLimits(
 
   /** The limits of the actors that run clients' requests. */
   public record Requests(
-      int maxInFlight,
+      int maxForwarded,
       int actors,
       long writeWindowBytes,
       Duration hedgeAfter,

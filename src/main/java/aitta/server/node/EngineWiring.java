@@ -76,7 +76,7 @@ public final class EngineWiring {
         new Engines.Setup(
             setup.topology()::isStrong,
             setup.topology()::isClosed,
-            limits.maxInFlight(),
+            limits.maxForwarded(),
             limits.writeWindowBytes(),
             limits.actors()),
         new CoordinatorContext(

@@ -3,7 +3,6 @@ package aitta.server.store;
 import aitta.core.model.Key;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
-import aitta.server.cluster.request.Admission;
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.CoordinatorStatistics;
 import aitta.server.cluster.request.RequestActor;
@@ -19,6 +18,7 @@ import aitta.server.support.memory.Account;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
@@ -37,14 +37,14 @@ public final class Engines {
    *
    * @param isStrong whether a bucket is strong
    * @param isClosed whether a bucket is switching engines, in which case no request to it may start
-   * @param maxRunning maximum number of requests in progress, across both engines
+   * @param maxForwarded maximum number of writes in progress that other nodes have forwarded
    * @param windowBytes how many bytes of large writes each engine replicates at once
    * @param poolSize number of actors per engine
    */
   public record Setup(
       Predicate<String> isStrong,
       Predicate<String> isClosed,
-      int maxRunning,
+      int maxForwarded,
       long windowBytes,
       int poolSize) {}
 
@@ -78,20 +78,20 @@ public final class Engines {
             .multipliedBy(2_000_000_000L);
     this.eventual = eventual;
     this.leaders = leaders;
-    Admission admission = new Admission(setup.maxRunning());
+    Semaphore forwardedSlots = new Semaphore(setup.maxForwarded());
     RoutingContext strong =
         new RoutingContext(
             eventual.peers(), eventual.clock(), eventual.routes(), eventual.health(), leaders);
     coordinators =
         RequestPool.spawn(
             spawner,
-            CoordinatorActor.create(actorSetup(setup, admission, false), eventual),
+            CoordinatorActor.create(actorSetup(setup, forwardedSlots, false), eventual),
             "coordinator",
             setup.poolSize());
     leaderRouters =
         RequestPool.spawn(
             spawner,
-            LeaderRouter.create(actorSetup(setup, admission, true), strong),
+            LeaderRouter.create(actorSetup(setup, forwardedSlots, true), strong),
             "leader-router",
             setup.poolSize());
     waitingClients =
@@ -102,11 +102,11 @@ public final class Engines {
    * Makes each actor check the bucket's engine again, because the bucket may have switched engines
    * since {@link #tell} routed the request.
    */
-  private RequestActor.Setup actorSetup(Setup setup, Admission admission, boolean strong) {
+  private RequestActor.Setup actorSetup(Setup setup, Semaphore forwardedSlots, boolean strong) {
     return new RequestActor.Setup(
         eventual.peers(),
         eventual.clock(),
-        admission,
+        forwardedSlots,
         new Account("write window", setup.windowBytes()),
         bucket -> !setup.isClosed().test(bucket) && setup.isStrong().test(bucket) == strong);
   }

@@ -10,10 +10,12 @@ import aitta.server.support.memory.Account;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -32,7 +34,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * Runs many client requests concurrently, each as a {@link Coordinator} state machine. The actor
- * admits a request, routes responses to it by request id, and fires its timer. Each storage engine
+ * starts a request, routes responses to it by request id, and fires its timer. Each storage engine
  * has a subclass that defines how a request starts.
  *
  * <p>Requests share an actor because spawning one actor per request took a sixth of the CPU time of
@@ -67,6 +69,8 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
   /**
    * The dependencies that all request actors of one engine share.
    *
+   * @param forwardedSlots bounds the requests that other nodes have forwarded to this node. The
+   *     requests of its own clients have passed its admission queue instead
    * @param window limits the large writes in replication; see {@link QueuedWrite}. Each engine has
    *     its own, so that strong writes without a leader do not delay eventual writes
    * @param serves whether this engine currently accepts requests for a bucket; false while the
@@ -75,7 +79,7 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
   public record Setup(
       Peers peers,
       NodeClock clock,
-      Admission admission,
+      Semaphore forwardedSlots,
       Account window,
       Predicate<String> serves) {}
 
@@ -109,6 +113,7 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
   private final ActorRef<PeerMessage.PeerResponse> ownNodeResponses;
   private final ActorRef<LocalResponse> localResponses;
   private final Set<RunningRequest> running = new LinkedHashSet<>();
+  private final Set<RunningRequest> holdingSlot = new HashSet<>();
   private final Map<Long, RunningRequest> byOpenId = new HashMap<>();
   private final Map<Settle, List<RunningRequest>> settling = new HashMap<>();
   private int lingering;
@@ -152,13 +157,9 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
     ActorRef<Outcome> replyTo = message.replyTo();
     if (!setup.serves().test(request.key().bucket())) {
       replyTo.tell(BUCKET_IS_MOVING);
-    } else if (!start(
-        message.caller(), request.timeout(), replyTo::tell, one -> beginOrQueue(request, one))) {
-      replyTo.tell(
-          new Outcome.Overloaded(
-              "this node has "
-                  + setup.admission().max()
-                  + " requests in progress, which is its limit; retry later or use another node"));
+    } else {
+      RunningRequest started = register(message.caller(), request.timeout(), replyTo::tell);
+      advance(started, none -> beginOrQueue(request, started));
     }
     return Behaviors.same();
   }
@@ -168,27 +169,32 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
   }
 
   /**
-   * Starts a request, unless the node has too many requests in progress.
+   * Starts a request that another node has forwarded, unless too many of them are in progress.
    *
-   * @param respond sends the outcome to the client; called once
+   * @param respond sends the outcome to that node; called once
    * @return false if the request was not admitted
    */
-  protected final boolean start(
-      Caller caller,
+  protected final boolean startForwarded(
       Duration timeout,
       Consumer<Outcome> respond,
       Function<RunningRequest, Coordinator> coordinator) {
-    if (!setup.admission().enter()) {
+    if (!setup.forwardedSlots().tryAcquire()) {
       return false;
     }
+    RunningRequest request = register(Caller.THIS_NODE, timeout, respond);
+    holdingSlot.add(request);
+    advance(request, none -> coordinator.apply(request));
+    return true;
+  }
+
+  private RunningRequest register(Caller caller, Duration timeout, Consumer<Outcome> respond) {
     long deadlineNanos = caller.deadlineNanos().orElse(nanos() + timeout.toNanos());
     RunningRequest request = new RunningRequest(this, caller, deadlineNanos, respond);
     running.add(request);
     if (!timers.isTimerActive(Sweep.INSTANCE)) { // an idle actor has no timer
       sweepAfter(SWEEP_NANOS);
     }
-    advance(request, none -> coordinator.apply(request));
-    return true;
+    return request;
   }
 
   private Behavior<Command> onFromNode(FromNode message) {
@@ -221,7 +227,7 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
           .error("Aborted a request after an unexpected exception; please report this bug", e);
       abort(request);
     }
-    // Release the admission slot now, because the client may send its next request.
+    // Release the request's slot now, because the client may send its next request.
     if (request.isAnswered() && !wasAnswered) {
       release(request);
       if (++lingering > MAX_LINGERING) {
@@ -242,7 +248,9 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
   }
 
   private void release(RunningRequest request) {
-    setup.admission().leave();
+    if (holdingSlot.remove(request)) {
+      setup.forwardedSlots().release();
+    }
     request.leaveWindow();
   }
 

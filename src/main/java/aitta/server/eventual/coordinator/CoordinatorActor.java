@@ -5,7 +5,6 @@ import aitta.core.quorum.Request;
 import aitta.core.ring.Route;
 import aitta.core.version.ClientContext;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.Coordinator;
 import aitta.server.cluster.request.RequestActor;
 import aitta.server.cluster.request.RunningRequest;
@@ -85,8 +84,7 @@ public final class CoordinatorActor extends RequestActor {
       return refuse(message, PeerMessage.Reason.NOT_OWNER);
     }
     boolean isAdmitted =
-        start(
-            Caller.THIS_NODE,
+        startForwarded(
             forward.write().timeout(),
             outcome -> message.replyTo().tell(new PeerMessage.Forwarded(forward.id(), outcome)),
             running -> ForwardedWrite.create(shared, message, route, running));

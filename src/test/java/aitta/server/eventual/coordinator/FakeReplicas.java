@@ -17,7 +17,6 @@ import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.ReplicaStatus;
-import aitta.server.cluster.request.Admission;
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.CoordinatorStatistics;
 import aitta.server.cluster.request.PeerHealth;
@@ -45,6 +44,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -88,7 +88,8 @@ final class FakeReplicas implements AutoCloseable {
     volatile ActorRef<RequestActor.Command> coordinators;
     volatile ActorRef<RequestActor.Command> leaderRouter;
     volatile LeaderCache leaders;
-    private volatile Admission admission;
+    private volatile Semaphore forwardedSlots;
+    private final AtomicInteger unanswered = new AtomicInteger();
     volatile CoordinatorContext shared;
     volatile PeerHealth health;
     final Accounts accounts =
@@ -167,9 +168,9 @@ final class FakeReplicas implements AutoCloseable {
               new CoordinatorStatistics(),
               accounts);
       leaders = new LeaderCache(1, range -> null);
-      admission = new Admission(maxRunning);
+      forwardedSlots = new Semaphore(maxForwarded);
       RequestActor.Setup setup =
-          new RequestActor.Setup(peers, clock, admission, window, bucket -> isOpen);
+          new RequestActor.Setup(peers, clock, forwardedSlots, window, bucket -> isOpen);
       coordinators = kit.spawn(CoordinatorActor.create(setup, shared));
       leaderRouter =
           kit.spawn(
@@ -296,9 +297,11 @@ final class FakeReplicas implements AutoCloseable {
     CompletableFuture<Outcome> submit(Request request, Caller caller) {
       CompletableFuture<Outcome> outcome = new CompletableFuture<>();
       asked.incrementAndGet();
+      unanswered.incrementAndGet();
       Consumer<Outcome> done =
           result -> {
             answers.incrementAndGet();
+            unanswered.decrementAndGet();
             outcome.complete(result);
           };
       boolean isStrong = request.key().bucket().equals(STRONG_KEY.bucket());
@@ -312,7 +315,7 @@ final class FakeReplicas implements AutoCloseable {
     }
 
     int running() {
-      return admission.running();
+      return unanswered.get() + maxForwarded - forwardedSlots.availablePermits();
     }
   }
 
@@ -335,7 +338,7 @@ final class FakeReplicas implements AutoCloseable {
   volatile ActorRef<PeerMessage.PeerResponse>
       leadersReplyTo; // The reply address of the last request that a leader executed.
   private final AtomicLong skippedNanos = new AtomicLong();
-  private final int maxRunning;
+  private final int maxForwarded;
   private final Duration fallbackAfter;
   private volatile NodeId leader; // the Raft leader, or null
 
@@ -343,13 +346,13 @@ final class FakeReplicas implements AutoCloseable {
     this(size, ownerCount, 1, 1000);
   }
 
-  FakeReplicas(int size, int ownerCount, long seed, int maxRunning) {
-    this(size, ownerCount, seed, maxRunning, Duration.ofMillis(100));
+  FakeReplicas(int size, int ownerCount, long seed, int maxForwarded) {
+    this(size, ownerCount, seed, maxForwarded, Duration.ofMillis(100));
   }
 
-  FakeReplicas(int size, int ownerCount, long seed, int maxRunning, Duration fallbackAfter) {
+  FakeReplicas(int size, int ownerCount, long seed, int maxForwarded, Duration fallbackAfter) {
     this.fallbackAfter = fallbackAfter;
-    this.maxRunning = maxRunning;
+    this.maxForwarded = maxForwarded;
     this.network =
         new FakeNetwork(time, seed, (to, envelope) -> nodes.get(to).peers.received(envelope));
     List<NodeId> ids =

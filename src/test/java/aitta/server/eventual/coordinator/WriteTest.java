@@ -794,31 +794,25 @@ class WriteTest {
   }
 
   @Test
-  void requestsAboveTheAdmissionLimitAreRefusedImmediately() {
+  void ownersRefuseForwardedWritesAboveTheirLimitButServeTheirOwnClients() {
     cluster.close();
-    cluster = new FakeReplicas(3, 3, 1, 4);
-    cluster.network.silence(B);
-    cluster.network.silence(C);
-    List<CompletableFuture<Outcome>> running =
-        IntStream.range(0, 4)
-            .mapToObj(i -> cluster.node("a").submit(putAt("v" + i, ConsistencyLevel.ALL, true)))
-            .toList();
-    assertThat(cluster.node("a").ask(put("one more"))).isInstanceOf(Outcome.Overloaded.class);
-    cluster.skip(FakeReplicas.TIMEOUT);
-    running.forEach(one -> assertThat(cluster.get(one)).isInstanceOf(Outcome.QuorumNotMet.class));
+    cluster = new FakeReplicas(4, 3, 1, 0);
+    assertThat(cluster.node("d").ask(put("forwarded"))).isInstanceOf(Outcome.Overloaded.class);
+    done(cluster.node("a").ask(put("local")));
   }
 
   /**
-   * Writes that are still replicating after their acknowledgement must not count against the
-   * admission limit.
+   * Writes that are still replicating after their acknowledgement must not count against the limit
+   * on forwarded writes.
    */
   @Test
   void backgroundReplicationOfAcknowledgedWritesDoesNotBlockNewWrites() {
     cluster.close();
-    cluster = new FakeReplicas(3, 3, 1, 4, Duration.ofSeconds(1));
+    cluster = new FakeReplicas(4, 3, 1, 4, Duration.ofSeconds(1));
     cluster.network.silence(C);
+    cluster.node("d").unreachable.addAll(List.of(B, C)); // This makes d forward every write to a.
     for (int i = 0; i < 20; i++) {
-      done(cluster.node("a").ask(put("v" + i)));
+      done(cluster.node("d").ask(put("v" + i)));
     }
   }
 
