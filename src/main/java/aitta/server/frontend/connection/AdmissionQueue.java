@@ -286,8 +286,7 @@ public final class AdmissionQueue {
   /**
    * Enqueues a request.
    *
-   * @param needsSetup whether its connection must be set up first, which costs about as much CPU
-   *     time as the request itself
+   * @param needsSetup whether its connection must be set up first, which takes extra CPU time
    */
   public Permit enter(boolean needsSetup) {
     long now = nanos.getAsLong();

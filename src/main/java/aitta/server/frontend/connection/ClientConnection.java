@@ -147,8 +147,8 @@ public final class ClientConnection {
   }
 
   /**
-   * Materializes the protocol layer only when it has input to process, because a layer costs more
-   * CPU time than a request.
+   * Materializes the protocol layer only when it has input to process, because materializing is
+   * expensive.
    *
    * @param layer materializes the protocol layer; must not block
    */

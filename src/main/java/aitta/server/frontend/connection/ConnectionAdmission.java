@@ -68,7 +68,7 @@ public final class ConnectionAdmission {
     Duration maxWait =
         isFirst && queue.hasLongBacklog() ? Duration.ofNanos(whole.toNanos() / 2) : whole;
     current.refuseAfter(maxWait);
-    // An early refusal through the HTTP layer would cost as much as the reconnect that it prevents.
+    // Only a refusal that bypasses the HTTP layer is much cheaper than the reconnect it prevents.
     connection.awaitAdmission(current, !isFirst || heads.isPatient(head));
     current.thenRun(() -> onCompleted(current, isFirst ? head : null, maxWait));
   }
