@@ -22,7 +22,9 @@ import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.Caller.RequestTrace;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -797,7 +799,17 @@ class WriteTest {
   void ownersRefuseForwardedWritesAboveTheirLimitButServeTheirOwnClients() {
     cluster.close();
     cluster = new FakeReplicas(4, 3, 1, 0);
-    assertThat(cluster.node("d").ask(put("forwarded"))).isInstanceOf(Outcome.Overloaded.class);
+    Set<NodeId> refusing = ConcurrentHashMap.newKeySet();
+    cluster.network.holdWhere(
+        (to, envelope) -> {
+          if (envelope.message() instanceof PeerMessage.Refused refused
+              && refused.reason() == Reason.OVERLOADED) {
+            refusing.add(envelope.from());
+          }
+          return false;
+        });
+    done(cluster.node("d").ask(put("forwarded"))); // Node d then coordinates the write itself.
+    assertThat(refusing).containsExactlyInAnyOrder(A, B, C);
     done(cluster.node("a").ask(put("local")));
   }
 
