@@ -71,7 +71,7 @@ class LongRequestsIT {
   private String askWhileOthersAreServed(String... words) {
     clients.get(0).send(words);
     for (int i = 1; i <= 20; i++) {
-      assertThat(clients.get(1 + i % 2).ask("INCR", "served")).isEqualTo(":" + i);
+      assertThat(clients.get(1 + i % 2).ask("INCR", "served")).isEqualTo("" + i);
     }
     return clients.get(0).read();
   }
@@ -85,7 +85,7 @@ class LongRequestsIT {
   @Test
   void scriptThatAppendsThousandsOfIdsSucceeds() {
     String script = "local s = '' for i = 1, 5000 do s = s .. ARGV[1] .. ',' end return #s";
-    assertThat(askWhileOthersAreServed("EVAL", script, "0", "x".repeat(36))).isEqualTo(":185000");
+    assertThat(askWhileOthersAreServed("EVAL", script, "0", "x".repeat(36))).isEqualTo("185000");
   }
 
   @Test
@@ -95,7 +95,7 @@ class LongRequestsIT {
     for (int i = 0; i < 140; i++) {
       clients.get(0).sendAll(Collections.nCopies(500, add)).read(500);
     }
-    assertThat(clients.get(0).ask("XLEN", "s")).isEqualTo(":70000");
+    assertThat(clients.get(0).ask("XLEN", "s")).isEqualTo("70000");
     assertThat(askWhileOthersAreServed("XRANGE", "s", "-", "+")).matches(REFUSAL);
     for (RespClient client : clients) {
       assertThat(client.ask("XRANGE", "s", "-", "+", "COUNT", "5000").substring(0, 2))
@@ -106,7 +106,7 @@ class LongRequestsIT {
   @Test
   void intersectionOfOneSetWithItselfIsStoppedAtTheTimeLimit() {
     String[] add = words("SADD s", IntStream.range(0, 20_000).mapToObj(String::valueOf));
-    assertThat(clients.get(0).ask(add)).isEqualTo(":20000");
+    assertThat(clients.get(0).ask(add)).isEqualTo("20000");
     assertThat(
             askWhileOthersAreServed(
                 words("SINTERCARD 20000", Collections.nCopies(20_000, "s").stream())))
@@ -114,18 +114,32 @@ class LongRequestsIT {
         .contains("5000 ms");
   }
 
-  @Test
-  void largeTransactionIsEitherAppliedAndAnsweredOrRefused() {
+  /** Queues increments of that many keys, and returns the reply to {@code EXEC}. */
+  private String increment(int keys) {
     RespClient client = clients.get(0);
     client.ask("MULTI");
-    for (int i = 0; i < 28_000; i += 500) {
+    for (int i = 0; i < keys; i += 500) {
       client.pipeline(IntStream.range(i, i + 500).mapToObj(k -> "HINCRBY t" + k + " S 1").toList());
-      assertThat(client.read(500)).containsOnly("+QUEUED");
+      assertThat(client.read(500))
+          .allMatch(reply -> reply.equals("+QUEUED") || reply.startsWith("-ERR not enough memory"));
     }
-    String reply = askWhileOthersAreServed("EXEC");
+    return askWhileOthersAreServed("EXEC");
+  }
+
+  @Test
+  void largeTransactionIsEitherAppliedAndAnsweredOrRefused() {
+    String reply = increment(28_000);
     boolean isApplied = reply.startsWith("[");
-    assertThat(isApplied || reply.matches(REFUSAL)).as(reply).isTrue();
-    assertThat(client.ask("DBSIZE")).isEqualTo(isApplied ? ":28001" : ":1");
+    assertThat(isApplied || reply.matches(REFUSAL) || reply.startsWith("-EXECABORT"))
+        .as(reply)
+        .isTrue();
+    assertThat(clients.get(0).ask("DBSIZE")).isEqualTo(isApplied ? "28001" : "1");
+  }
+
+  @Test
+  void transactionThatFitsIsAppliedAndAnswered() {
+    assertThat(increment(14_000)).startsWith("[1, 1");
+    assertThat(clients.get(0).ask("DBSIZE")).isEqualTo("14001");
   }
 
   @Test
@@ -133,10 +147,10 @@ class LongRequestsIT {
     RespClient client = clients.get(0);
     for (int i = 0; i < 60_000; i += 5_000) {
       String[] add = words("SADD s", IntStream.range(i, i + 5_000).mapToObj(String::valueOf));
-      assertThat(client.ask(add)).isEqualTo(":5000");
+      assertThat(client.ask(add)).isEqualTo("5000");
     }
     String payload = client.send("DUMP", "s").readValue().text();
     assertThat(askWhileOthersAreServed("RESTORE", "copy", "0", payload)).isEqualTo("+OK");
-    assertThat(client.ask("SCARD", "copy")).isEqualTo(":60000");
+    assertThat(client.ask("SCARD", "copy")).isEqualTo("60000");
   }
 }

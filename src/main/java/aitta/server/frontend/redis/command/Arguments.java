@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * the command name.
  */
 public class Arguments {
-  /** The maximum number of elements that one command may return or scan. */
+  /** The largest count of elements that a command accepts or searches by itself. */
   public static final int MAX_ELEMENTS = 1 << 20;
 
   private static final Pattern INTEGER = Pattern.compile("0|-?[1-9][0-9]{0,18}");
