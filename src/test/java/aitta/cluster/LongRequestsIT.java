@@ -104,14 +104,13 @@ class LongRequestsIT {
   }
 
   @Test
-  void intersectionOfOneSetWithItselfIsStoppedAtTheTimeLimit() {
+  void intersectionOfOneSetWithItselfIsRefused() {
     String[] add = words("SADD s", IntStream.range(0, 20_000).mapToObj(String::valueOf));
     assertThat(clients.get(0).ask(add)).isEqualTo("20000");
     assertThat(
             askWhileOthersAreServed(
                 words("SINTERCARD 20000", Collections.nCopies(20_000, "s").stream())))
-        .matches(REFUSAL)
-        .contains("5000 ms");
+        .matches(REFUSAL);
   }
 
   /** Queues increments of that many keys, and returns the reply to {@code EXEC}. */

@@ -260,6 +260,7 @@ class MeteredCommandsTest {
         "XGROUP DESTROY long-stream group",
         "SINTERCARD 20 20*long-set",
         "SUNION 20*long-set",
+        "SINTERCARD 10000 10000*long-set LIMIT 1",
         "SDIFF fat-set fat-set",
         "ZREMRANGEBYRANK long-zset 0 2000",
         "LPOP long-list 5000",

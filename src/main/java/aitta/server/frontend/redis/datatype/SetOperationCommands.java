@@ -56,6 +56,9 @@ final class SetOperationCommands {
   /** The memory of a member in a result beyond its name: a map entry and a score, in bytes. */
   private static final int MEMBER_BYTES = 64;
 
+  /** The memory of a {@link Source} with its view of the members, in bytes. */
+  private static final int SOURCE_BYTES = 80;
+
   private SetOperationCommands() {}
 
   static void addTo(DataCommandTable table) {
@@ -93,7 +96,8 @@ final class SetOperationCommands {
   private static List<Source> sources(
       CommandCall call, ObjectType kind, List<Key> keys, double[] weights) {
     List<Source> sources = new ArrayList<>();
-    for (Key key : keys) {
+    for (Key key : call.meter().discardingEach(keys)) {
+      call.meter().keep(SOURCE_BYTES);
       StoredObject found = call.objects().find(key);
       boolean isSortedSet = kind == null && found != null && found.kind() == ObjectType.SORTED_SET;
       Fields members =
