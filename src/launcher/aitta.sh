@@ -24,7 +24,7 @@ case $1 in
       *-Xmx[0-9][0-9][0-9][mM]*) options="$options -XX:+UseSerialGC -XX:NewRatio=1" ;;
     esac
     ;;
-  load | import | export) options= ;;
+  load | import | export | restore) options= ;;
   # Short commands exit before the optimizing JIT compiler would pay off.
   *)
     options="-XX:TieredStopAtLevel=1 -XX:-UsePerfData"
