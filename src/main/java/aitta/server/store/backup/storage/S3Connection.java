@@ -6,6 +6,7 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.NoSuchFileException;
 import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -109,14 +110,19 @@ final class S3Connection {
               advice(refusal.statusCode(), code));
     }
     Throwable root = failure;
+    String advice = "check that the store is running, and check AWS_ENDPOINT_URL";
     while (root.getCause() != null) {
       root = root.getCause();
+      if (root instanceof CertificateException) {
+        advice = "check the store's certificate, and add a private authority to the trust store";
+      }
     }
     if (root instanceof NoCredentials) {
       return root.getMessage();
     }
-    return "the request to %s failed (%s); check that the store is running, and check AWS_ENDPOINT_URL"
-        .formatted(store, clean(root.getClass().getSimpleName() + ": " + root.getMessage()));
+    return "the request to %s failed (%s); %s"
+        .formatted(
+            store, clean(root.getClass().getSimpleName() + ": " + root.getMessage()), advice);
   }
 
   private static String advice(int status, @Nullable String code) {
