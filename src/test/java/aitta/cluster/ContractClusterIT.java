@@ -33,6 +33,17 @@ class ContractClusterIT {
   }
 
   @Test
+  void reportShowsTheUsedAndFreeDiskSpaceOfAllNodes() {
+    await("the first report of each node's disk")
+        .untilAsserted(
+            () ->
+                assertThat(cluster.client(0).get("/v1/cluster").expect(200).json().path("nodes"))
+                    .hasSize(3)
+                    .allMatch(node -> node.path("usedBytes").asLong() > 0)
+                    .allMatch(node -> node.path("freeBytes").asLong() > 0));
+  }
+
+  @Test
   void everyNodeReportsTheStatusOfAllNodes() {
     cluster.awaitAllUp();
     for (TestNode asked : cluster.nodes()) {
@@ -59,8 +70,6 @@ class ContractClusterIT {
         assertThat(node.path("hintsFor").isObject()).isTrue();
         assertThat(node.path("diskFull").isBoolean()).isTrue();
         assertThat(node.path("diskFull").asBoolean()).isFalse();
-        assertThat(node.path("usedBytes").asLong()).isPositive();
-        assertThat(node.path("freeBytes").asLong()).isPositive();
         assertThat(node.path("setAside").asInt(-1)).isZero();
       }
     }
