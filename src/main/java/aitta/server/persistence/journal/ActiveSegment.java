@@ -87,9 +87,13 @@ final class ActiveSegment {
     }
     segments.grow(writer.generation(), writer.position());
     group.publish(writer.generation(), segments);
-    if (writer.freeBytes() < writer.capacity() / 2) {
+    if (isHalfFull()) {
       spares.prepare(2);
     }
+  }
+
+  private boolean isHalfFull() {
+    return writer.freeBytes() < writer.capacity() / 2;
   }
 
   private void force() throws IOException {
@@ -162,7 +166,8 @@ final class ActiveSegment {
    */
   void shrink() throws IOException {
     try {
-      if (!isShort()) {
+      // In a half-full segment, the next write would preallocate the deleted spare file again.
+      if (!isShort() || isHalfFull()) {
         rollOver(SegmentOpener.Source.SHORT_FILE);
         dropEmpty();
       }

@@ -116,6 +116,19 @@ class SegmentReuseTest {
     }
   }
 
+  @Test
+  void smallWriteAfterShrinkingPreallocatesNoFile() throws IOException {
+    try (OpenJournal journal = OpenJournal.in(dir)) {
+      journal.shrink();
+      journal.write("a", 1, "x".repeat(OpenJournal.SEGMENT_BYTES / 12));
+      journal.delete("a", 1);
+      journal.shrink();
+      awaitShrunk(journal);
+      journal.write("a", 2, "small");
+    }
+    assertThat(files(".spare")).hasSize(1);
+  }
+
   private static void awaitShrunk(OpenJournal journal) {
     await()
         .until(
