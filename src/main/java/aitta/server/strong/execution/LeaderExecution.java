@@ -494,6 +494,7 @@ public final class LeaderExecution {
     turns = waiting.size();
     if (ended.rerun() != null) {
       ended.stop();
+      request.rolledBackAfter(clock.nanos() - longRunNanos);
       slow.addFirst(new LongRunningRequest(request, ended.rerun(), resources, host::wake));
       return null;
     }
@@ -594,6 +595,7 @@ public final class LeaderExecution {
                 : once.run(request.request(), objects, betweenCommands);
         answers.add(answer(takeTurn(), outcome, objects).executedIn(clock.nanos() - requestNanos));
       } catch (RerunError e) {
+        request.rolledBackAfter(clock.nanos() - requestNanos);
         slow.add(new LongRunningRequest(takeTurn(), e, resources, host::wake));
       }
       serve(objects, answers);

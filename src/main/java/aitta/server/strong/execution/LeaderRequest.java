@@ -25,6 +25,7 @@ public final class LeaderRequest {
   private final ActorRef<PeerMessage.PeerResponse> replyTo;
   private long deadlineNanos;
   private long reportedAtNanos; // before the first report, when the sender began to wait
+  private long rolledBackNanos; // the execution time of the attempts that were rolled back
 
   /**
    * Creates a request.
@@ -101,6 +102,11 @@ public final class LeaderRequest {
     return nowNanos - reportedAtNanos;
   }
 
+  /** Records an attempt that was rolled back. Its time is reported as part of the execution. */
+  void rolledBackAfter(long nanos) {
+    rolledBackNanos += nanos;
+  }
+
   /** Returns a copy with a different correlation id, for a response that is sent later. */
   public LeaderRequest as(long other) {
     return new LeaderRequest(other, from, request, deadlineNanos, replyTo);
@@ -120,7 +126,7 @@ public final class LeaderRequest {
         outcome instanceof Outcome.Failed failed
             ? new PeerMessage.Refused(id, PeerMessage.Reason.INTERNAL_ERROR, failed.detail())
             : new PeerMessage.Forwarded(
-                id, outcome, executingNanos / 1000, replicatingNanos / 1000));
+                id, outcome, (rolledBackNanos + executingNanos) / 1000, replicatingNanos / 1000));
   }
 
   /**

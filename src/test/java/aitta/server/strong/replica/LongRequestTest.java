@@ -25,6 +25,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -134,6 +135,30 @@ class LongRequestTest {
     assertThat(large).isNotDone();
     all.release();
     assertThat(text(large.join())).isEqualTo(":200001\r\n");
+  }
+
+  @Test
+  void executionTimeIncludesTheAttemptsThatWereRolledBack() {
+    Permit all = exhaustMemory();
+    AtomicInteger attempts = new AtomicInteger();
+    replica.beforeLongRun =
+        () -> {
+          pass(5);
+          if (attempts.get() == 0) {
+            all.forceGrow(replica.memory.capacity()); // The first attempt cannot exceed its claim.
+          }
+          attempts.incrementAndGet();
+        };
+    CompletableFuture<PeerMessage.PeerResponse> read =
+        replica.send(command(words("MGET", Collections.nCopies(45, "large").stream())), TIMEOUT);
+    await().atMost(TIMEOUT).until(() -> replica.memory.waiting() == 1);
+    all.shrinkTo(0);
+    await().atMost(TIMEOUT).until(() -> attempts.get() == 1 && replica.memory.waiting() == 1);
+    all.release();
+
+    assertThat(text(read.join()).length()).isGreaterThan(45 * VALUE.length());
+    assertThat(((PeerMessage.Forwarded) read.join()).executingMicros())
+        .isGreaterThanOrEqualTo(TimeUnit.SECONDS.toMicros(2 * 5));
   }
 
   @Test

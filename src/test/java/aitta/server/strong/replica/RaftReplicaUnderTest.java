@@ -77,6 +77,9 @@ public final class RaftReplicaUnderTest {
   public final Account workers = new Account("workers", 2);
   final RaftRouter router;
 
+  /** Runs at the beginning of each attempt on a worker thread. */
+  volatile Runnable beforeLongRun = () -> {};
+
   /** The supervisor. Stopping it stops the replica. */
   public final ActorRef<RaftSupervisor.Command> actor;
 
@@ -178,7 +181,10 @@ public final class RaftReplicaUnderTest {
             new ExecutionResources(
                 memory,
                 workers,
-                task -> Daemons.named("execution").newThread(task).start(),
+                task -> {
+                  beforeLongRun.run();
+                  Daemons.named("execution").newThread(task).start();
+                },
                 ExecutionResources.JVM,
                 Duration.ofSeconds(3)),
             lost,
