@@ -44,6 +44,7 @@ record IncrementCompaction(IncrementFolder folder, int ranges, Duration keep, in
         // Verify the new base before deleting the old files, because it will be the only copy of
         // their data.
         IncrementReader.verify(folder.storage(), merged);
+        folder.deleteSuperseded(merged.to());
         for (Increment old : complete(merged.to())) {
           if (!old.equals(merged)) {
             folder.delete(old);

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** The folder of one node's files in a backup: {@code <storage>/<backup>/<node>}. */
@@ -27,6 +28,20 @@ public record IncrementFolder(BackupStorage storage) {
 
   void delete(Increment one) throws IOException {
     storage.delete(one.fileName());
+  }
+
+  /**
+   * Deletes the attempts that {@link #parse} hides, up to the backup with the number {@code to}.
+   * Call this method before deleting their successors, whose place they would otherwise take.
+   */
+  void deleteSuperseded(long to) throws IOException {
+    List<String> names = storage.list().files();
+    Set<Increment> current = Set.copyOf(parse(names));
+    for (Increment one : names.stream().map(Increment::parse).flatMap(Optional::stream).toList()) {
+      if (one.to() <= to && !current.contains(one)) {
+        delete(one);
+      }
+    }
   }
 
   /** Lists the backup files in the folder; see {@link #parse}. */

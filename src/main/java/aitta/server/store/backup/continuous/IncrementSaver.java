@@ -118,12 +118,14 @@ final class IncrementSaver {
     List<Increment> all = new ArrayList<>(listed);
     checkOwnFolder(all);
     chain = folder.path(all, Instant.MAX);
-    number = all.stream().mapToLong(Increment::to).max().orElse(0);
+    // A crash leaves no file in a bucket. An object that cannot be read now may be readable later.
+    List<Increment> kept = folder.storage().hidesUnfinishedFiles() ? listed : all;
+    number = kept.stream().mapToLong(Increment::to).max().orElse(0);
     listedAt = number;
     if (!chain.isEmpty() && chainEnd() == number) {
       continueAfter(chain.get(chain.size() - 1));
     }
-    Set<Increment> usable = Set.copyOf(all);
+    Set<Increment> usable = Set.copyOf(kept);
     for (Increment one : listed) {
       if (one.isMarker() && mark == null) {
         mark = one;

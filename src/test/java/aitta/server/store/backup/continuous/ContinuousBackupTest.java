@@ -315,6 +315,53 @@ class ContinuousBackupTest {
     }
   }
 
+  /** The superseded base lacks a write, so the later files must never be combined with it. */
+  @Test
+  void supersededBaseDoesNotReturnWhenTheStoreFailsDuringRetention() throws IOException {
+    UnreliableStorage store = new UnreliableStorage(home.resolve("b"));
+    storage = store;
+    restart();
+    schedule = BackupSchedule.parse("shop every 1m keep 5m");
+    store.faults().losesResponses = true;
+    passes(Duration.ZERO);
+    store.faults().losesResponses = false;
+    node.put(KEY, siblings(1));
+    passes(Duration.ofMinutes(1));
+    Instant oldTime = now;
+    for (int i = 1; i <= 10; i++) {
+      node.put(Key.of("other", "key"), siblings(i));
+      passes(Duration.ofMinutes(1));
+    }
+    IncrementFolder folder = new IncrementFolder(storage.folder("shop").folder("n1"));
+    Path oldBase = home.resolve("b/shop/n1").resolve(folder.list().get(0).fileName());
+    store.faults().beforeRequest = () -> store.faults().isDown = !Files.exists(oldBase);
+
+    assertThatThrownBy(
+            () -> new IncrementCompaction(folder, SavedNode.RANGES, schedule.keep(), 64).run(11))
+        .hasMessage("the store is down");
+
+    assertThatThrownBy(() -> saved(oldTime.plusSeconds(60))).hasMessageContaining("is missing");
+    assertThat(saved(null)).contains(siblings(1));
+  }
+
+  /** A store that is starting can list an object that it cannot find yet. */
+  @Test
+  void restartDoesNotDeleteAnObjectThatTheStoreCannotFindForAMoment() throws IOException {
+    UnreliableStorage.Faults faults = useObjectStore("7d");
+    Instant first = now;
+    node.put(KEY, siblings(2));
+    passes(Duration.ofMinutes(1));
+    restart();
+    faults.findsNoFiles = true;
+    passes(Duration.ofMinutes(1));
+    faults.findsNoFiles = false;
+    node.put(KEY, siblings(3));
+    passes(Duration.ofMinutes(1));
+
+    assertThat(saved(first)).containsExactly(siblings(1));
+    assertThat(saved(null)).containsExactly(siblings(3));
+  }
+
   @Test
   void fileOfAFailedUploadIsNotReportedAsALossWhenTheFolderIsListedAgain() throws IOException {
     UnreliableStorage.Faults faults = useObjectStore("7d");

@@ -4,6 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -16,6 +17,9 @@ public record UnreliableStorage(BackupStorage files, Faults faults) implements B
 
     /** Files can be opened, but reading them fails. */
     public volatile boolean breaksDownloads;
+
+    /** Files are listed, but the store claims that they do not exist when they are read. */
+    public volatile boolean findsNoFiles;
 
     /** A file is stored, but its writer gets an error. */
     public volatile boolean losesResponses;
@@ -40,6 +44,13 @@ public record UnreliableStorage(BackupStorage files, Faults faults) implements B
     return files;
   }
 
+  private BackupStorage requestFor(String name) throws IOException {
+    if (faults.findsNoFiles) {
+      throw new NoSuchFileException(name);
+    }
+    return request();
+  }
+
   @Override
   public BackupStorage folder(String name) {
     return new UnreliableStorage(files.folder(name), faults);
@@ -52,7 +63,7 @@ public record UnreliableStorage(BackupStorage files, Faults faults) implements B
 
   @Override
   public InputStream read(String name) throws IOException {
-    return new FilterInputStream(request().read(name)) {
+    return new FilterInputStream(requestFor(name).read(name)) {
       @Override
       public int read(byte[] bytes, int offset, int max) throws IOException {
         failIf(faults.breaksDownloads);
@@ -63,7 +74,7 @@ public record UnreliableStorage(BackupStorage files, Faults faults) implements B
 
   @Override
   public Tail tail(String name, int bytes) throws IOException {
-    return request().tail(name, bytes);
+    return requestFor(name).tail(name, bytes);
   }
 
   @Override
