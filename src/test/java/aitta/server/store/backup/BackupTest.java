@@ -324,6 +324,20 @@ class BackupTest {
     assertThat(read("monday")).containsOnlyKeys(KEY);
   }
 
+  /** The coordinating node does not wait for a slow check of the name, and asks for reports. */
+  @Test
+  void olderBackupOfTheSameNameIsNotReportedAsSuccessAfterASlowCheck() throws IOException {
+    save("monday");
+    UnreliableStorage slow = new UnreliableStorage(backups);
+    slow.faults().beforeRequest = () -> now = now.plusSeconds(2);
+    try (SavedNode later = new SavedNode(home.resolve("x"), slow, "n1", clock)) {
+      assertThat(later.backup.prepare("monday")).contains("already exists");
+
+      assertThat(later.backup.report("monday").state()).isEqualTo(State.FAILED);
+      assertThat(later.backup.report("monday").detail()).contains("already exists");
+    }
+  }
+
   @Test
   void backupTimesOutIfItsCoordinatorStopsSendingRequests() throws IOException {
     n1.backup.prepare("monday");

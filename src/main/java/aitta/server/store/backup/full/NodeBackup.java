@@ -156,7 +156,13 @@ public final class NodeBackup {
       markFailed(mine, why);
       throw new IOException(why, e);
     }
-    stop(mine, () -> failures.remove(name));
+    // After a slow check, the coordinating node has gone on without the result. Its reports must
+    // not show the existing backup as the outcome of this attempt.
+    if (clock.millis() - mine.started.toEpochMilli() >= BackupCoordinator.PREPARE_MILLIS / 2) {
+      markFailed(mine, alreadyExists(name));
+    } else {
+      stop(mine, () -> failures.remove(name));
+    }
     return alreadyExists(name);
   }
 
