@@ -54,8 +54,10 @@ class LongScriptTest {
     return reply;
   }
 
+  /** A request that expires before the script blocks the range is redirected instead. */
   private static boolean busy(CompletableFuture<PeerMessage.PeerResponse> reply) {
-    return outcome(reply) instanceof Outcome.Busy;
+    return reply.join() instanceof PeerMessage.Forwarded answer
+        && answer.outcome() instanceof Outcome.Busy;
   }
 
   private static Outcome outcome(CompletableFuture<PeerMessage.PeerResponse> reply) {
