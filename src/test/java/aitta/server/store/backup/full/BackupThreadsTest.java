@@ -17,7 +17,7 @@ class BackupThreadsTest {
             .limit(BackupThreads.MAX_THREADS)
             .toList();
     assertThat(threads.submit(() -> "{}").toCompletableFuture().getNow(""))
-        .contains("failure", "check whether the backup folder is responding");
+        .contains("failure", "check whether the backup storage is responding");
     hang.complete("{}");
     assertThat(hanging).allSatisfy(step -> assertThat(step.join()).isEqualTo("{}"));
   }
