@@ -30,6 +30,12 @@ public final class Chunks {
   /** This many messages may be incomplete at any size, so that every message can arrive. */
   private static final int ALWAYS_KEPT = 2;
 
+  /**
+   * A stalled message is dropped this many times sooner while other work waits for memory. Its
+   * sender may have died, and a large claim is granted only once the account is nearly empty.
+   */
+  private static final int CONTENDED_AGE_DIVISOR = 10;
+
   private final Permit held;
   private final long maxAgeNanos;
   private final Map<TransferId, Partial> partials = new LinkedHashMap<>(); // by last piece
@@ -89,11 +95,12 @@ public final class Chunks {
 
   /** Drops the incomplete messages that have stalled, or for which there is no memory. */
   void dropOld(long nowNanos) {
+    long maxAge = held.account().waiting() > 0 ? maxAgeNanos / CONTENDED_AGE_DIVISOR : maxAgeNanos;
     Iterator<Partial> oldest = partials.values().iterator();
     while (oldest.hasNext()) {
       Partial partial = oldest.next();
       boolean hasRoom = partials.size() <= ALWAYS_KEPT || held.bytes() < held.account().capacity();
-      if (nowNanos - partial.lastPieceNanos < maxAgeNanos && hasRoom) {
+      if (nowNanos - partial.lastPieceNanos < maxAge && hasRoom) {
         return;
       }
       held.adjust(-partial.bytes);

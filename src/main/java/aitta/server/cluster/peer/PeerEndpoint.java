@@ -21,7 +21,7 @@ public final class PeerEndpoint {
 
   private static final Duration MAX_UNFINISHED_AGE = Duration.ofSeconds(60);
 
-  private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(2);
 
   private enum Sweep {
     INSTANCE

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.codec.Rope;
 import aitta.core.model.NodeId;
 import aitta.server.support.memory.Account;
+import aitta.server.support.memory.Permit;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -73,6 +74,19 @@ class ChunksTest {
     chunks.add(pieces.get(0), 0);
     chunks.add(pieces.get(1), 999);
     assertThat(chunks.add(pieces.get(2), 1998)).isEqualTo(message);
+  }
+
+  @Test
+  void messageOfADeadSenderSoonYieldsToWorkThatWaitsForItsMemory() {
+    chunks.add(cut(A, 1, message(2 * Chunk.BYTES, 1)).get(0), 0);
+    Permit large = storing.newPermit();
+    large.acquireOrWait(storing.capacity(), () -> {});
+    chunks.dropOld(99);
+    assertThat(large.isWaiting()).isTrue();
+
+    chunks.dropOld(100);
+
+    assertThat(large.isWaiting()).isFalse();
   }
 
   @Test
