@@ -212,6 +212,15 @@ public final class RaftProtocol {
     return entries;
   }
 
+  /** Returns the size of the entries that are held in memory because they are not on disk yet. */
+  public long unwrittenBytes() {
+    long bytes = 0;
+    for (Entry entry : unwritten) {
+      bytes += entry.content().sizeBytes();
+    }
+    return bytes;
+  }
+
   /**
    * Sets the log size above which applied entries are compacted even if a follower still needs
    * them.

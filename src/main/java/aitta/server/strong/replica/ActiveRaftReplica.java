@@ -53,6 +53,7 @@ import aitta.server.strong.table.CommittedRows;
 import aitta.server.strong.table.RaftFormat;
 import aitta.server.strong.table.RaftTable;
 import aitta.server.strong.table.StoredRows;
+import aitta.server.support.memory.Permit;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -115,6 +116,7 @@ final class ActiveRaftReplica {
   private final SnapshotReceiver snapshotReceiver;
   private final SnapshotSender snapshotSender;
   private final EntryLoader loader;
+  private final Permit receivedEntries;
   // keyed by the id of the leadership check
   private final Map<Long, Command> awaitingLeadership = new HashMap<>();
   private final Deque<Barrier> barriers = new ArrayDeque<>(); // ordered by index
@@ -203,6 +205,7 @@ final class ActiveRaftReplica {
             setup.transfers(),
             self.narrow(),
             millis -> startTimer(Timeout.SNAPSHOT_CHUNK, millis));
+    receivedEntries = setup.transfers().received().open(range);
   }
 
   /** Starts the Raft protocol, and notifies it of the owners that are currently unreachable. */
@@ -521,6 +524,7 @@ final class ActiveRaftReplica {
     }
     serveSnapshots();
     EventBatch batch = nextBatch();
+    recountReceivedEntries();
     if (setup.self().equals(leader)) {
       setup.statistics().leads(range, execution.open());
       // While no leader is known, the queued requests still count towards this node's statistics.
@@ -530,6 +534,14 @@ final class ActiveRaftReplica {
     int settledEpoch = raft.canReconfigure() ? raft.epoch() : 0;
     setup.states().note(range, settledEpoch, raft.isBlockedByDataLoss(), !raft.isWhole());
     return batch;
+  }
+
+  /** A leader's own proposal does not count, because it must not take the followers' memory. */
+  private void recountReceivedEntries() {
+    long change = (isLeader() ? 0 : raft.unwrittenBytes()) - receivedEntries.bytes();
+    if (change != 0) {
+      receivedEntries.adjust(change);
+    }
   }
 
   /**
@@ -654,6 +666,7 @@ final class ActiveRaftReplica {
     setup.statistics().stoppedLeading(range);
     setup.diskBudget().release(range);
     loader.close();
+    receivedEntries.release();
     committed.releaseScan();
     snapshotSender.close();
     snapshotReceiver.end();

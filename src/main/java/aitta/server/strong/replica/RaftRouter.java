@@ -242,7 +242,9 @@ public record RaftRouter(
     if (message.body() == Message.Signal.NEWER_TERM) {
       states().noteDecided(range, message.epoch());
     }
-    tell(range, new RaftReplica.RaftMessage(from, message));
+    if (setup.transfers().received().admit(range, message)) {
+      tell(range, new RaftReplica.RaftMessage(from, message));
+    }
   }
 
   /** Sends a command to the replica of a range, and starts the replica if necessary. */

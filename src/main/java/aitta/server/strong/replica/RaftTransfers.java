@@ -14,6 +14,7 @@ public final class RaftTransfers {
   static final int AT_ONCE = 2;
 
   private final Account memory;
+  private final ReceivedEntries received;
   private final int minBatchBytes;
   private final int maxBatchBytes;
   private final TransferSlots snapshots = new TransferSlots(AT_ONCE);
@@ -24,19 +25,24 @@ public final class RaftTransfers {
   /**
    * Creates the shared state.
    *
-   * @param memory the account for loaded entries and snapshot chunks
+   * @param memory the account for received and loaded entries, and for snapshot chunks
    * @param minBatchBytes the size of snapshot chunks and of batches of entries on the slowest links
    * @param maxBatchBytes their size on the fastest links, and the limit for the entries that a
    *     replica applies at once. A batch exceeds a size only if it has a single row or entry
    */
   public RaftTransfers(Account memory, int minBatchBytes, int maxBatchBytes) {
     this.memory = memory;
+    this.received = new ReceivedEntries(memory);
     this.minBatchBytes = minBatchBytes;
     this.maxBatchBytes = maxBatchBytes;
   }
 
   Account memory() {
     return memory;
+  }
+
+  ReceivedEntries received() {
+    return received;
   }
 
   int minBatchBytes() {
