@@ -52,6 +52,8 @@ enum Option {
   STRONG_BUCKET,
   /** Raft replicas have little memory, and restart when they read a damaged block from disk. */
   RAFT_STORAGE_FAULTS,
+  /** The account for storing is so small that Raft replicas wait for it and drop appends. */
+  SCARCE_MEMORY,
   /** Strong writes carry a time to live instead of an absolute expiry. */
   STRONG_TTLS,
   /** Clients push jobs in pipelines of up to 40 commands. */

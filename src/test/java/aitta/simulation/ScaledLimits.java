@@ -21,6 +21,7 @@ final class ScaledLimits {
   static final int RAFT_LOG_BYTES = 128 << 10;
 
   private static final long BUDGET = 64L << 20;
+  private static final long SCARCE_BYTES = 64; // less than one entry
   private static final long ROW_CACHE_BYTES = 1 << 30; // large enough to avoid random eviction
   private static final long PIECE_BYTES = 1500; // one or two keys
   private static final Rate TRANSFERS = () -> 16 << 20;
@@ -28,9 +29,14 @@ final class ScaledLimits {
   private ScaledLimits() {}
 
   static EngineLimits of(
-      SiblingLimits siblings, long maxHintBytes, Duration hintMaxAge, EngineLimits.Raft raft) {
+      SiblingLimits siblings,
+      long maxHintBytes,
+      Duration hintMaxAge,
+      EngineLimits.Raft raft,
+      boolean isMemoryScarce) {
     TombstoneSettings tombstones =
         new TombstoneSettings(SimulatedCluster.GRACE, SimulatedCluster.SETTLE);
+    long storing = isMemoryScarce ? SCARCE_BYTES : BUDGET;
     return new EngineLimits(
         new EngineLimits.Replicas(siblings, tombstones, ROW_CACHE_BYTES),
         new EngineLimits.Hints(maxHintBytes, hintMaxAge, () -> SimulatedCluster.HINT_RATE),
@@ -46,7 +52,7 @@ final class ScaledLimits {
         new EngineLimits.Requests(
             1000, 1, 1 << 20, SimulatedCluster.HEDGE_AFTER, SimulatedCluster.FALLBACK_AFTER),
         raft,
-        Accounts.of(new Accounts.Shares(BUDGET, BUDGET, BUDGET, BUDGET, BUDGET, BUDGET, BUDGET)));
+        Accounts.of(new Accounts.Shares(BUDGET, BUDGET, BUDGET, BUDGET, storing, BUDGET, BUDGET)));
   }
 
   /** Returns limits under which a few dozen values need a snapshot of several chunks. */
@@ -55,7 +61,8 @@ final class ScaledLimits {
         new SiblingLimits(100, 16L << 20),
         BUDGET,
         Duration.ofMinutes(10),
-        raft(RAFT_LOG_BYTES, SIZE_DIVISOR, () -> false));
+        raft(RAFT_LOG_BYTES, SIZE_DIVISOR, () -> false),
+        false);
   }
 
   /**

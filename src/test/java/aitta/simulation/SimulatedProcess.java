@@ -166,7 +166,8 @@ final class SimulatedProcess {
                     cluster.limits(),
                     cluster.maxHintBytes(),
                     cluster.hintMaxAge(),
-                    storage.raft().room()),
+                    storage.raft().room(),
+                    cluster.has(Option.SCARCE_MEMORY)),
                 executor.watch(
                     cluster.bug().executor(node, executor),
                     storage.raft()::isFull,

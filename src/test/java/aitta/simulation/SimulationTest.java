@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs fixed seeds of every scenario and expects all checks to pass. {@link LongRun} searches new
@@ -37,6 +38,21 @@ class SimulationTest extends SimulationTestBase {
   @EnumSource
   void scenarioPassesAllChecksWithManySeeds(Scenario scenario) {
     assertSeedsAreClean(scenario, 0, MANY_SEEDS);
+  }
+
+  @Tag("extended")
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "strong:1",
+        "strong:795",
+        "jobs:1",
+        "raft-storage-faults:1",
+        "raft-storage-faults:8000000155",
+        "strong-lost-disks:795"
+      })
+  void raftReplicasMakeProgressWhileTheyWaitForMemory(String schedule) {
+    assertClean(Schedule.parse(schedule + ",+scarce-memory"));
   }
 
   private static void assertSeedsAreClean(Scenario scenario, int from, int until) {
