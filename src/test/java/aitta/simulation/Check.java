@@ -30,7 +30,7 @@ enum Check {
   COMES_TO_REST(Guarantee.CONVERGENCE, Guarantee.BOUNDED_RESOURCES),
   /**
    * Every version that is read or acknowledged belongs to a client's write and has that write's
-   * value.
+   * value. A replica discards a value only after it has expired by the clocks of a majority.
    */
   WRITTEN_VERSIONS(Guarantee.CONVERGENCE),
   /**

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.pekko.dispatch.Futures;
 import org.apache.pekko.persistence.PersistentRepr;
@@ -26,12 +27,15 @@ final class JournalWrites {
   private final SimulatedDisk disk;
   private final Timeline timeline;
   private final LongSupplier latencyNanos;
+  private final Consumer<Object> observer; // sees each event when its write begins
   private final Map<Long, List<PersistentRepr>> pending = new TreeMap<>();
   private long number;
   private boolean closed;
   private Failure next;
 
-  JournalWrites(SimulatedDisk disk, Timeline timeline, LongSupplier latencyNanos) {
+  JournalWrites(
+      SimulatedDisk disk, Timeline timeline, LongSupplier latencyNanos, Consumer<Object> observer) {
+    this.observer = observer;
     this.disk = disk;
     this.timeline = timeline;
     this.latencyNanos = latencyNanos;
@@ -45,6 +49,7 @@ final class JournalWrites {
     Promise<Iterable<Optional<Exception>>> done = Futures.promise();
     long key = number++;
     pending.put(key, events);
+    events.forEach(event -> observer.accept(event.payload()));
     timeline.after(
         latencyNanos.getAsLong(),
         () -> {

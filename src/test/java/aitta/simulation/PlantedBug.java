@@ -304,6 +304,9 @@ enum PlantedBug implements Supplier<BugHooks> {
    */
   HISTORY_OF_UNSEEN_VERSION(
       SiblingsBugs::historyOfUnseenVersion, Check.NO_LOST_WRITE, "no-faults:1192"),
+  /** A replica discards a value up to five seconds before it expires. */
+  VALUE_DISCARDED_EARLY(
+      TombstoneBugs::valueDiscardedEarly, Check.WRITTEN_VERSIONS, "write-at-expiry:41000398"),
   /** A replica stores a version without its expiry. */
   EXPIRY_DROPPED(SiblingsBugs::expiryDropped, Check.SINGLE_COPY, "stale-owner:1589"),
   /** A read returns only one sibling, but with a causal context that covers all siblings. */

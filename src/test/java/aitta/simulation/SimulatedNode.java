@@ -4,10 +4,12 @@ import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
+import aitta.core.ring.Owners;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.Peer;
+import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.SiblingLimits;
 import aitta.server.support.clock.NodeClock;
 import java.time.Duration;
@@ -49,6 +51,7 @@ final class SimulatedNode {
 
   private long frozenNanos; // when the node was last frozen
   private long missedNanos; // total time for which the monotonic clock was stopped
+  private long highestAheadMillis = Long.MIN_VALUE; // of the wall clock over the simulated time
   private long goneSince;
   private boolean absent;
   private boolean hasLostDisk;
@@ -71,7 +74,7 @@ final class SimulatedNode {
     Timeline timeline = cluster.timeline();
     this.clock =
         new NodeClock(
-            () -> wallMillisAt(timeline.now()),
+            this::readWallClock,
             () -> timeline.now() - missedNanos,
             !cluster.has(Option.STOPPED_CLOCKS),
             Duration.ofDays(1000));
@@ -80,6 +83,35 @@ final class SimulatedNode {
   /** Returns this node's wall-clock time, including its skew, at the given simulated time. */
   long wallMillisAt(long nanos) {
     return EPOCH_MILLIS + skewMillis.applyAsLong(nanos / MILLI) + nanos / MILLI;
+  }
+
+  private long readWallClock() {
+    long nanos = cluster.timeline().now();
+    long millis = wallMillisAt(nanos);
+    highestAheadMillis = Math.max(highestAheadMillis, millis - nanos / MILLI);
+    return millis;
+  }
+
+  /**
+   * Whether some reading of this node's wall clock, advanced by the time since then, has reached
+   * {@code millis}. Other nodes cannot know that the clock has jumped back after a reading.
+   */
+  private boolean hasReached(long millis) {
+    return highestAheadMillis + cluster.timeline().now() / MILLI >= millis;
+  }
+
+  private boolean hasMajorityReached(long millis) {
+    long reached = cluster.nodes().stream().filter(node -> node.hasReached(millis)).count();
+    return reached > new Owners(id, register::ring, any -> true).members().size() / 2;
+  }
+
+  private void onEvent(Object event) {
+    if (event instanceof RangeReplica.VersionsStored stored) {
+      stored
+          .keys()
+          .forEach(
+              one -> cluster.ledger().stored(one.key(), one.siblings(), this::hasMajorityReached));
+    }
   }
 
   boolean isUp() {
@@ -192,7 +224,8 @@ final class SimulatedNode {
       register = new RingRegister(this, cluster, disk, ringRandom());
       SplittableRandom latency = random.split();
       JournalWrites writes =
-          new JournalWrites(disk, cluster.timeline(), () -> cluster.diskLatency(latency));
+          new JournalWrites(
+              disk, cluster.timeline(), () -> cluster.diskLatency(latency), this::onEvent);
       machine.open(open, writes);
       process = new SimulatedProcess(this, cluster, open, writes, random.split());
       SimulatedProcess started = process;

@@ -8,9 +8,11 @@ import aitta.server.cluster.peer.message.PeerMessage.PeerRequest;
 import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.ReplicaStatus;
+import aitta.server.eventual.antientropy.LocalReplicas;
+import aitta.server.eventual.replica.RangeReplica.DiscardExpired;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Planted bugs that remove tombstones too early. */
+/** Planted bugs that remove tombstones or expired values too early. */
 final class TombstoneBugs {
   private TombstoneBugs() {}
 
@@ -76,6 +78,24 @@ final class TombstoneBugs {
           }
           return request;
         });
+  }
+
+  static BugHooks valueDiscardedEarly() {
+    return new BugHooks() {
+      @Override
+      LocalReplicas replicas(LocalReplicas replicas) {
+        return (LocalReplicas)
+            ReplicaBugs.wrapped(
+                LocalReplicas.class,
+                replicas,
+                (method, arguments) -> {
+                  DiscardExpired due = (DiscardExpired) arguments[0];
+                  arguments[0] =
+                      new DiscardExpired(due.range(), due.millis() + 5_000, due.replyTo());
+                },
+                "discardExpired");
+      }
+    };
   }
 
   static BugHooks collectionIgnoresHints() {

@@ -233,7 +233,9 @@ final class WholeNode {
 
     Incarnation(int port) throws IOException {
       SplittableRandom latency = random.split();
-      journal = new JournalWrites(disk, run.timeline(), () -> latency.nextLong(MILLI / 10, MILLI));
+      journal =
+          new JournalWrites(
+              disk, run.timeline(), () -> latency.nextLong(MILLI / 10, MILLI), event -> {});
       HostPort at = new HostPort(address.host(), port);
       gossip = new SimulatedGossip(WholeNode.this, run, roles, at, run.nextUid());
       data = new WholeNodeData(WholeNode.this, run, tables, journal, random.split());

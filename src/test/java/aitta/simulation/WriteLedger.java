@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -83,6 +84,8 @@ final class WriteLedger {
     final Map<Dot, AssignedWrite> assigned = new LinkedHashMap<>();
     final Map<Dot, Acknowledged> acknowledged = new LinkedHashMap<>();
     final Set<Dot> collected = new HashSet<>();
+    // Values that a replica has turned into tombstones.
+    final Set<Dot> discarded = new HashSet<>();
     // Versions that a node acknowledged after it was removed from the cluster.
     final Set<Dot> orphaned = new HashSet<>();
     // The causal contexts that clients have sent with writes.
@@ -261,6 +264,26 @@ final class WriteLedger {
                 .formatted(text(value), key, dot));
   }
 
+  /**
+   * Checks siblings that a replica is about to store. The first replica that stores a value as a
+   * tombstone may do so only after the value has expired.
+   *
+   * @param hasPassed tests whether the clocks of a majority have reached a time, in ms since 1970
+   */
+  void stored(Key key, Siblings siblings, LongPredicate hasPassed) {
+    Account account = accounts.get(key);
+    for (Version version : siblings.versions()) {
+      AssignedWrite write = account == null ? null : account.assigned.get(version.dot());
+      boolean isDiscarded = version.deleted() && write != null && write.value != null;
+      if (isDiscarded && account.discarded.add(version.dot())) {
+        audit.require(
+            Check.WRITTEN_VERSIONS,
+            hasPassed.test(write.deadFromMillis),
+            () -> version.dot() + " of " + key + " was discarded before it had expired");
+      }
+    }
+  }
+
   void collected(Key key, Digest tombstones) {
     Account account = of(key);
     account.collected.addAll(tombstones.dots());
@@ -380,7 +403,9 @@ final class WriteLedger {
       audit.require(
           Check.WRITTEN_VERSIONS,
           assigned != null
-              && Arrays.equals(assigned.value, version.deleted() ? null : version.value()),
+              && (version.deleted()
+                  ? assigned.value == null || account.discarded.contains(version.dot())
+                  : Arrays.equals(assigned.value, version.value())),
           () -> subject + " shows " + version + ", which no client wrote");
     }
     Set<Dot> accounted = accounted(account, shown);
