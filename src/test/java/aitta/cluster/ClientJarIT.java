@@ -51,7 +51,7 @@ class ClientJarIT {
   private static String jackson() {
     List<String> jars =
         Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
-            .filter(entry -> entry.matches(".*jackson-(core|databind|annotations)-[0-9.]+\\.jar"))
+            .filter(entry -> entry.matches(".*/jackson-(core|databind|annotations)-[0-9.]+\\.jar"))
             .toList();
     assertThat(jars).hasSize(3);
     return String.join(File.pathSeparator, jars);
