@@ -292,8 +292,15 @@ class JournalContractTest {
   }
 
   @Test
-  void rejectsAtomicWriteTooLargeForASegment() {
+  void acceptsAtomicWriteLargerThanASegment() {
     write(repr("x".repeat(Journals.SEGMENT_BYTES), 6));
+    sender.expectMsg(JournalProtocol.WriteMessagesSuccessful$.MODULE$);
+    sender.expectMsgClass(JournalProtocol.WriteMessageSuccess.class);
+  }
+
+  @Test
+  void rejectsAtomicWriteTooLargeForAGrownSegment() {
+    write(repr(new byte[48 << 20], 6));
     sender.expectMsg(JournalProtocol.WriteMessagesSuccessful$.MODULE$);
     var rejected = sender.expectMsgClass(JournalProtocol.WriteMessageRejected.class);
     assertThat(rejected.cause()).hasMessageContaining("an atomic write");

@@ -163,6 +163,22 @@ class JournalStoreTest {
   }
 
   @Test
+  void segmentGrowsForARecordThatIsLargerThanASegment() {
+    String large = "x".repeat(3 * OpenJournal.SEGMENT_BYTES);
+    try (OpenJournal journal = OpenJournal.in(dir)) {
+      journal.write("a", 1, "before");
+      journal.write("a", 2, large);
+      journal.write("a", 3, large);
+      journal.write("a", 4, "after");
+    }
+    try (OpenJournal journal = OpenJournal.in(dir)) {
+      assertThat(journal.replay("a"))
+          .containsExactly("1=before", "2=" + large, "3=" + large, "4=after");
+      assertThat(journal.store.damages()).isEmpty();
+    }
+  }
+
+  @Test
   void directoryCannotBeOpenedByTwoJournals() {
     try (OpenJournal journal = OpenJournal.in(dir)) {
       journal.write("a", 1, "one");

@@ -29,6 +29,12 @@ public record JournalPluginSettings(
   static final int MIN_SEGMENT_BYTES = 64 << 10;
   static final int MAX_SEGMENT_BYTES = 1 << 30;
 
+  /**
+   * The record size that is allowed with segments of any size. A Raft follower must store whatever
+   * its leader has accepted, so this is well above the largest Raft entry.
+   */
+  private static final int ALWAYS_ALLOWED_RECORD_BYTES = 48 << 20;
+
   public JournalPluginSettings {
     if (segmentBytes < MIN_SEGMENT_BYTES
         || segmentBytes > MAX_SEGMENT_BYTES
@@ -87,10 +93,11 @@ public record JournalPluginSettings(
   }
 
   /**
-   * Returns the maximum record size. Such a record fits into any new segment, together with the
-   * segment's initial records and reserved space.
+   * Returns the maximum record size. A record that does not fit into a new segment, together with
+   * the segment's initial records and reserved space, makes that file grow and is its last record.
    */
   public int maxRecordBytes() {
-    return segmentBytes - maxHeadBytes() - 2 * reservedBytes();
+    return Math.max(
+        ALWAYS_ALLOWED_RECORD_BYTES, segmentBytes - maxHeadBytes() - 2 * reservedBytes());
   }
 }

@@ -52,7 +52,7 @@ public final class SegmentWriter implements AutoCloseable {
     return header.segmentBytes() - position();
   }
 
-  /** Appends a record and returns its offset. The caller makes sure that the record fits. */
+  /** Appends a record and returns its offset. The file grows if the record does not fit. */
   public int append(RecordHeader record, Rope body) throws IOException {
     int offset = position();
     if (buffer.remaining() < record.headerBytes()) {
