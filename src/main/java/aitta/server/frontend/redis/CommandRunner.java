@@ -205,6 +205,7 @@ record CommandRunner(
    */
   private static boolean isRetryable(Invocation call, Throwable cause) {
     return cause instanceof RedisError
+        && cause != OVERLOADED // The command has had its wait for admission.
         && (cause.getMessage().startsWith("TRYAGAIN ")
             || cause.getMessage().startsWith("CLUSTERDOWN "))
         && !call.hasWritten()
@@ -237,6 +238,11 @@ record CommandRunner(
    */
   <T> CompletionStage<T> admit(Invocation call, Supplier<CompletionStage<T>> work) {
     long untilNanos = System.nanoTime() + timeout.toNanos();
+    return admitOnce(call, () -> attempt(call, work, untilNanos, INITIAL_BACKOFF_MILLIS));
+  }
+
+  /** Acts like {@link #admit}, but does not retry. */
+  <T> CompletionStage<T> admitOnce(Invocation call, Supplier<CompletionStage<T>> work) {
     AdmissionQueue.Permit permit = call.session().enter(admissionQueue);
     long maxWaitNanos = timeout.toNanos() / 4 * 3;
     if (!permit.isDone()) {
@@ -247,7 +253,7 @@ record CommandRunner(
           call.holdPermit(permit);
           CompletionStage<T> result =
               mayRun && permit.ageNanos() < maxWaitNanos
-                  ? attempt(call, work, untilNanos, INITIAL_BACKOFF_MILLIS)
+                  ? start(work)
                   : CompletableFuture.failedStage(OVERLOADED);
           return result.whenComplete((done, failure) -> call.releasePermit());
         });

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /**
  * One execution of a command on the node that received it. It gives the command's handler access to
@@ -123,6 +124,11 @@ final class Invocation extends Arguments {
   /** Returns whether the command has changed data or may have done so. */
   boolean hasWritten() {
     return hasWritten.get();
+  }
+
+  /** Runs the part of a command that needs admission, if the command as a whole bypasses it. */
+  <T> CompletionStage<T> admitted(Supplier<CompletionStage<T>> work) {
+    return runner.admitOnce(this, work);
   }
 
   /** Stores the admission permit under which the command runs. */

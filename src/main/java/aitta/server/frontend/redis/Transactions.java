@@ -225,7 +225,10 @@ final class Transactions {
       isRead &= data.isRead();
     }
     CommandRequest request = call.request(commands).asTransaction(watched);
-    return call.ask(bucket, call.routingKeyOf(keys), isRead, request);
+    byte[] routingKey = call.routingKeyOf(keys);
+    boolean isOnlyReading = isRead;
+    // EXEC is admitted only here, because it must end the transaction even if it is refused.
+    return call.admitted(() -> call.ask(bucket, routingKey, isOnlyReading, request));
   }
 
   /**

@@ -78,6 +78,17 @@ class CommandAdmissionTest {
   }
 
   @Test
+  void transactionWaitsForAdmissionAndEndsIfItIsRefused() throws IOException {
+    try (RespClient client = connect(Duration.ofMillis(10))) {
+      assertThat(client.ask("MULTI")).isEqualTo("+OK");
+      assertThat(client.ask("SET", "a", "1")).isEqualTo("+QUEUED");
+      assertThat(client.ask("EXEC")).startsWith("-TRYAGAIN ");
+      assertThat(client.ask("EXEC")).isEqualTo("-ERR EXEC without MULTI");
+    }
+    assertThat(REDIS.backend.requests).isEmpty();
+  }
+
+  @Test
   void blpopDoesNotBlockIfItsClientDisconnectedWhileItWasInTheAdmissionQueue() throws IOException {
     try (RespClient client = connect(HOUR)) {
       assertThat(client.ask("PING")).isEqualTo("+PONG");
