@@ -66,7 +66,10 @@ final class ReservedRequest {
             outcome -> {
               if (!isLast && outcome instanceof Outcome.TooLarge large) {
                 return sendWith(nextSize(large.maxBytes()));
-              } else if (!isLast && sent.isRead()) {
+              } else if (!isLast
+                  && sent.isRead()
+                  && outcome instanceof Outcome.CommandsDone done
+                  && done.reply().length > bytes) {
                 // A leader of release 1.0.0 ignores the reservation.
                 refuseIfUnaffordable(account, outcome);
               }
