@@ -229,6 +229,12 @@ public final class Peers {
     send(to, new Envelope(self, startMillis, upMillis(clock.nanos()), 0, known));
   }
 
+  /** Returns whether a node is known to support a feature level, as its handshake has reported. */
+  public boolean supports(NodeId node, FeatureLevel level) {
+    return node.equals(self)
+        || levels.getOrDefault(node, FeatureLevel.FIRST.number()) >= level.number();
+  }
+
   private boolean knows(NodeId peer, PeerMessage message) {
     int needed = levelOf.applyAsInt(message);
     return needed <= FeatureLevel.FIRST.number()

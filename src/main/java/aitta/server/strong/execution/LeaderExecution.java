@@ -120,6 +120,11 @@ public final class LeaderExecution {
     long openConfirmation();
 
     void closeConfirmation(long id);
+
+    /**
+     * Returns whether a node keeps the deadline of an HTTP write when it is notified of progress.
+     */
+    boolean keepsDeadlines(NodeId node);
   }
 
   private final NodeId self;
@@ -558,7 +563,7 @@ public final class LeaderExecution {
     replicatingUntilNanos = clock.nanos() + allowedNanos;
     if (entry.bytes() >= LeaderRequest.LARGE_BYTES) {
       // Storing the entry may keep this actor from reporting.
-      answers.forEach(answer -> answer.request().announceTransfer());
+      answers.forEach(answer -> reports.announceTransfer(answer.request()));
     }
     return new ProposeEntry(position, entry.effects());
   }

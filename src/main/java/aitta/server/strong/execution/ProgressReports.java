@@ -43,9 +43,27 @@ final class ProgressReports {
 
   /** Reports progress if the request's sender has heard nothing for a while. */
   void reportIfDue(LeaderRequest request, long nowNanos) {
-    if (request.from() != null && request.silentNanos(nowNanos) >= INTERVAL_NANOS) {
+    if (request.silentNanos(nowNanos) >= INTERVAL_NANOS && mayNotify(request)) {
       report(request, nowNanos, false);
     }
+  }
+
+  /** See {@link LeaderRequest#announceTransfer}. */
+  void announceTransfer(LeaderRequest request) {
+    if (mayNotify(request)) {
+      request.announceTransfer();
+    }
+  }
+
+  /**
+   * A node of release 1.0.0 extends the timeout of any request at a report. After a redirect, it
+   * would therefore resend an HTTP write whose client has already received a timeout error.
+   */
+  private boolean mayNotify(LeaderRequest request) {
+    return request.from() != null
+        && (request.request() instanceof Request.RunCommands
+            || request.request().isRead()
+            || host.keepsDeadlines(request.from()));
   }
 
   /**
