@@ -73,12 +73,19 @@ public sealed interface Outcome {
   record BatchRefused(int index, Outcome outcome) implements Outcome {}
 
   /**
-   * The response would exceed the size limit, so the request was not executed.
+   * The request or its response would exceed a limit, so the request was not executed.
    *
    * @param maxBytes the limit that was exceeded or, for Redis commands, the limit that would
    *     suffice
+   * @param detail names the limit that the request itself exceeds, as it would on every retry;
+   *     empty if only the response is too large
    */
-  record TooLarge(long maxBytes) implements Outcome {}
+  record TooLarge(long maxBytes, String detail) implements Outcome {
+    /** Creates the outcome for a response that is too large. */
+    public TooLarge(long maxBytes) {
+      this(maxBytes, "");
+    }
+  }
 
   /**
    * A blocking command, such as BLPOP, has no result yet and has changed nothing. The reply is sent

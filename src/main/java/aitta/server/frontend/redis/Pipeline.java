@@ -198,6 +198,7 @@ final class Pipeline {
    */
   private static boolean concernsOnlyFirst(Outcome outcome, boolean isRead) {
     return outcome instanceof Outcome.Overloaded
+        || outcome instanceof Outcome.TooLarge
         || outcome instanceof Outcome.Busy
         || outcome instanceof Outcome.Failed
         || !isRead && outcome instanceof Outcome.QuorumNotMet few && !few.leavesEffectUnknown();

@@ -64,7 +64,9 @@ final class ReservedRequest {
         .submit(sent, call.caller())
         .thenCompose(
             outcome -> {
-              if (!isLast && outcome instanceof Outcome.TooLarge large) {
+              if (!isLast
+                  && outcome instanceof Outcome.TooLarge large
+                  && large.detail().isEmpty()) {
                 return sendWith(nextSize(large.maxBytes()));
               } else if (!isLast
                   && sent.isRead()

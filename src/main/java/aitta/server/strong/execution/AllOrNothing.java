@@ -29,10 +29,11 @@ import java.util.function.Supplier;
 record AllOrNothing(
     IntSupplier n, BooleanSupplier isDiskFull, Consumer<CorruptionException> damage) {
   private static final Outcome TOO_LARGE =
-      new Outcome.Overloaded(
+      new Outcome.TooLarge(
+          Transaction.MAX_BYTES,
           "the request changes more than "
               + (Transaction.MAX_BYTES >> 20)
-              + " MiB, the limit of one Raft entry; split it into smaller requests");
+              + " MiB, the limit of one Raft entry");
 
   /**
    * Runs {@code work} atomically and returns its outcome or a refusal.
@@ -59,8 +60,7 @@ record AllOrNothing(
       damage.accept(e);
       return refusal("the data on the leader of this key's range is damaged");
     } catch (RefusedError e) {
-      return new Outcome.Overloaded(
-          e.getMessage() + ", so nothing was done; split it into smaller requests");
+      return new Outcome.TooLarge(meter.maxBytes(), e.getMessage());
     } catch (RerunError | AtMostOnce.DoesNotFitException e) {
       throw e;
     } catch (RuntimeException | Error e) {

@@ -15,6 +15,7 @@ import aitta.core.strong.row.RerunError;
 import aitta.core.strong.row.Transaction;
 import aitta.server.frontend.redis.command.CommandRequest;
 import aitta.server.frontend.redis.execution.RedisCommandExecutor;
+import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.script.LuaScripts;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -98,6 +100,34 @@ class AtMostOnceTest {
 
   private String replies(String... lines) {
     return replies(pipeline(List.of(lines)));
+  }
+
+  private Outcome refusalOf(Consumer<ObjectStore> work) {
+    AllOrNothing whole = new AllOrNothing(() -> 1, () -> false, damage -> {});
+    return rows.decide(
+        Meters.running(32 << 20, Duration.ofHours(1)),
+        objects ->
+            whole.run(
+                pipeline(List.of("GET a")),
+                objects,
+                () -> {
+                  work.accept(objects);
+                  return null;
+                }));
+  }
+
+  @Test
+  void requestOverALimitIsNotReportedAsTemporaryOverload() {
+    Key key = Key.of("barn", "k");
+    List<Outcome> refusals =
+        List.of(
+            refusalOf(objects -> objects.meter().reserve(64 << 20)),
+            refusalOf(objects -> objects.rows().put(key.name(), new byte[Transaction.MAX_BYTES])));
+    assertThat(refusals).hasOnlyElementsOfType(Outcome.TooLarge.class);
+    assertThat(refusals.stream().map(refusal -> RedisError.of(refusal, false).getMessage()))
+        .containsExactly(
+            "ERR the request needs more than 32 MiB; nothing was done",
+            "ERR the request changes more than 16 MiB, the limit of one Raft entry; nothing was done");
   }
 
   @Test

@@ -43,6 +43,12 @@ final class OutcomeResponses {
     if (outcome instanceof Outcome.StrongBucketRequired required) {
       return new Refusal(ProblemType.STRONG_BUCKET_REQUIRED, required.detail());
     }
+    if (outcome instanceof Outcome.TooLarge large && !large.detail().isEmpty()) {
+      return new Refusal(
+          Problem.valueTooLarge(
+              large.maxBytes(),
+              large.detail() + "; nothing was done. Split it into smaller requests"));
+    }
     if (outcome instanceof Outcome.TooLarge large) {
       return new Refusal(
           Problem.valueTooLarge(

@@ -67,6 +67,9 @@ public final class RedisError extends RuntimeException {
     if (outcome instanceof Outcome.Overloaded overloaded) {
       return new RedisError("TRYAGAIN " + overloaded.detail() + "; nothing was done");
     }
+    if (outcome instanceof Outcome.TooLarge large && !large.detail().isEmpty()) {
+      return new RedisError("ERR " + large.detail() + "; nothing was done");
+    }
     if (outcome instanceof Outcome.Busy busy) {
       return new RedisError("BUSY " + busy.detail() + "; nothing was done", true);
     }
