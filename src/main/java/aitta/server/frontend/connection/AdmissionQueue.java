@@ -36,7 +36,7 @@ public final class AdmissionQueue {
    * A request's slot in the admission queue. It completes with true when the request may run, or
    * with false if the request must be refused. The holder must call {@link #leave} in either case.
    */
-  public final class Permit extends CompletableFuture<Boolean> {
+  public final class Slot extends CompletableFuture<Boolean> {
     private final long sinceNanos;
     private volatile boolean isAbandoned;
     // The following fields are guarded by the queue's monitor.
@@ -46,7 +46,7 @@ public final class AdmissionQueue {
     private State state = State.OVER;
     private int ownExtraSlots;
 
-    private Permit(long sinceNanos) {
+    private Slot(long sinceNanos) {
       this.sinceNanos = sinceNanos;
     }
 
@@ -57,7 +57,7 @@ public final class AdmissionQueue {
 
     /**
      * Sets the maximum wait, counted from when the request entered the queue. It has no effect on a
-     * completed permit.
+     * completed slot.
      */
     public void refuseAfter(Duration maxWait) {
       synchronized (AdmissionQueue.this) {
@@ -233,8 +233,8 @@ public final class AdmissionQueue {
   private final int maxSlots;
   // The queued requests in the order of their arrival, and those of them that need no setup.
   // Requests that are no longer queued are removed from the ends, or by the next sweep.
-  private final Deque<Permit> waiting = new ArrayDeque<>();
-  private final Deque<Permit> established = new ArrayDeque<>();
+  private final Deque<Slot> waiting = new ArrayDeque<>();
+  private final Deque<Slot> established = new ArrayDeque<>();
   private final AtomicBoolean isMeasuring = new AtomicBoolean();
   private final RetryStorm storm = new RetryStorm();
   private int limit = LEAST;
@@ -278,8 +278,8 @@ public final class AdmissionQueue {
     this.maxSlots = maxSlots;
   }
 
-  /** Enqueues a request. The permit is already complete unless the request has to wait. */
-  public Permit enter() {
+  /** Enqueues a request. The slot is already complete unless the request has to wait. */
+  public Slot enter() {
     return enter(false);
   }
 
@@ -288,26 +288,26 @@ public final class AdmissionQueue {
    *
    * @param needsSetup whether its connection must be set up first, which takes extra CPU time
    */
-  public Permit enter(boolean needsSetup) {
+  public Slot enter(boolean needsSetup) {
     long now = nanos.getAsLong();
-    Permit permit = new Permit(now);
+    Slot slot = new Slot(now);
     synchronized (this) {
       if (hasRoom()) {
-        permit.admit(now);
+        slot.admit(now);
         entered++;
-        permit.complete(true);
+        slot.complete(true);
         if (running <= LEAST || entered % MEASURED != 0) {
-          return permit;
+          return slot;
         }
       } else if (refusing < Math.min(REFUSED, limit / 4) && isLate(now) && !storm.isActive(now)) {
-        permit.become(State.REFUSING);
-        permit.complete(false);
+        slot.become(State.REFUSING);
+        slot.complete(false);
       } else {
-        permit.become(State.QUEUED);
+        slot.become(State.QUEUED);
         storm.onQueued(now);
-        waiting.add(permit);
+        waiting.add(slot);
         if (!needsSetup) {
-          established.add(permit);
+          established.add(slot);
         }
         if (!isSweepDue) {
           isSweepDue = true;
@@ -316,7 +316,7 @@ public final class AdmissionQueue {
       }
     }
     measure(now);
-    return permit;
+    return slot;
   }
 
   /**
@@ -326,12 +326,12 @@ public final class AdmissionQueue {
    */
   private void sweep() {
     long now = nanos.getAsLong();
-    List<Permit> late;
+    List<Slot> late;
     synchronized (this) {
-      late = waiting.stream().filter(permit -> permit.isQueued() && permit.isOverdue(now)).toList();
-      late.forEach(permit -> permit.become(State.OVER));
-      waiting.removeIf(permit -> !permit.isQueued());
-      established.removeIf(permit -> !permit.isQueued());
+      late = waiting.stream().filter(slot -> slot.isQueued() && slot.isOverdue(now)).toList();
+      late.forEach(slot -> slot.become(State.OVER));
+      waiting.removeIf(slot -> !slot.isQueued());
+      established.removeIf(slot -> !slot.isQueued());
       isSweepDue = !waiting.isEmpty();
       if (isSweepDue) {
         storm.onQueued(now);
@@ -339,7 +339,7 @@ public final class AdmissionQueue {
       }
     }
     measure(now);
-    late.forEach(permit -> permit.complete(false));
+    late.forEach(slot -> slot.complete(false));
   }
 
   /**
@@ -395,7 +395,7 @@ public final class AdmissionQueue {
   }
 
   private boolean isLate(long now) {
-    Permit first = firstWaiting();
+    Slot first = firstWaiting();
     return first != null && now - first.sinceNanos > longestNanos;
   }
 
@@ -417,24 +417,24 @@ public final class AdmissionQueue {
   }
 
   private void admitQueued() {
-    for (Permit next = next(); next != null; next = next()) {
-      Permit permit = next;
-      executor.execute(() -> permit.complete(!permit.isAbandoned));
+    for (Slot next = next(); next != null; next = next()) {
+      Slot slot = next;
+      executor.execute(() -> slot.complete(!slot.isAbandoned));
     }
   }
 
-  private synchronized Permit next() {
+  private synchronized Slot next() {
     if (!hasRoom() || firstWaiting() == null) {
       return null;
     }
     long now = nanos.getAsLong();
-    Permit next = chooseNext(now);
+    Slot next = chooseNext(now);
     next.admit(now);
     return next;
   }
 
-  private Permit chooseNext(long now) {
-    Permit oldest = waiting.getFirst();
+  private Slot chooseNext(long now) {
+    Slot oldest = waiting.getFirst();
     if (!storm.isActive(now)) {
       return hasLongBacklog() && oldest.hasLittleTime() ? newestOf(waiting) : oldest;
     }
@@ -445,19 +445,19 @@ public final class AdmissionQueue {
     if (isPatient && stormTurn % (STORM_CYCLE / 2) == 0) {
       return oldest;
     }
-    Permit cheap = stormTurn == 1 ? null : newestOf(established);
+    Slot cheap = stormTurn == 1 ? null : newestOf(established);
     return cheap != null && now - cheap.sinceNanos < timeout / 2 ? cheap : newestOf(waiting);
   }
 
   /** Returns the newest request that is still queued, or null if there is none. */
-  private static Permit newestOf(Deque<Permit> permits) {
-    while (!permits.isEmpty() && !permits.peekLast().isQueued()) {
-      permits.removeLast();
+  private static Slot newestOf(Deque<Slot> slots) {
+    while (!slots.isEmpty() && !slots.peekLast().isQueued()) {
+      slots.removeLast();
     }
-    return permits.peekLast();
+    return slots.peekLast();
   }
 
-  private Permit firstWaiting() {
+  private Slot firstWaiting() {
     while (!waiting.isEmpty() && !waiting.peek().isQueued()) {
       waiting.poll();
     }

@@ -53,8 +53,8 @@ public final class ClientConnection {
   private IntConsumer watcher = NO_WATCHER;
   private final Set<Runnable> endings = new HashSet<>();
   private Runnable clientEnded = NOTHING;
-  // The permits of the requests that had to wait for admission and may still be in progress.
-  private final List<AdmissionQueue.Permit> delayed = new ArrayList<>();
+  // The slots of the requests that had to wait for admission and may still be in progress.
+  private final List<AdmissionQueue.Slot> delayed = new ArrayList<>();
   private boolean starved; // whether the protocol layer is waiting for bytes
   private boolean discards;
   private volatile boolean wasTooSlow;
@@ -182,20 +182,20 @@ public final class ClientConnection {
    *
    * @param isPatient whether the request keeps its full maximum wait during a retry storm
    */
-  public AdmissionQueue.Permit enter(AdmissionQueue queue, boolean isPatient) {
-    AdmissionQueue.Permit permit = queue.enter();
-    if (!permit.isDone()) {
-      awaitAdmission(permit, isPatient);
+  public AdmissionQueue.Slot enter(AdmissionQueue queue, boolean isPatient) {
+    AdmissionQueue.Slot slot = queue.enter();
+    if (!slot.isDone()) {
+      awaitAdmission(slot, isPatient);
     }
-    return permit;
+    return slot;
   }
 
-  synchronized void awaitAdmission(AdmissionQueue.Permit permit, boolean isPatient) {
+  synchronized void awaitAdmission(AdmissionQueue.Slot slot, boolean isPatient) {
     if (isFromStorm && !isPatient) {
-      permit.markImpatient();
+      slot.markImpatient();
     }
-    delayed.removeIf(AdmissionQueue.Permit::isOver);
-    delayed.add(permit);
+    delayed.removeIf(AdmissionQueue.Slot::isOver);
+    delayed.add(slot);
     if (abandonIfClientGaveUp()) {
       close();
     }
@@ -205,8 +205,8 @@ public final class ClientConnection {
   private boolean abandonIfClientGaveUp() {
     boolean wasQueued = false;
     if (ended && !endedAtOnce) {
-      for (AdmissionQueue.Permit permit : delayed) {
-        wasQueued |= permit.abandon();
+      for (AdmissionQueue.Slot slot : delayed) {
+        wasQueued |= slot.abandon();
       }
       delayed.clear();
     }
@@ -221,10 +221,10 @@ public final class ClientConnection {
   /**
    * Records that the request line and headers of a new request have been parsed.
    *
-   * @return the request's admission permit, or null if the request has not passed through the
+   * @return the request's admission slot, or null if the request has not passed through the
    *     admission queue
    */
-  public synchronized AdmissionQueue.Permit begun() {
+  public synchronized AdmissionQueue.Slot begun() {
     isAnswering = true;
     clientEnded = isLasting ? clientEnded : NOTHING;
     awaitsHead = false;
@@ -580,11 +580,11 @@ public final class ClientConnection {
     }
   }
 
-  /** Closes the socket, releases any admission permit, and runs the {@link #atEnd} actions. */
+  /** Closes the socket, releases any admission slot, and runs the {@link #atEnd} actions. */
   synchronized void close() {
     ended = true;
     abandonIfClientGaveUp();
-    admission.leave(); // The permit is still held if the input contained no valid request.
+    admission.leave(); // The slot is still held if the input contained no valid request.
     endings.forEach(Runnable::run);
     endings.clear();
     try {

@@ -31,9 +31,9 @@ public final class ConnectionAdmission {
   private final ClientConnection connection;
   private AdmissionQueue queue; // null if requests bypass admission control
   private Heads heads;
-  private AdmissionQueue.Permit permit; // the next request's permit, or null
-  // The granted permit that the previous call of sweep() saw, or null.
-  private AdmissionQueue.Permit unclaimed;
+  private AdmissionQueue.Slot slot; // the next request's slot, or null
+  // The granted slot that the previous call of sweep() saw, or null.
+  private AdmissionQueue.Slot unclaimed;
 
   ConnectionAdmission(ClientConnection connection) {
     this.connection = connection;
@@ -54,13 +54,13 @@ public final class ConnectionAdmission {
   void admit(ByteString bytes, boolean isFirst) {
     int length = queue == null ? 0 : FirstBytes.headLengthOfData(bytes);
     if (length > 0) {
-      permit = queue.enter(isFirst);
+      slot = queue.enter(isFirst);
     }
-    if (length == 0 || permit.isDone()) {
+    if (length == 0 || slot.isDone()) {
       connection.wake();
       return;
     }
-    AdmissionQueue.Permit current = permit;
+    AdmissionQueue.Slot current = slot;
     String head = bytes.take(length).decodeString(StandardCharsets.ISO_8859_1);
     // Under overload, the first request of a connection may wait only half as long, because it has
     // already spent an unknown time in the operating system's accept queue.
@@ -73,10 +73,10 @@ public final class ConnectionAdmission {
     current.thenRun(() -> onCompleted(current, isFirst ? head : null, maxWait));
   }
 
-  private void onCompleted(AdmissionQueue.Permit completed, String firstHead, Duration maxWait) {
+  private void onCompleted(AdmissionQueue.Slot completed, String firstHead, Duration maxWait) {
     synchronized (connection) {
-      if (completed != permit) {
-        return; // The permit has already been claimed or released.
+      if (completed != slot) {
+        return; // The slot has already been claimed or released.
       }
       Duration waited = Duration.ofNanos(completed.ageNanos());
       if (!connection.hasNotGivenUp()) {
@@ -104,39 +104,39 @@ public final class ConnectionAdmission {
    * request may already have been admitted.
    */
   boolean isPending() {
-    return permit != null;
+    return slot != null;
   }
 
   /** Returns whether a request is still queued for admission. */
   private boolean isWaiting() {
-    return permit != null && !permit.isDone();
+    return slot != null && !slot.isDone();
   }
 
   /**
-   * Returns the admission permit, or null if there is none. From now on, the caller is responsible
-   * for releasing the permit.
+   * Returns the admission slot, or null if there is none. From now on, the caller is responsible
+   * for releasing the slot.
    */
-  AdmissionQueue.Permit claim() {
-    AdmissionQueue.Permit current = permit;
-    permit = null;
+  AdmissionQueue.Slot claim() {
+    AdmissionQueue.Slot current = slot;
+    slot = null;
     return current;
   }
 
   /**
-   * Releases an admission permit that was already granted at the previous call of this method, and
-   * that no parsed request has taken over since. Without this periodic check, the permit would leak
+   * Releases an admission slot that was already granted at the previous call of this method, and
+   * that no parsed request has taken over since. Without this periodic check, the slot would leak
    * if the input is not a valid request and the HTTP layer cannot report the error yet, because it
    * is still streaming an earlier response.
    */
   void sweep() {
-    if (permit == unclaimed) {
+    if (slot == unclaimed) {
       leave();
     }
-    unclaimed = isWaiting() ? null : permit;
+    unclaimed = isWaiting() ? null : slot;
   }
 
   void leave() {
-    if (permit != null) {
+    if (slot != null) {
       claim().leave();
     }
   }

@@ -99,17 +99,17 @@ final class RequestHandler implements ConnectionAdmission.Heads {
 
   /** Handles a request. Never throws, and the returned stage never fails. */
   CompletionStage<HttpResponse> handle(HttpRequest request, ClientConnection client) {
-    AdmissionQueue.Permit permit = client.begun();
+    AdmissionQueue.Slot slot = client.begun();
     long begunNanos = System.nanoTime();
     ApiCall call = new ApiCall(request, client, bodies.memory().forResponse());
-    CompletionStage<HttpResponse> answer = start(call, permit);
+    CompletionStage<HttpResponse> answer = start(call, slot);
     if (!request.entity().isStrict()) {
       answer =
           answer.thenCompose(
               routed -> {
-                // Release the admission permit first, because the rest of the body may never
+                // Release the admission slot first, because the rest of the body may never
                 // arrive.
-                call.releasePermit();
+                call.releaseSlot();
                 return bodies.drainUnread(call, routed);
               });
     }
@@ -119,9 +119,9 @@ final class RequestHandler implements ConnectionAdmission.Heads {
         response -> {
           open.remove(routed);
           client.answered();
-          call.releasePermit();
-          // A connection that already held the permit has waited before the head was parsed.
-          return leave(call, response, begunNanos, permit == null ? 0 : call.waited().toNanos());
+          call.releaseSlot();
+          // A connection that already held the slot has waited before the head was parsed.
+          return leave(call, response, begunNanos, slot == null ? 0 : call.waited().toNanos());
         });
   }
 
@@ -130,9 +130,9 @@ final class RequestHandler implements ConnectionAdmission.Heads {
    * metrics still respond under overload. A CORS preflight request is not queued either, because a
    * browser would report its refusal to the page as a network failure.
    *
-   * @param held the permit that the connection has already obtained, or null
+   * @param held the slot that the connection has already obtained, or null
    */
-  private CompletionStage<HttpResponse> start(ApiCall call, AdmissionQueue.Permit held) {
+  private CompletionStage<HttpResponse> start(ApiCall call, AdmissionQueue.Slot held) {
     if (cors.isAllowedPreflight(call)) {
       if (held != null) {
         held.leave();
@@ -143,27 +143,27 @@ final class RequestHandler implements ConnectionAdmission.Heads {
   }
 
   /** Passes the request through the admission queue and then routes it. */
-  private CompletionStage<HttpResponse> admit(ApiCall call, AdmissionQueue.Permit held) {
-    AdmissionQueue.Permit permit = held == null ? enter(call) : held;
-    return permit.isDone() ? run(call, permit) : permit.thenCompose(mayRun -> run(call, permit));
+  private CompletionStage<HttpResponse> admit(ApiCall call, AdmissionQueue.Slot held) {
+    AdmissionQueue.Slot slot = held == null ? enter(call) : held;
+    return slot.isDone() ? run(call, slot) : slot.thenCompose(mayRun -> run(call, slot));
   }
 
-  private AdmissionQueue.Permit enter(ApiCall call) {
-    AdmissionQueue.Permit permit = call.enter(admission);
-    if (!permit.isDone()) {
-      permit.refuseAfter(call.maxWait(defaultTimeout));
+  private AdmissionQueue.Slot enter(ApiCall call) {
+    AdmissionQueue.Slot slot = call.enter(admission);
+    if (!slot.isDone()) {
+      slot.refuseAfter(call.maxWait(defaultTimeout));
     }
-    return permit;
+    return slot;
   }
 
-  private CompletionStage<HttpResponse> run(ApiCall call, AdmissionQueue.Permit permit) {
-    Duration age = Duration.ofNanos(permit.ageNanos());
+  private CompletionStage<HttpResponse> run(ApiCall call, AdmissionQueue.Slot slot) {
+    Duration age = Duration.ofNanos(slot.ageNanos());
     Duration waited = age.compareTo(NEGLIGIBLE_WAIT) < 0 ? Duration.ZERO : age;
-    if (!permit.join() || waited.compareTo(call.maxWait(defaultTimeout)) > 0) {
-      permit.leave();
+    if (!slot.join() || waited.compareTo(call.maxWait(defaultTimeout)) > 0) {
+      slot.leave();
       return CompletableFuture.completedFuture(tooMany);
     }
-    call.admitted(waited, permit, () -> enter(call));
+    call.admitted(waited, slot, () -> enter(call));
     return route(call);
   }
 

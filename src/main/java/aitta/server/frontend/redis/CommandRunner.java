@@ -243,19 +243,19 @@ record CommandRunner(
 
   /** Acts like {@link #admit}, but does not retry. */
   <T> CompletionStage<T> admitOnce(Invocation call, Supplier<CompletionStage<T>> work) {
-    AdmissionQueue.Permit permit = call.session().enter(admissionQueue);
+    AdmissionQueue.Slot slot = call.session().enter(admissionQueue);
     long maxWaitNanos = timeout.toNanos() / 4 * 3;
-    if (!permit.isDone()) {
-      permit.refuseAfter(Duration.ofNanos(maxWaitNanos));
+    if (!slot.isDone()) {
+      slot.refuseAfter(Duration.ofNanos(maxWaitNanos));
     }
-    return permit.thenCompose(
+    return slot.thenCompose(
         mayRun -> {
-          call.holdPermit(permit);
+          call.holdSlot(slot);
           CompletionStage<T> result =
-              mayRun && permit.ageNanos() < maxWaitNanos
+              mayRun && slot.ageNanos() < maxWaitNanos
                   ? start(work)
                   : CompletableFuture.failedStage(OVERLOADED);
-          return result.whenComplete((done, failure) -> call.releasePermit());
+          return result.whenComplete((done, failure) -> call.releaseSlot());
         });
   }
 

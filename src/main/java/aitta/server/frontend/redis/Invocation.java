@@ -38,7 +38,7 @@ final class Invocation extends Arguments {
   private final ConnectionMemory.Loan loan;
   private final AtomicBoolean hasWritten = new AtomicBoolean();
   private volatile Transactions.QueuedCommands transaction;
-  private final AtomicReference<AdmissionQueue.Permit> permit =
+  private final AtomicReference<AdmissionQueue.Slot> slot =
       new AtomicReference<>(); // null unless admitted
   private volatile boolean hasWaited;
   private volatile Duration timeout;
@@ -131,14 +131,14 @@ final class Invocation extends Arguments {
     return runner.admitOnce(this, work);
   }
 
-  /** Stores the admission permit under which the command runs. */
-  void holdPermit(AdmissionQueue.Permit granted) {
-    permit.set(granted);
+  /** Stores the admission slot under which the command runs. */
+  void holdSlot(AdmissionQueue.Slot granted) {
+    slot.set(granted);
   }
 
-  /** Releases the command's admission permit. Idempotent. */
-  void releasePermit() {
-    AdmissionQueue.Permit mine = permit.getAndSet(null);
+  /** Releases the command's admission slot. Idempotent. */
+  void releaseSlot() {
+    AdmissionQueue.Slot mine = slot.getAndSet(null);
     if (mine != null) {
       mine.leave();
     }
@@ -301,7 +301,7 @@ final class Invocation extends Arguments {
     Key key = key(session.bucket(), routingKey);
     session.traffic().reserveWaiterSlot();
     hasWaited = true;
-    releasePermit();
+    releaseSlot();
     Request.Waiter waiter = session.blockingState().next(maxMillis);
     Request request = new Request.RunCommands(key, commands.encode(), isRead, timeout, waiter);
     // A blocked client reserves nothing, because it would keep the reservation while it is blocked.

@@ -107,7 +107,7 @@ final class ReservedRequest {
         || permit.acquireOrWait(bytes, () -> wait.complete(null))) {
       wait.complete(null);
     } else {
-      call.releasePermit(); // The request needs no CPU time while it waits.
+      call.releaseSlot(); // The request needs no CPU time while it waits.
     }
     return wait.orTimeout(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS)
         .handleAsync((ended, timeout) -> timeout == null, call.executor())

@@ -119,7 +119,7 @@ final class Session {
   }
 
   /** Enters a command into the admission queue, which it leaves if the client gives up. */
-  AdmissionQueue.Permit enter(AdmissionQueue queue) {
+  AdmissionQueue.Slot enter(AdmissionQueue queue) {
     return client.enter(queue, false);
   }
 

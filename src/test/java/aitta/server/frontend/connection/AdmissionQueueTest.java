@@ -30,11 +30,11 @@ class AdmissionQueueTest {
   }
 
   /**
-   * Admits as many requests as the initial concurrency limit allows, and returns their permits. Any
+   * Admits as many requests as the initial concurrency limit allows, and returns their slots. Any
    * further request has to wait in the queue.
    */
-  private Deque<AdmissionQueue.Permit> fill() {
-    Deque<AdmissionQueue.Permit> running = new ArrayDeque<>();
+  private Deque<AdmissionQueue.Slot> fill() {
+    Deque<AdmissionQueue.Slot> running = new ArrayDeque<>();
     for (int i = 0; i < AdmissionQueue.LEAST; i++) {
       running.add(queue.enter());
     }
@@ -42,24 +42,24 @@ class AdmissionQueueTest {
     return running;
   }
 
-  private static boolean runs(AdmissionQueue.Permit permit) {
-    return permit.isDone() && !permit.isCompletedExceptionally() && permit.join();
+  private static boolean runs(AdmissionQueue.Slot slot) {
+    return slot.isDone() && !slot.isCompletedExceptionally() && slot.join();
   }
 
   @Test
   void admitsInFifoOrderWhenCpuIsSaturated() {
-    Deque<AdmissionQueue.Permit> running = fill();
-    List<AdmissionQueue.Permit> permits =
+    Deque<AdmissionQueue.Slot> running = fill();
+    List<AdmissionQueue.Slot> slots =
         new ArrayList<>(List.of(queue.enter(), queue.enter(), queue.enter()));
     work(50);
-    assertThat(permits).noneMatch(AdmissionQueue.Permit::isDone);
+    assertThat(slots).noneMatch(AdmissionQueue.Slot::isDone);
     running.poll().leave();
     work(0);
-    assertThat(runs(permits.get(0))).isTrue();
-    permits.get(1).leave();
+    assertThat(runs(slots.get(0))).isTrue();
+    slots.get(1).leave();
     running.poll().leave();
     work(0);
-    assertThat(runs(permits.get(2))).isTrue();
+    assertThat(runs(slots.get(2))).isTrue();
   }
 
   @Test
@@ -67,8 +67,8 @@ class AdmissionQueueTest {
     assertThat(manyThatNeedNotWait()).allMatch(AdmissionQueueTest::runs);
   }
 
-  private Deque<AdmissionQueue.Permit> manyThatNeedNotWait() {
-    Deque<AdmissionQueue.Permit> running = fill();
+  private Deque<AdmissionQueue.Slot> manyThatNeedNotWait() {
+    Deque<AdmissionQueue.Slot> running = fill();
     for (int i = 0; i < 1000; i++) {
       running.add(queue.enter());
       work(1);
@@ -78,10 +78,10 @@ class AdmissionQueueTest {
 
   @Test
   void lowersTheConcurrencyLimitWhenTheCpuIsSaturated() {
-    Deque<AdmissionQueue.Permit> running = manyThatNeedNotWait();
+    Deque<AdmissionQueue.Slot> running = manyThatNeedNotWait();
     for (int i = 0; i < 1000; i++) {
       running.poll().leave();
-      AdmissionQueue.Permit next = queue.enter();
+      AdmissionQueue.Slot next = queue.enter();
       work(50);
       // If the request is still queued, the concurrency limit has dropped. Abandon the request and
       // stop.
@@ -91,14 +91,14 @@ class AdmissionQueueTest {
       running.add(next);
     }
     assertThat(queue.enter().isDone()).isFalse();
-    running.forEach(AdmissionQueue.Permit::leave);
+    running.forEach(AdmissionQueue.Slot::leave);
     work(0);
     assertThat(runs(queue.enter())).isTrue();
   }
 
   @Test
   void concurrencyLimitDropsFurtherWhenThreadPoolSchedulingDelayIsLonger() {
-    Deque<AdmissionQueue.Permit> running = manyThatNeedNotWait();
+    Deque<AdmissionQueue.Slot> running = manyThatNeedNotWait();
     for (int i = 0; i < 2000; i++) {
       running.add(queue.enter());
     }
@@ -109,28 +109,28 @@ class AdmissionQueueTest {
   /**
    * Completes many requests at the given dispatcher delay, and returns how many are then running.
    */
-  private long runAfterMany(Deque<AdmissionQueue.Permit> permits, long delayMillis) {
+  private long runAfterMany(Deque<AdmissionQueue.Slot> slots, long delayMillis) {
     for (int i = 0; i < 1200; i++) {
-      permits.poll().leave();
+      slots.poll().leave();
       sweeps.remove().run();
       work(delayMillis);
     }
-    return permits.stream().filter(AdmissionQueueTest::runs).count();
+    return slots.stream().filter(AdmissionQueueTest::runs).count();
   }
 
   @Test
   void burstOfCpuIntensiveRequestsIsNotAdmittedAllAtOnce() {
     fill();
-    List<AdmissionQueue.Permit> burst = Stream.generate(queue::enter).limit(100).toList();
-    burst.forEach(permit -> permit.thenRun(() -> now += TimeUnit.MILLISECONDS.toNanos(60)));
+    List<AdmissionQueue.Slot> burst = Stream.generate(queue::enter).limit(100).toList();
+    burst.forEach(slot -> slot.thenRun(() -> now += TimeUnit.MILLISECONDS.toNanos(60)));
     work(0);
     assertThat(burst).filteredOn(AdmissionQueueTest::runs).hasSize(1);
   }
 
   @Test
   void longQueueSwitchesToLifoWhenTheOldestRequestIsAboutToTimeOut() {
-    Deque<AdmissionQueue.Permit> running = fill();
-    List<AdmissionQueue.Permit> burst = waitFor(AdmissionQueue.USUAL + 3, Duration.ofMillis(900));
+    Deque<AdmissionQueue.Slot> running = fill();
+    List<AdmissionQueue.Slot> burst = waitFor(AdmissionQueue.USUAL + 3, Duration.ofMillis(900));
     running.poll().leave();
     work(500);
     assertThat(runs(burst.get(0)))
@@ -147,30 +147,30 @@ class AdmissionQueueTest {
 
   @Test
   void shortQueueStaysFifoWhenTheOldestRequestIsAboutToTimeOut() {
-    Deque<AdmissionQueue.Permit> running = fill();
-    List<AdmissionQueue.Permit> few = waitFor(AdmissionQueue.USUAL, Duration.ofMillis(900));
+    Deque<AdmissionQueue.Slot> running = fill();
+    List<AdmissionQueue.Slot> few = waitFor(AdmissionQueue.USUAL, Duration.ofMillis(900));
     work(800);
     running.poll().leave();
     work(50);
     assertThat(few).filteredOn(AdmissionQueueTest::runs).containsExactly(few.get(0));
   }
 
-  private List<AdmissionQueue.Permit> waitFor(int count, Duration maxWait) {
-    List<AdmissionQueue.Permit> permits = Stream.generate(queue::enter).limit(count).toList();
-    permits.forEach(permit -> permit.refuseAfter(maxWait));
-    return permits;
+  private List<AdmissionQueue.Slot> waitFor(int count, Duration maxWait) {
+    List<AdmissionQueue.Slot> slots = Stream.generate(queue::enter).limit(count).toList();
+    slots.forEach(slot -> slot.refuseAfter(maxWait));
+    return slots;
   }
 
   @Test
   void someNewRequestsAreShedImmediatelyWhenTheOldestQueuedRequestHasWaitedTooLong() {
-    Deque<AdmissionQueue.Permit> running = fill();
+    Deque<AdmissionQueue.Slot> running = fill();
     queue.enter();
     work(1001);
-    List<AdmissionQueue.Permit> refused = new ArrayList<>();
+    List<AdmissionQueue.Slot> refused = new ArrayList<>();
     for (int i = 0; i < AdmissionQueue.LEAST / 4; i++) {
       refused.add(queue.enter());
     }
-    assertThat(refused).allMatch(permit -> permit.isDone() && !permit.join());
+    assertThat(refused).allMatch(slot -> slot.isDone() && !slot.join());
     assertThat(queue.enter().isDone()).isFalse();
     refused.get(0).leave();
     assertThat(queue.enter().isDone()).isTrue();
@@ -183,11 +183,11 @@ class AdmissionQueueTest {
 
   @Test
   void requestCancelledWhileBeingAdmittedReleasesItsConcurrencySlot() {
-    Deque<AdmissionQueue.Permit> running = fill();
-    AdmissionQueue.Permit permit = queue.enter();
+    Deque<AdmissionQueue.Slot> running = fill();
+    AdmissionQueue.Slot slot = queue.enter();
     work(50);
     running.poll().leave(); // The queued request is admitted by the next dispatcher task.
-    permit.leave();
+    slot.leave();
     work(0);
     assertThat(runs(queue.enter())).isTrue();
   }
@@ -195,12 +195,12 @@ class AdmissionQueueTest {
   @Test
   void queuedRequestsAreAdmittedAfterCpuLoadDropsEvenIfNoNewRequestArrives() {
     fill();
-    AdmissionQueue.Permit permit = queue.enter();
+    AdmissionQueue.Slot slot = queue.enter();
     work(50);
-    assertThat(permit).isNotDone();
+    assertThat(slot).isNotDone();
     sweeps.remove().run();
     work(0);
-    assertThat(runs(permit)).isTrue();
+    assertThat(runs(slot)).isTrue();
     sweeps.remove().run();
     assertThat(sweeps).as("sweeps scheduled for an empty queue").isEmpty();
   }
@@ -208,9 +208,9 @@ class AdmissionQueueTest {
   @Test
   void refusesQueuedRequestAfterItsMaximumWait() {
     fill();
-    AdmissionQueue.Permit longWait = queue.enter();
+    AdmissionQueue.Slot longWait = queue.enter();
     longWait.refuseAfter(Duration.ofSeconds(45));
-    AdmissionQueue.Permit shortWait = queue.enter();
+    AdmissionQueue.Slot shortWait = queue.enter();
     shortWait.refuseAfter(Duration.ofMillis(100));
     work(100);
     sweeps.remove().run();
@@ -226,7 +226,7 @@ class AdmissionQueueTest {
   @Test
   void sheddingARequestMakesTheQueueRecheckWhetherTheCpuIsStillSaturated() {
     fill();
-    AdmissionQueue.Permit first = queue.enter();
+    AdmissionQueue.Slot first = queue.enter();
     work(1001);
     assertThat(queue.enter().join()).isFalse();
     work(0);
@@ -236,13 +236,13 @@ class AdmissionQueueTest {
   @Test
   void configuredMaximumCoversRequestsAndTheirExtraSlots() {
     AdmissionQueue small = new AdmissionQueue(tasks::add, sweeps::add, () -> now, LONGEST, 3);
-    AdmissionQueue.Permit batch = small.enter();
+    AdmissionQueue.Slot batch = small.enter();
     assertThat(batch.tryAddSlot()).isTrue();
     assertThat(runs(small.enter())).isTrue();
     assertThat(batch.tryAddSlot()).isFalse();
-    List<AdmissionQueue.Permit> more = Stream.generate(small::enter).limit(3).toList();
+    List<AdmissionQueue.Slot> more = Stream.generate(small::enter).limit(3).toList();
     work(0);
-    assertThat(more).noneMatch(AdmissionQueue.Permit::isDone);
+    assertThat(more).noneMatch(AdmissionQueue.Slot::isDone);
     batch.leave();
     work(0);
     assertThat(more).filteredOn(AdmissionQueueTest::runs).hasSize(2);

@@ -174,7 +174,7 @@ class ClientConnectionTest {
     AdmissionQueue queue =
         new AdmissionQueue(
             tasks::add, sweeps::add, System::nanoTime, SECOND.toNanos(), Integer.MAX_VALUE);
-    List<AdmissionQueue.Permit> running =
+    List<AdmissionQueue.Slot> running =
         Stream.generate(queue::enter).limit(AdmissionQueue.LEAST).toList();
     AtomicInteger woken = new AtomicInteger();
     connection.queueIn(queue, () -> {}, WAITS_AN_HOUR);
@@ -238,7 +238,7 @@ class ClientConnectionTest {
     AdmissionQueue queue =
         new AdmissionQueue(
             Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE, Integer.MAX_VALUE);
-    List<AdmissionQueue.Permit> running =
+    List<AdmissionQueue.Slot> running =
         Stream.generate(queue::enter).limit(AdmissionQueue.LEAST).toList();
     connection.queueIn(queue, made::incrementAndGet, WAITS_AN_HOUR);
     send("GET /v1/buckets HTTP/1.1\r\n\r\n");
@@ -258,7 +258,7 @@ class ClientConnectionTest {
     AdmissionQueue queue =
         new AdmissionQueue(
             Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE, Integer.MAX_VALUE);
-    List<AdmissionQueue.Permit> running =
+    List<AdmissionQueue.Slot> running =
         Stream.generate(queue::enter).limit(AdmissionQueue.LEAST).toList();
     connection.queueIn(queue, made::incrementAndGet, NEVER_WAITS);
     connection.atEnd(ended::incrementAndGet);
@@ -271,7 +271,7 @@ class ClientConnectionTest {
     client.socket().setSoTimeout(30_000);
 
     assertThat(client.socket().getInputStream().readAllBytes()).asString().isEqualTo(head);
-    assertThat(queue.enter().isDone()).as("the refused request has released its permit").isTrue();
+    assertThat(queue.enter().isDone()).as("the refused request has released its slot").isTrue();
     assertThat(ended).hasValue(0);
     client.close();
     Awaitility.await().until(() -> !connection.isWaiting());
@@ -284,7 +284,7 @@ class ClientConnectionTest {
     AdmissionQueue queue =
         new AdmissionQueue(
             Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE, Integer.MAX_VALUE);
-    List<AdmissionQueue.Permit> running =
+    List<AdmissionQueue.Slot> running =
         Stream.generate(queue::enter).limit(AdmissionQueue.LEAST).toList();
     connection.queueIn(queue, () -> {}, NEVER_WAITS);
     send("GET /v1/buckets HTTP/1.1\r\nConnection: close\r\n\r\n");
@@ -346,7 +346,7 @@ class ClientConnectionTest {
   void connectionThatIsRefusedWithoutParsingStaysOpenForItsNextRequest() throws IOException {
     AdmissionQueue queue =
         new AdmissionQueue(Runnable::run, sweeps::add, this::slowNanos, Long.MAX_VALUE, 1);
-    AdmissionQueue.Permit running = queue.enter();
+    AdmissionQueue.Slot running = queue.enter();
     AtomicInteger made = new AtomicInteger();
     connection.queueIn(queue, made::incrementAndGet, NEVER_WAITS);
     String head = "PUT /v1/a HTTP/1.1\r\nContent-Length: 4\r\n\r\n";
@@ -392,7 +392,7 @@ class ClientConnectionTest {
   }
 
   @Test
-  void admissionPermitOfAnUnparsableRequestIsReleased() throws IOException {
+  void admissionSlotOfAnUnparsableRequestIsReleased() throws IOException {
     AdmissionQueue queue =
         new AdmissionQueue(
             task -> {}, sweeps::add, this::slowNanos, Long.MAX_VALUE, Integer.MAX_VALUE);
@@ -403,7 +403,7 @@ class ClientConnectionTest {
     connection.take();
     connection.endIfOverdue(System.nanoTime(), SECOND, Duration.ofHours(1));
     assertThat(connection.idleNanos(System.nanoTime()))
-        .as("idle time while the permit can still be claimed")
+        .as("idle time while the slot can still be claimed")
         .isZero();
     connection.endIfOverdue(System.nanoTime(), SECOND, Duration.ofHours(1));
     assertThat(queue.enter().isDone()).isTrue();

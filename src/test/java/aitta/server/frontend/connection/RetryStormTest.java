@@ -21,7 +21,7 @@ class RetryStormTest {
   private final Queue<Runnable> sweeps = new ArrayDeque<>();
   private long now;
   private AdmissionQueue queue = queueWith(1);
-  private AdmissionQueue.Permit running = queue.enter();
+  private AdmissionQueue.Slot running = queue.enter();
 
   private AdmissionQueue queueWith(int slots) {
     return new AdmissionQueue(
@@ -45,33 +45,33 @@ class RetryStormTest {
     }
   }
 
-  private static List<AdmissionQueue.Permit> many(int count, Supplier<AdmissionQueue.Permit> one) {
+  private static List<AdmissionQueue.Slot> many(int count, Supplier<AdmissionQueue.Slot> one) {
     return Stream.generate(one).limit(count).toList();
   }
 
   private void clientsGiveUp(int count) {
-    List<AdmissionQueue.Permit> impatient = many(count, queue::enter);
+    List<AdmissionQueue.Slot> impatient = many(count, queue::enter);
     pass(CLIENT_TIMEOUT_MILLIS);
-    impatient.forEach(AdmissionQueue.Permit::abandon);
+    impatient.forEach(AdmissionQueue.Slot::abandon);
     runTasks();
   }
 
   /** Finishes the running request, and returns the candidate that runs next. */
-  private AdmissionQueue.Permit next(List<AdmissionQueue.Permit> candidates) {
+  private AdmissionQueue.Slot next(List<AdmissionQueue.Slot> candidates) {
     running.leave();
     runTasks();
     running = candidates.stream().filter(RetryStormTest::isRunning).findAny().orElseThrow();
     return running;
   }
 
-  private static boolean isRunning(AdmissionQueue.Permit permit) {
-    return permit.getNow(false) && !permit.isOver();
+  private static boolean isRunning(AdmissionQueue.Slot slot) {
+    return slot.getNow(false) && !slot.isOver();
   }
 
   @Test
   void abandonedRequestIsRefusedAndTakesNoSlot() {
-    AdmissionQueue.Permit gone = queue.enter();
-    AdmissionQueue.Permit waiting = queue.enter();
+    AdmissionQueue.Slot gone = queue.enter();
+    AdmissionQueue.Slot waiting = queue.enter();
     assertThat(gone.abandon()).isTrue();
     assertThat(next(List.of(gone, waiting))).isSameAs(waiting);
     assertThat(gone).isCompletedWithValue(false);
@@ -80,7 +80,7 @@ class RetryStormTest {
 
   @Test
   void requestThatIsAbandonedBetweenItsAdmissionAndItsStartIsRefused() {
-    AdmissionQueue.Permit gone = queue.enter();
+    AdmissionQueue.Slot gone = queue.enter();
     running.leave();
     assertThat(gone.abandon()).isTrue();
     runTasks();
@@ -91,7 +91,7 @@ class RetryStormTest {
 
   @Test
   void occasionalImpatientClientsDoNotChangeTheOrder() {
-    List<AdmissionQueue.Permit> patient = many(1000, queue::enter);
+    List<AdmissionQueue.Slot> patient = many(1000, queue::enter);
     for (int i = 0; i < patient.size(); i++) {
       if (i % RetryStorm.ADMITTED_PER_ABANDONED == 0) {
         queue.enter().abandon();
@@ -103,10 +103,10 @@ class RetryStormTest {
   @Test
   void clientsThatGiveUpOnASlowOwnerAreNoStorm() {
     queue = queueWith(1000);
-    List<AdmissionQueue.Permit> stuck = many(500, queue::enter);
+    List<AdmissionQueue.Slot> stuck = many(500, queue::enter);
     pass(CLIENT_TIMEOUT_MILLIS);
-    AdmissionQueue.Permit queued = queue.enter();
-    stuck.forEach(AdmissionQueue.Permit::abandon);
+    AdmissionQueue.Slot queued = queue.enter();
+    stuck.forEach(AdmissionQueue.Slot::abandon);
     assertThat(queue.isRetryStorm()).isFalse();
     runTasks();
     assertThat(queued).isCompletedWithValue(true);
@@ -115,16 +115,16 @@ class RetryStormTest {
   @Test
   void newestRequestRunsFirstDuringAStorm() {
     clientsGiveUp(RetryStorm.EVIDENCE);
-    List<AdmissionQueue.Permit> permits = many(3, queue::enter);
-    assertThat(List.of(next(permits), next(permits), next(permits)))
-        .containsExactly(permits.get(2), permits.get(1), permits.get(0));
+    List<AdmissionQueue.Slot> slots = many(3, queue::enter);
+    assertThat(List.of(next(slots), next(slots), next(slots)))
+        .containsExactly(slots.get(2), slots.get(1), slots.get(0));
   }
 
   @Test
   void establishedConnectionsArePreferredButNewOnesGetATurn() {
     clientsGiveUp(RetryStorm.EVIDENCE);
-    List<AdmissionQueue.Permit> all = new ArrayList<>(many(100, queue::enter));
-    List<AdmissionQueue.Permit> unestablished = many(100, () -> queue.enter(true));
+    List<AdmissionQueue.Slot> all = new ArrayList<>(many(100, queue::enter));
+    List<AdmissionQueue.Slot> unestablished = many(100, () -> queue.enter(true));
     all.addAll(unestablished);
     assertThat(many(3 * AdmissionQueue.STORM_CYCLE, () -> next(all)))
         .filteredOn(unestablished::contains)
@@ -134,24 +134,24 @@ class RetryStormTest {
   @Test
   void clientThatOutwaitsTheStormClientsIsServedAlthoughNewerRequestsWait() {
     clientsGiveUp(RetryStorm.EVIDENCE);
-    AdmissionQueue.Permit patient = queue.enter(true);
+    AdmissionQueue.Slot patient = queue.enter(true);
     pass(CLIENT_TIMEOUT_MILLIS * 3 / 2);
-    List<AdmissionQueue.Permit> all = new ArrayList<>(many(100, queue::enter));
+    List<AdmissionQueue.Slot> all = new ArrayList<>(many(100, queue::enter));
     all.add(patient);
     assertThat(many(AdmissionQueue.STORM_CYCLE / 2, () -> next(all))).contains(patient);
   }
 
   @Test
   void impatientClientIsRefusedAfterHalfItsTimeoutOnlyDuringAStorm() {
-    AdmissionQueue.Permit before = queue.enter();
+    AdmissionQueue.Slot before = queue.enter();
     before.markImpatient();
     pass(CLIENT_TIMEOUT_MILLIS);
     assertThat(before).isNotDone();
     before.leave();
 
     clientsGiveUp(RetryStorm.EVIDENCE);
-    AdmissionQueue.Permit other = queue.enter();
-    AdmissionQueue.Permit impatient = queue.enter();
+    AdmissionQueue.Slot other = queue.enter();
+    AdmissionQueue.Slot impatient = queue.enter();
     impatient.markImpatient();
     pass(CLIENT_TIMEOUT_MILLIS / 2);
     assertThat(impatient).isNotDone();
@@ -163,7 +163,7 @@ class RetryStormTest {
   @Test
   void stormEndsWhenClientsStopGivingUp() {
     clientsGiveUp(RetryStorm.EVIDENCE);
-    List<AdmissionQueue.Permit> patient = many(2, queue::enter);
+    List<AdmissionQueue.Slot> patient = many(2, queue::enter);
     pass((int) TimeUnit.NANOSECONDS.toMillis(RetryStorm.HOLD_NANOS) - 1);
     assertThat(queue.isRetryStorm()).isTrue();
     pass(1);
@@ -175,22 +175,22 @@ class RetryStormTest {
   void stormIsForgottenOnceTheQueueHasStayedEmpty() {
     clientsGiveUp(RetryStorm.EVIDENCE);
     pass((int) TimeUnit.NANOSECONDS.toMillis(RetryStorm.CALM_NANOS));
-    List<AdmissionQueue.Permit> later = many(2, queue::enter);
+    List<AdmissionQueue.Slot> later = many(2, queue::enter);
     assertThat(next(later)).isSameAs(later.get(0));
   }
 
   @Test
   void stormLowersTheConcurrencyWhileRequestsTakeTooLongOnAnotherNode() {
     queue = queueWith(1000);
-    List<AdmissionQueue.Permit> slow = many(1000, queue::enter);
+    List<AdmissionQueue.Slot> slow = many(1000, queue::enter);
     runTasks();
     clientsGiveUp(RetryStorm.EVIDENCE);
-    List<AdmissionQueue.Permit> fresh = many(1000, queue::enter);
-    slow.forEach(AdmissionQueue.Permit::leave);
+    List<AdmissionQueue.Slot> fresh = many(1000, queue::enter);
+    slow.forEach(AdmissionQueue.Slot::leave);
     runTasks();
     assertThat(queue.usedSlots()).isEqualTo(AdmissionQueue.USUAL);
 
-    fresh.stream().filter(RetryStormTest::isRunning).toList().forEach(AdmissionQueue.Permit::leave);
+    fresh.stream().filter(RetryStormTest::isRunning).toList().forEach(AdmissionQueue.Slot::leave);
     runTasks();
     assertThat(queue.usedSlots()).as("after fast requests").isGreaterThan(AdmissionQueue.USUAL);
   }
@@ -204,8 +204,8 @@ class RetryStormTest {
     int serviceMillis = 40;
     int millis = 10_000;
     queue = queueWith(serviceMillis);
-    record Finish(long atNanos, AdmissionQueue.Permit permit) {}
-    Deque<AdmissionQueue.Permit> clients = new ArrayDeque<>();
+    record Finish(long atNanos, AdmissionQueue.Slot slot) {}
+    Deque<AdmissionQueue.Slot> clients = new ArrayDeque<>();
     Deque<Finish> finishes = new ArrayDeque<>();
     long timeout = TimeUnit.MILLISECONDS.toNanos(CLIENT_TIMEOUT_MILLIS);
     int servedInTime = 0;
@@ -214,20 +214,19 @@ class RetryStormTest {
       while (!clients.isEmpty() && clients.peek().ageNanos() > timeout) {
         clients.remove().abandon();
       }
-      for (AdmissionQueue.Permit permit : many(3, queue::enter)) {
-        clients.add(permit);
-        permit.thenAccept(
+      for (AdmissionQueue.Slot slot : many(3, queue::enter)) {
+        clients.add(slot);
+        slot.thenAccept(
             mayRun -> {
               if (mayRun) {
-                finishes.add(
-                    new Finish(now + TimeUnit.MILLISECONDS.toNanos(serviceMillis), permit));
+                finishes.add(new Finish(now + TimeUnit.MILLISECONDS.toNanos(serviceMillis), slot));
               } else {
-                permit.leave();
+                slot.leave();
               }
             });
       }
       while (!finishes.isEmpty() && finishes.peek().atNanos() <= now) {
-        AdmissionQueue.Permit finished = finishes.remove().permit();
+        AdmissionQueue.Slot finished = finishes.remove().slot();
         servedInTime += finished.ageNanos() <= timeout ? 1 : 0;
         finished.leave();
       }

@@ -77,7 +77,7 @@ class OverloadTest {
 
   @Test
   void queuedRequestRunsOnlyIfItsClientIsStillWaiting() throws Exception {
-    List<AdmissionQueue.Permit> running =
+    List<AdmissionQueue.Slot> running =
         Stream.generate(http.admission::enter).limit(REQUESTS).toList();
     String patientGet = TestHttpServer.request("GET /v1/buckets/b/keys/k?timeout=60s", "");
     try (RawConnection staying = http.connect().send(patientGet)) {
@@ -87,7 +87,7 @@ class OverloadTest {
       Awaitility.await().pollDelay(Duration.ofMillis(100)).until(() -> true);
       leaving.close();
       Awaitility.await().until(() -> http.admission.queued() == 1);
-      running.forEach(AdmissionQueue.Permit::leave);
+      running.forEach(AdmissionQueue.Slot::leave);
       assertThat(staying.read().status()).isEqualTo(404);
     }
     assertThat(http.backend.requests).hasSize(1);
@@ -100,12 +100,12 @@ class OverloadTest {
           TestHttpServer.request("PUT /v1/buckets/b/keys/k?timeout=60s", "", "Content-Length: 2"));
       upload.send("a");
       Awaitility.await().until(() -> http.server.open() == 1 && http.admission.usedSlots() == 0);
-      List<AdmissionQueue.Permit> running =
+      List<AdmissionQueue.Slot> running =
           Stream.generate(http.admission::enter).limit(REQUESTS).toList();
       upload.send("b");
       Awaitility.await().until(() -> http.admission.queued() == 1);
       assertThat(http.backend.requests).isEmpty();
-      running.forEach(AdmissionQueue.Permit::leave);
+      running.forEach(AdmissionQueue.Slot::leave);
       assertThat(upload.read().status()).isEqualTo(204);
     }
     assertThat(http.admission.usedSlots()).isZero();

@@ -29,12 +29,12 @@ class RequestHandlerTest {
     return new AdmissionQueue(task -> {}, () -> 0, HOUR.toNanos(), Integer.MAX_VALUE);
   }
 
-  private static long freePermits(AdmissionQueue queue) {
-    return Stream.generate(queue::enter).takeWhile(AdmissionQueue.Permit::isDone).count();
+  private static long freeSlots(AdmissionQueue queue) {
+    return Stream.generate(queue::enter).takeWhile(AdmissionQueue.Slot::isDone).count();
   }
 
   @Test
-  void rejectedRequestReleasesItsAdmissionPermitWithoutWaitingForItsBody() throws Exception {
+  void rejectedRequestReleasesItsAdmissionSlotWithoutWaitingForItsBody() throws Exception {
     HttpServerSettings settings = TestHttpServer.settings(9, HOUR);
     BodyReader bodies =
         BodyReader.of(
@@ -65,7 +65,7 @@ class RequestHandlerTest {
     try {
       new RawConnection(server.address()).close();
       handler.handle(tooLong, client.get(1, TimeUnit.MINUTES));
-      assertThat(freePermits(queue)).isEqualTo(freePermits(stalledQueue()));
+      assertThat(freeSlots(queue)).isEqualTo(freeSlots(stalledQueue()));
     } finally {
       server.close();
     }

@@ -30,11 +30,11 @@ class CommandAdmissionTest {
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final AdmissionQueue queue =
       new AdmissionQueue(tasks::add, System::nanoTime, HOUR.toNanos(), Integer.MAX_VALUE);
-  private final AdmissionQueue.Permit running = queue.enter();
+  private final AdmissionQueue.Slot running = queue.enter();
   private ConnectionServer server;
 
   private RespClient connect(Duration timeout) throws IOException {
-    AdmissionQueue.Permit last = running;
+    AdmissionQueue.Slot last = running;
     while (last.isDone()) {
       last = queue.enter();
     }

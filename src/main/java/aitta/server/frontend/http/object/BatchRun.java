@@ -95,7 +95,7 @@ final class BatchRun {
     this.storeCall = storeCall;
     this.deadlineNanos = deadlineNanos;
     this.maxResponseBytes = maxResponseBytes;
-    this.maxSlots = Math.max(MIN_CONCURRENCY, call.permit().freeSlots() / FREE_SLOTS_DIVISOR);
+    this.maxSlots = Math.max(MIN_CONCURRENCY, call.slot().freeSlots() / FREE_SLOTS_DIVISOR);
     this.room = storeCall.memory().forRequest();
     this.results = new BatchResponse.Result[operations.size()];
     this.left = operations.size();
@@ -149,7 +149,7 @@ final class BatchRun {
 
   private synchronized boolean tryAddSlot() {
     // A ready operation implies that the response is pending, so the slot is released with it.
-    boolean isAdded = slots < maxSlots && !ready.isEmpty() && call.permit().tryAddSlot();
+    boolean isAdded = slots < maxSlots && !ready.isEmpty() && call.slot().tryAddSlot();
     slots += isAdded ? 1 : 0;
     return isAdded;
   }

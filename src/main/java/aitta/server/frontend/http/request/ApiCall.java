@@ -68,8 +68,8 @@ public final class ApiCall {
   private RequestKind kind = RequestKind.OTHER;
   private RequestTrace trace = RequestTrace.NONE;
   private Key key;
-  private volatile AdmissionQueue.Permit permit; // null unless the request has been admitted
-  private Supplier<AdmissionQueue.Permit> reenter;
+  private volatile AdmissionQueue.Slot slot; // null unless the request has been admitted
+  private Supplier<AdmissionQueue.Slot> reenter;
   private Duration waited = Duration.ZERO;
   private BodySink bodySink;
   private Principal principal;
@@ -287,7 +287,7 @@ public final class ApiCall {
   }
 
   /** Enters the request into the admission queue, which it leaves if its client gives up. */
-  public AdmissionQueue.Permit enter(AdmissionQueue queue) {
+  public AdmissionQueue.Slot enter(AdmissionQueue queue) {
     return client.enter(queue, isPatient(target.path(), target.query()));
   }
 
@@ -308,38 +308,38 @@ public final class ApiCall {
    * @param again enters the request into the queue once more
    */
   public void admitted(
-      Duration queueTime, AdmissionQueue.Permit granted, Supplier<AdmissionQueue.Permit> again) {
-    permit = granted;
+      Duration queueTime, AdmissionQueue.Slot granted, Supplier<AdmissionQueue.Slot> again) {
+    slot = granted;
     reenter = again;
     waited = queueTime;
   }
 
   /**
-   * Takes a slot again after {@link #releasePermit}. The request has already been admitted, so it
+   * Takes a slot again after {@link #releaseSlot}. The request has already been admitted, so it
    * waits only if the node is at its configured maximum.
    *
    * @return a stage that completes with false if the request must be refused
    */
-  public CompletionStage<Boolean> regainPermit() {
-    if (permit.tryAddSlot()) {
+  public CompletionStage<Boolean> regainSlot() {
+    if (slot.tryAddSlot()) {
       return CompletableFuture.completedFuture(true);
     }
-    permit = reenter.get();
-    return permit;
+    slot = reenter.get();
+    return slot;
   }
 
-  /** Returns the admission permit. Every request under /v1/ has one when it reaches its route. */
-  public AdmissionQueue.Permit permit() {
-    return permit;
+  /** Returns the admission slot. Every request under /v1/ has one when it reaches its route. */
+  public AdmissionQueue.Slot slot() {
+    return slot;
   }
 
   /**
    * Releases the slots that the request occupies, if any. Called when the response is ready or the
    * request starts waiting for its body.
    */
-  public void releasePermit() {
-    if (permit != null) {
-      permit.leave();
+  public void releaseSlot() {
+    if (slot != null) {
+      slot.leave();
     }
   }
 

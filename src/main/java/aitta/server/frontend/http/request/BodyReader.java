@@ -76,7 +76,7 @@ public record BodyReader(Materializer materializer, BodyMemory memory, BodyPace.
     if (entity instanceof HttpEntity.Strict strict) {
       return CompletableFuture.completedFuture(strict.getData().toArray());
     }
-    call.releasePermit(); // A slow upload must not hold an admission permit.
+    call.releaseSlot(); // A slow upload must not hold an admission slot.
     call.setAwaitingClient(room, true);
     return run(call, BodySink.gathering(announced(entity), limit, pace, room))
         .result()
@@ -85,7 +85,7 @@ public record BodyReader(Materializer materializer, BodyMemory memory, BodyPace.
   }
 
   private static CompletionStage<byte[]> readmit(ApiCall call, byte[] body) {
-    return call.regainPermit()
+    return call.regainSlot()
         .thenCompose(
             mayRun ->
                 mayRun
