@@ -236,13 +236,7 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
         .ended(ended, shared.clock().millis());
     getContext().getLog().debug("{}: {}", task, ended.end());
     if (ended.end() instanceof ExchangeStep.OldReplica old && old.side() == ExchangeSide.OWN) {
-      getContext()
-          .getLog()
-          .warn(
-              "range {}: this node's replica missed tombstone collections that {} has applied, and could"
-                  + " resurrect deleted keys; it is dropped and rebuilt from the other owners",
-              task.range(),
-              task.peer());
+      // The finding may be stale. The replica checks it, and logs an error if it is rebuilt.
       setup.replicas().orphan(task.range(), old.incarnation(), old.collections());
     }
     if (ended.end() instanceof ExchangeStep.Completed completed
