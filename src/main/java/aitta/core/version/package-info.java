@@ -22,7 +22,8 @@
  *   <li>A version has a higher timestamp than every version that it supersedes. Otherwise a
  *       last-write-wins version could lose to one that it replaced, and both would be dropped.
  *   <li>Two versions with the same dot are equal, except that one may be the tombstone that remains
- *       of the other after it has expired. A merge keeps the tombstone.
+ *       of the other after it has expired. A merge keeps the tombstone. A restore removes the
+ *       expiry time from such a tombstone.
  *   <li>A version is dropped only if a context covers it, or if both it and a newer version were
  *       written under the conflict policy {@code latest} (last write wins).
  * </ul>

@@ -59,6 +59,19 @@ class FormatsTest {
   }
 
   @Test
+  void restoreBatchCarriesTheTombstoneOfAnExpiredValueAsAnOrdinaryOne() {
+    Version expired = new Version(new Dot(1, 1), 7, false, false, 5000, "a/b", "", new byte[] {1});
+    Version live = new Version(new Dot(2, 1), 8, false, false, 6000, "a/b", "", new byte[] {2});
+    Siblings saved = Siblings.of(expired).join(Siblings.of(live)).withoutValuesExpiredBy(5000);
+    RestoreBatch batch =
+        new RestoreBatch(
+            List.of(SECRET), List.of(new RestoreBatch.Entry(Key.of("barn", "rye"), saved)));
+    Siblings sent = RestoreBatch.decode(batch.encode()).entries().get(0).siblings();
+    assertThat(sent.versions()).containsExactly(Version.tombstone(expired.dot(), 7, false), live);
+    assertThat(sent.digest()).isEqualTo(saved.digest());
+  }
+
+  @Test
   void clusterSecretsDecodeOnlyIfUndamaged() {
     ClusterSecrets secrets = new ClusterSecrets(List.of(SECRET), new byte[] {1, 2});
     byte[] bytes = secrets.encode();
