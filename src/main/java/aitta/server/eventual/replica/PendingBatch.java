@@ -163,6 +163,10 @@ final class PendingBatch {
     return isMarked || acceptor != null || !changes.isEmpty();
   }
 
+  boolean hasCollection() {
+    return changes.stream().anyMatch(Collected.class::isInstance);
+  }
+
   boolean startsWithVersions() {
     return changes.peekFirst() instanceof Versions;
   }

@@ -34,6 +34,7 @@ import aitta.server.persistence.Damage;
 import aitta.server.persistence.EventSourcedTable;
 import aitta.server.persistence.RequestGuard;
 import aitta.server.persistence.journal.OfflineJournal;
+import aitta.server.persistence.journal.SyncedEvent;
 import aitta.server.persistence.state.table.DiskFullException;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.StorageException;
@@ -372,8 +373,11 @@ public final class RangeReplica
   /**
    * Records a round of tombstone garbage collection. The listed keys were removed together with
    * their causal history, except for keys that had newer versions.
+   *
+   * <p>The event is always fsynced, because rounds can follow each other within milliseconds. A
+   * replica that lost two of them in a power failure would be dropped with all its old writes.
    */
-  public record TombstonesCollected(TombstoneCollection collection) implements Event {}
+  public record TombstonesCollected(TombstoneCollection collection) implements Event, SyncedEvent {}
 
   /**
    * The rounds of tombstone garbage collection up to {@code number} are treated as applied, because

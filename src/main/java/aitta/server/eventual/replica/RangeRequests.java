@@ -105,7 +105,7 @@ final class RangeRequests {
       replyTo.tell(
           reads.piece(fetch, collections, Math.min(ownLimit, RangeMessage.MAX_PIECE_BYTES)));
     } else if (request instanceof RangeMessage.ApproveCollection approve) {
-      replyTo.tell(approve(approve));
+      respondAfterCollection(approve(approve), replyTo);
     } else if (request instanceof RangeMessage.ApplyCollection apply) {
       applyCollection(command.from(), apply, replyTo);
     } else if (request instanceof RangeMessage.FetchCollection fetch) {
@@ -217,6 +217,18 @@ final class RangeRequests {
     return approve.number() == collections + 1
         ? reads.approve(approve, deadDates(), pending::contains)
         : otherCollections(approve.id());
+  }
+
+  /**
+   * Sends an approval once the previous round is on disk. A crash can then leave this replica at
+   * most one round behind the other owners.
+   */
+  private void respondAfterCollection(PeerResponse approval, ActorRef<PeerResponse> replyTo) {
+    if (pending.hasCollection()) {
+      pending.respondWhenDurable(approval, replyTo::tell);
+    } else {
+      replyTo.tell(approval);
+    }
   }
 
   private void applyCollection(

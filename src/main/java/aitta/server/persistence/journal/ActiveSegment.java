@@ -75,11 +75,11 @@ final class ActiveSegment {
   }
 
   /**
-   * Writes the group's records, fsyncs them if durability is {@code sync}, and makes them visible
-   * to replays.
+   * Writes the group's records, fsyncs them if durability is {@code sync} or the group requires it,
+   * and makes them visible to replays.
    */
   void commit(CommitGroup group) throws IOException {
-    if (settings.isSync()) {
+    if (settings.isSync() || group.mustSync()) {
       force();
     } else {
       writer.flush();

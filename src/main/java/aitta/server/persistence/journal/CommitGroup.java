@@ -19,6 +19,7 @@ final class CommitGroup {
   private final List<Deleted> deleted = new ArrayList<>();
   private List<Submission.Outcome> outcomes = new ArrayList<>();
   private long bytes;
+  private boolean mustSync;
 
   void append(IdIndex id, RecordHeader header, int offset) {
     id.stage(header.lastSeqNr(), header.deletedTo());
@@ -33,6 +34,15 @@ final class CommitGroup {
 
   void addCallback(Submission.Outcome outcome) {
     outcomes.add(outcome);
+  }
+
+  /** Makes the commit fsync this group, whatever the durability. */
+  void requireSync() {
+    mustSync = true;
+  }
+
+  boolean mustSync() {
+    return mustSync;
   }
 
   boolean hasRecords() {
@@ -71,6 +81,7 @@ final class CommitGroup {
     appended.clear();
     deleted.clear();
     bytes = 0;
+    mustSync = false;
   }
 
   /** Removes and returns the callbacks that are waiting for the result of this group. */

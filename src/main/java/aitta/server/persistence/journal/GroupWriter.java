@@ -89,6 +89,9 @@ final class GroupWriter implements Runnable {
         for (Submission.Events events : write.records()) {
           append(events);
         }
+        if (write.mustSync()) {
+          group.requireSync();
+        }
       } else if (submission instanceof Submission.Delete delete) {
         delete(delete);
       } else if (submission instanceof Submission.Shrink) {

@@ -127,10 +127,12 @@ public final class SegmentJournal extends AsyncWriteJournal {
     List<Submission.Events> records = new ArrayList<>();
     List<Optional<Exception>> results = new ArrayList<>();
     boolean rejected = false;
+    boolean mustSync = false;
     for (AtomicWrite write : messages) {
       Optional<Exception> rejection = encode(write, journal.maxRecordBytes(), records);
       rejected |= rejection.isPresent();
       results.add(rejection);
+      mustSync |= write.payload().exists(event -> event.payload() instanceof SyncedEvent);
     }
     // An empty list means that nothing was rejected.
     Promise<Iterable<Optional<Exception>>> promise = Futures.promise();
@@ -139,7 +141,7 @@ public final class SegmentJournal extends AsyncWriteJournal {
     if (records.isEmpty()) {
       outcome.done();
     } else {
-      journal.submit(new Submission.Write(records, outcome));
+      journal.submit(new Submission.Write(records, mustSync, outcome));
     }
     return promise.future();
   }

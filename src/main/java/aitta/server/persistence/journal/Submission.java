@@ -42,8 +42,10 @@ sealed interface Submission {
   /**
    * A batch of atomic writes that share one acknowledgement. Each write is stored entirely or not
    * at all.
+   *
+   * @param mustSync whether the batch holds a {@link SyncedEvent}
    */
-  record Write(List<Events> records, Outcome outcome) implements Submission {
+  record Write(List<Events> records, boolean mustSync, Outcome outcome) implements Submission {
     @Override
     public int bytes() {
       int bytes = 0;

@@ -9,6 +9,7 @@ import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
+import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.persistence.CommandQueue;
 import aitta.server.persistence.state.table.RowChange;
@@ -63,6 +64,25 @@ class RangeReplicaPersistTest {
     assertThat(Writes.values(assign.outcome().siblings()))
         .containsExactlyInAnyOrder("durable", "not yet", "assigned");
     assertThat(replica.fetch(KEY)).isEqualTo(assign.outcome().siblings());
+  }
+
+  @Test
+  void tombstoneCollectionIsApprovedOnlyOnceThePreviousOneIsOnDisk() {
+    ReplicaUnderTest replica = ReplicaUnderTest.ready(system);
+    int range = ReplicaUnderTest.TABLE.range();
+    journal.hold();
+    CompletableFuture<PeerMessage.PeerResponse> stored =
+        replica.store(KEY, Writes.set(PEER, 1, "value"));
+    awaitHeld(); // The next two requests join the same batch.
+    CompletableFuture<PeerMessage.PeerResponse> applied =
+        replica.ask(new RangeMessage.ApplyCollection(1, range, 1, 5, List.of()));
+    CompletableFuture<PeerMessage.PeerResponse> approved =
+        replica.ask(new RangeMessage.ApproveCollection(2, range, 2, 6, List.of()));
+    CompletableFuture<Boolean> wasOnDisk = approved.thenApply(any -> applied.isDone());
+    journal.release();
+    get(stored);
+    assertThat(get(wasOnDisk)).isTrue();
+    assertThat(get(approved)).isInstanceOf(RangeMessage.Approved.class);
   }
 
   @Test

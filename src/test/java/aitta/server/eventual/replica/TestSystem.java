@@ -91,6 +91,14 @@ public final class TestSystem implements AutoCloseable {
         dir, null, STATE, ConfigFactory.parseString("aitta.journal.segment-size = 4MiB"));
   }
 
+  /** Like {@link #real}, but the journal's next periodic fsync is an hour away. */
+  static TestSystem withPeriodicDurability(Path dir) {
+    Config periodic =
+        ConfigFactory.parseString(
+            "aitta.journal { durability = periodic, periodic-interval = 1h }");
+    return new TestSystem(dir, null, STATE, periodic);
+  }
+
   /** Opens a system with the in-memory journal of Pekko's persistence test kit. */
   public static TestSystem withTestKitJournal(Path dir) {
     return new TestSystem(dir, null, STATE, EventSourcedBehaviorTestKit.config());
