@@ -79,6 +79,7 @@ final class SimulatedCluster {
   private SimulatedBackup backup; // null in runs without a backup
   private int reads;
   private double slowDisk;
+  private boolean hasEndedSlowRequests;
   private final long maxHintBytes;
   private final SiblingLimits limits;
 
@@ -340,6 +341,15 @@ final class SimulatedCluster {
     List<SimulatedNode> owners = new ArrayList<>();
     decidedSets.newest(range).owners().forEach(id -> owners.add(byId.get(id)));
     return owners;
+  }
+
+  boolean slowsRequests() {
+    return has(Option.SLOW_REQUESTS) && !hasEndedSlowRequests;
+  }
+
+  /** Lets all further requests run at full speed. Requests that are slow already stay so. */
+  void endSlowRequests() {
+    hasEndedSlowRequests = true;
   }
 
   boolean clocksAgree() {

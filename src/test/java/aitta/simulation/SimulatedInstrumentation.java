@@ -69,7 +69,7 @@ final class SimulatedInstrumentation extends Unsupervised {
   }
 
   void afterExecution(Meter meter) {
-    if (cluster.has(Option.SLOW_REQUESTS)) {
+    if (cluster.slowsRequests()) {
       slowRequests.afterExecution(meter);
     }
   }

@@ -264,6 +264,7 @@ final class Simulation {
   }
 
   private void checkAtRest() {
+    cluster.endSlowRequests(); // Otherwise one probe for the leader could make the others time out.
     cluster.audit().pass(Check.NO_ACTOR_FAILURE);
     present().forEach(SimulatedNode::checkPermits);
     readers.checkAtRest();
