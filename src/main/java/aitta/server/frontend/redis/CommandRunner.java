@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
  * admission control and retries, and converts every failure into an error reply.
  *
  * @param admissionQueue the queue in which data commands wait while the CPU is saturated
- * @param timeout the time limit for each store request of a command, and also for all retries of
- *     the command together
+ * @param timeout the time limit for each store request of a command, and also the time within which
+ *     its retries must start
  * @param nodes the topology shown to Redis Cluster clients; null on the non-cluster port
  * @param executor runs the retries
  */

@@ -33,6 +33,12 @@ import java.util.function.Supplier;
 final class Invocation extends Arguments {
   private static final byte[] ANY = "0".getBytes(StandardCharsets.US_ASCII);
 
+  /**
+   * The shortest timeout of a retry. A leader reports its progress only four times a second, so it
+   * would appear unresponsive to a retry with much less time.
+   */
+  private static final Duration MIN_RETRY_TIMEOUT = Duration.ofSeconds(1);
+
   private final Session session;
   private final CommandRunner runner;
   private final ConnectionMemory.Loan loan;
@@ -100,9 +106,13 @@ final class Invocation extends Arguments {
     return timeout;
   }
 
-  /** Shortens the request timeout so that it ends at the given {@link System#nanoTime} deadline. */
+  /**
+   * Shortens the request timeout so that it ends at the given {@link System#nanoTime} deadline, but
+   * not below {@link #MIN_RETRY_TIMEOUT}.
+   */
   void setDeadline(long nanos) {
-    timeout = Duration.ofNanos(Math.max(1_000_000, nanos - System.nanoTime()));
+    long leastNanos = Math.min(MIN_RETRY_TIMEOUT.toNanos(), runner.timeout().toNanos());
+    timeout = Duration.ofNanos(Math.max(leastNanos, nanos - System.nanoTime()));
   }
 
   /**

@@ -285,6 +285,20 @@ class CommandsTest {
   }
 
   @Test
+  void lastRetryLeavesTheLeaderTimeToReportProgress() {
+    List<Duration> timeouts = new CopyOnWriteArrayList<>();
+    REDIS.backend.script =
+        request -> {
+          timeouts.add(request.timeout());
+          return CompletableFuture.completedFuture(new Outcome.Overloaded("busy"));
+        };
+    try (RespClient client = REDIS.connect()) {
+      assertThat(client.ask("GET", "a")).startsWith("-TRYAGAIN ");
+    }
+    assertThat(timeouts).isNotEmpty().allMatch(timeout -> timeout.toMillis() >= 1000);
+  }
+
+  @Test
   void partiallyAppliedCommandReturnsANonRetryableError() {
     try (RespClient client = REDIS.connect()) {
       for (Outcome refusal :
