@@ -356,6 +356,10 @@ final class Session {
     database = number;
   }
 
+  int database() {
+    return database;
+  }
+
   /** Returns the name of the bucket that stores the selected database. */
   String bucket() {
     return bucketOf(database);

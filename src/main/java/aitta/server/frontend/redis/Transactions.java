@@ -53,6 +53,7 @@ final class Transactions {
     private String bucket; // the bucket of all keys, including watched ones; null until known
     private boolean isBroken;
     private List<Watched> watched = List.of(); // set by EXEC
+    private int databaseAfter; // set by EXEC
 
     /**
      * Creates an empty queue.
@@ -177,7 +178,9 @@ final class Transactions {
   private static CompletionStage<Reply> end(Invocation call) {
     Session session = call.session();
     if (call.transaction() != null) {
-      return run(call, call.transaction()); // This is a retry after an attempt that had no effect.
+      // This is a retry after an attempt that had no effect.
+      session.select(call.transaction().databaseAfter);
+      return run(call, call.transaction());
     }
     QueuedCommands waiting = session.queuedCommands();
     if (waiting == null) {
@@ -188,6 +191,7 @@ final class Transactions {
       throw new RedisError("EXECABORT Transaction discarded because of previous errors.");
     }
     waiting.watched = session.watched();
+    waiting.databaseAfter = session.database();
     session.endTransaction();
     call.transaction(waiting);
     return run(call, waiting);
@@ -209,7 +213,13 @@ final class Transactions {
                   ? withOthers(call, waiting.commands, new EncodedReply(reply))
                   : Reply.encoded(reply).now();
             })
-        .whenComplete((reply, failure) -> waiting.giveBack());
+        .whenComplete(
+            (reply, failure) -> {
+              waiting.giveBack();
+              if (failure != null && !call.hasWritten()) {
+                call.session().select(waiting.databaseBefore);
+              }
+            });
   }
 
   private static CompletionStage<byte[]> run(

@@ -153,6 +153,22 @@ class TransactionsTest {
   }
 
   @Test
+  void refusedTransactionUndoesItsSelect() {
+    try (RespClient client = REDIS.connect()) {
+      client.ask("SET", "a", "in database 0");
+      client.ask("MULTI");
+      client.ask("SELECT", "1");
+      client.ask("INCR", "a");
+      Function<Request, CompletionStage<Outcome>> leader = REDIS.backend.script;
+      REDIS.backend.script =
+          request -> CompletableFuture.completedFuture(new Outcome.Overloaded("busy"));
+      assertThat(client.ask("EXEC")).startsWith("-TRYAGAIN ");
+      REDIS.backend.script = leader;
+      assertThat(client.ask("GET", "a")).isEqualTo("\"in database 0\"");
+    }
+  }
+
+  @Test
   void watchedKeyThatWasCreatedAndDeletedCountsAsChanged() {
     try (RespClient client = REDIS.connect();
         RespClient other = REDIS.connect()) {
