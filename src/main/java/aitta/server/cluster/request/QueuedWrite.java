@@ -14,6 +14,10 @@ import org.apache.pekko.actor.typed.ActorRef;
  * The first phase of a large write, in which it waits for room in the write window. The write is
  * refused after half of its timeout, so that a write that starts has time to complete.
  *
+ * <p>A Redis client cannot choose a timeout, and the lease keeps this queue moving. A Redis command
+ * therefore waits while its client is connected, for up to {@link RunningRequest#MAX_QUEUED}, and
+ * starts with a full timeout. Blocking commands are excluded, because their tracker times them.
+ *
  * <p>The window paces writes whose values the account for requests holds already. A value that
  * waits here is stored once, but while it is replicated, every owner holds several copies of it. If
  * nodes A, B and C each started all their writes at once, the owners would have to refuse most.
@@ -34,11 +38,13 @@ public final class QueuedWrite implements Coordinator {
 
   private record Granted(long id) implements LocalResponse {}
 
+  private final Request request;
   private final RunningRequest running;
   private final Supplier<Coordinator> nextPhase;
   private final long id;
 
-  private QueuedWrite(RunningRequest running, Supplier<Coordinator> nextPhase) {
+  private QueuedWrite(Request request, RunningRequest running, Supplier<Coordinator> nextPhase) {
+    this.request = request;
     this.running = running;
     this.nextPhase = nextPhase;
     this.id = running.open();
@@ -51,21 +57,33 @@ public final class QueuedWrite implements Coordinator {
     if (bytes <= SMALL_WRITE_BYTES) {
       return nextPhase.get();
     }
-    QueuedWrite queued = new QueuedWrite(running, nextPhase);
+    QueuedWrite queued = new QueuedWrite(request, running, nextPhase);
     ActorRef<LocalResponse> replyTo = running.localReplyTo();
     Granted granted = new Granted(queued.id);
     Permit claim = window.newPermit();
     running.hold(claim);
     if (claim.acquireOrWait(bytes, () -> replyTo.tell(granted))) {
       queued.close();
-      return queued.onLocalResponse(granted);
+      return queued.proceed();
     }
+    return queued.waitForHalfOfTimeout();
+  }
+
+  private Coordinator waitForHalfOfTimeout() {
     running.wakeAt(running.deadlineNanos() - request.timeout().toNanos() / 2);
-    return queued;
+    return this;
+  }
+
+  private boolean isPatient() {
+    return request instanceof Request.RunCommands commands && commands.waiter() == null;
   }
 
   @Override
   public Coordinator onLocalResponse(LocalResponse granted) {
+    return !isPatient() || running.tryRestartTimeout(request.timeout()) ? proceed() : refuse();
+  }
+
+  private Coordinator proceed() {
     running.wakeAt(RunningRequest.NEVER);
     running.leaveWindowAfter(LEASE);
     return nextPhase.get();
@@ -78,6 +96,12 @@ public final class QueuedWrite implements Coordinator {
 
   @Override
   public Coordinator onWake() {
+    return isPatient() && running.tryRestartTimeout(request.timeout())
+        ? waitForHalfOfTimeout()
+        : refuse();
+  }
+
+  private Coordinator refuse() {
     running.answer(OVERLOADED);
     return ENDED;
   }

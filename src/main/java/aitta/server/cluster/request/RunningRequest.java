@@ -17,12 +17,16 @@ import org.jspecify.annotations.Nullable;
  * that runs the request may access it.
  */
 public final class RunningRequest {
+  /** How long a Redis command may stay in moving queues after its first deadline. */
+  public static final Duration MAX_QUEUED = Duration.ofSeconds(60);
+
   static final long NEVER = Long.MAX_VALUE;
 
   private final RequestActor actor;
   private final Caller caller;
-  private final long deadlineNanos;
+  private final long firstDeadlineNanos;
   private final Consumer<Outcome> respond;
+  private long deadlineNanos;
   private Coordinator coordinator = Coordinator.ENDED;
   private long wakeAtNanos = NEVER;
   private boolean answered;
@@ -32,6 +36,7 @@ public final class RunningRequest {
   RunningRequest(RequestActor actor, Caller caller, long deadlineNanos, Consumer<Outcome> respond) {
     this.actor = actor;
     this.caller = caller;
+    this.firstDeadlineNanos = deadlineNanos;
     this.deadlineNanos = deadlineNanos;
     this.respond = respond;
   }
@@ -42,6 +47,27 @@ public final class RunningRequest {
 
   public long deadlineNanos() {
     return deadlineNanos;
+  }
+
+  /** Returns by how much a time exceeds the deadline with which the request began. */
+  public long overdueNanos(long nowNanos) {
+    return nowNanos - firstDeadlineNanos;
+  }
+
+  /**
+   * Restarts the timeout, unless the client has left or {@link #MAX_QUEUED} has passed. The clock
+   * is read before the client is checked, so no pause can move the deadline to more than one
+   * timeout after the client has left.
+   *
+   * @return whether the timeout was restarted
+   */
+  boolean tryRestartTimeout(Duration timeout) {
+    long nowNanos = actor.nanos();
+    if (overdueNanos(nowNanos) > MAX_QUEUED.toNanos() || !isWanted()) {
+      return false;
+    }
+    deadlineNanos = nowNanos + timeout.toNanos();
+    return true;
   }
 
   /** Returns whether the client is still waiting for the outcome. */

@@ -56,9 +56,6 @@ final class LeaderCoordinator implements Coordinator {
   /** Interval between checks of whether the leader is still reachable. */
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
 
-  /** How long a Redis command may be queued at a leader that is making progress. */
-  private static final Duration MAX_QUEUED = Duration.ofSeconds(60);
-
   /**
    * The wait for a Redis reply after the leader has announced a large transfer. A leader of release
    * 1.0.0 announces a slow script in the same way.
@@ -217,6 +214,10 @@ final class LeaderCoordinator implements Coordinator {
     }
     if (outcome != null) {
       shared.leaders().learn(phase.route.range(), from);
+      if (request.isRead()) {
+        close();
+        return QueuedRead.answerOrWait(shared, request, running, outcome);
+      }
       end(isRepeated && isChange ? unlessRefused(outcome) : outcome);
     } else if (reply instanceof PeerMessage.InProgress report) {
       if (phase instanceof Asking asking) {
@@ -309,17 +310,17 @@ final class LeaderCoordinator implements Coordinator {
       hasReported = true;
       suspectAtNanos = now + (isTransfer ? SUSPECT_BUSY_AFTER : SUSPECT_AFTER).toNanos();
       workingUntilNanos = now + 2 * SUSPECT_AFTER.toNanos();
-      long queuedNanos = now - running.deadlineNanos();
+      long queuedNanos = running.overdueNanos(now);
       if (!isRedis
           || !running.isWanted()
-          || queuedNanos > MAX_QUEUED.plus(MAX_TRANSFER).toNanos()) {
+          || queuedNanos > RunningRequest.MAX_QUEUED.plus(MAX_TRANSFER).toNanos()) {
         return;
       }
       long renewedNanos = now + request.timeout().toNanos();
       if (isTransfer) {
         patientUntilNanos = now + MAX_TRANSFER.toNanos();
         deadlineNanos = later(deadlineNanos, patientUntilNanos);
-      } else if (queuedNanos <= MAX_QUEUED.toNanos()) {
+      } else if (queuedNanos <= RunningRequest.MAX_QUEUED.toNanos()) {
         lastAttemptNanos = later(lastAttemptNanos, renewedNanos);
         shared.peers().tell(asked, new PeerMessage.Proceed(report.proceedId()));
       }

@@ -68,7 +68,7 @@ final class FakeReplicas implements AutoCloseable {
   static final int WINDOW_BYTES = 1 << 20;
   private static final long ACCOUNT = 40 << 20;
 
-  /** The outcome that the fake leader returns for every request on a strong bucket. */
+  /** The outcome that the fake leader returns by default for a request on a strong bucket. */
   static final Outcome LEADERS_OUTCOME = new Outcome.PreconditionFailed(Siblings.EMPTY);
 
   /** A simulated node with real coordinator actors, a fake replica and a fake hint store. */
@@ -234,7 +234,7 @@ final class FakeReplicas implements AutoCloseable {
         if (id.equals(leader)) {
           executedBy.add(id.value());
           leadersReplyTo = reply;
-          reply.tell(new PeerMessage.Forwarded(ask.id(), LEADERS_OUTCOME));
+          reply.tell(new PeerMessage.Forwarded(ask.id(), leadersOutcome));
         } else {
           reply.tell(new PeerMessage.LeaderHint(ask.id(), Stream.ofNullable(leader).toList()));
         }
@@ -337,6 +337,7 @@ final class FakeReplicas implements AutoCloseable {
 
   volatile ActorRef<PeerMessage.PeerResponse>
       leadersReplyTo; // The reply address of the last request that a leader executed.
+  volatile Outcome leadersOutcome = LEADERS_OUTCOME;
   private final AtomicLong skippedNanos = new AtomicLong();
   private final int maxForwarded;
   private final Duration fallbackAfter;

@@ -1,5 +1,7 @@
 package aitta.server.eventual.coordinator;
 
+import static aitta.server.eventual.coordinator.FakeReplicas.LEADERS_OUTCOME;
+import static aitta.server.eventual.coordinator.FakeReplicas.STRONG_KEY;
 import static aitta.server.eventual.coordinator.FakeReplicas.TIMEOUT;
 import static aitta.server.eventual.coordinator.FakeReplicas.WINDOW_BYTES;
 import static aitta.server.eventual.coordinator.FakeReplicas.addSibling;
@@ -11,16 +13,21 @@ import aitta.core.model.NodeId;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
+import aitta.server.cluster.request.Caller;
+import aitta.server.cluster.request.RunningRequest;
 import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Permit;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class QueuedWriteTest {
   private static final Duration BLOCKED_FOR = Duration.ofSeconds(4);
   private static final Request.Write LARGE = addSibling("L".repeat(10_000));
+  private static final Request LARGE_COMMAND =
+      new Request.RunCommands(STRONG_KEY, new byte[10_000], false, BLOCKED_FOR);
 
   private final FakeReplicas cluster = new FakeReplicas(3, 3);
   private final FakeReplicas.Node a = cluster.node("a");
@@ -75,6 +82,48 @@ class QueuedWriteTest {
     assertThat(cluster.readAt("a")).noneMatch(value -> value.startsWith("L"));
     assertThat(a.ask(addSibling("W".repeat(WINDOW_BYTES)))).isInstanceOf(Outcome.WriteDone.class);
     cluster.assertEveryRequestWasAnsweredOnce();
+  }
+
+  @Test
+  void redisCommandWaitsBeyondItsTimeout() {
+    Permit earlier = fillTheWindow();
+    CompletableFuture<Outcome> later = a.submit(LARGE_COMMAND);
+    cluster.pass(BLOCKED_FOR.multipliedBy(2));
+    assertThat(later).isNotDone();
+
+    earlier.release();
+
+    assertThat(cluster.get(later)).isEqualTo(LEADERS_OUTCOME);
+  }
+
+  @Test
+  void waitingRedisCommandIsNotSentAfterItsClientHasLeft() {
+    Permit earlier = fillTheWindow();
+    AtomicBoolean isConnected = new AtomicBoolean(true);
+    CompletableFuture<Outcome> later =
+        a.submit(LARGE_COMMAND, new Caller(Caller.RequestTrace.NONE, isConnected::get));
+    cluster.passUntil(() -> a.window.waiting() == 1);
+
+    isConnected.set(false);
+    earlier.release();
+
+    assertThat(cluster.get(later)).isInstanceOf(Outcome.Overloaded.class);
+    assertThat(cluster.executedBy).isEmpty();
+    cluster.passUntil(() -> a.window.used() == 0);
+  }
+
+  /** After a long pause, the sender may have given the request up as lost. */
+  @Test
+  void waitingRedisCommandIsNotSentAfterTheLongestWait() {
+    Permit earlier = fillTheWindow();
+    CompletableFuture<Outcome> later = a.submit(LARGE_COMMAND);
+    cluster.pass(BLOCKED_FOR);
+
+    cluster.skip(RunningRequest.MAX_QUEUED.plusSeconds(1));
+    earlier.release();
+
+    assertThat(cluster.get(later)).isInstanceOf(Outcome.Overloaded.class);
+    assertThat(cluster.executedBy).isEmpty();
   }
 
   @Test
