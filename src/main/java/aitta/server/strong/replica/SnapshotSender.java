@@ -89,8 +89,12 @@ final class SnapshotSender {
     if (transfer != null) {
       transfer.heardMillis = nowMillis;
       long id = fetch.request().id();
-      if (id >= transfer.firstRequestId && id < transfer.requestId) {
-        return; // The follower has received this chunk, because it has asked for a later one.
+      if (isOvertaken(fetch.request(), transfer)) {
+        refuse(
+            fetch,
+            PeerMessage.Reason.LATE,
+            "a later chunk has been requested; request a new snapshot from its first chunk");
+        return;
       } else if (id == transfer.requestId
           && transfer.filter != null
           && transfer.filter.isInTransit()) {
@@ -99,6 +103,19 @@ final class SnapshotSender {
       }
     }
     queued.put(fetch.from(), fetch);
+  }
+
+  /**
+   * Returns whether the follower seems to have received this chunk, because it has asked for a
+   * later one. It then ignores the refusal. However, ids increase only within one process, and the
+   * higher id may come from before the follower's restart. The refusal then makes the follower
+   * start over, so a new request for the first chunk is never overtaken.
+   */
+  private static boolean isOvertaken(PeerMessage.FetchObjects request, Transfer transfer) {
+    long id = request.id();
+    boolean belongsToTransfer =
+        request.from().length == 0 ? id == transfer.firstRequestId : id > transfer.firstRequestId;
+    return belongsToTransfer && id < transfer.requestId;
   }
 
   boolean isAsked() {

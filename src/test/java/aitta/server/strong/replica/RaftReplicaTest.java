@@ -21,6 +21,7 @@ import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.table.LostRaftLogs;
 import aitta.server.strong.table.RaftFormat;
 import aitta.server.strong.table.RaftTables;
+import aitta.server.strong.table.SnapshotChunk;
 import aitta.testing.DirectRef;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -194,6 +195,31 @@ class RaftReplicaTest {
               return replies.size() > 5;
             });
     assertThat(replies).allMatch(PeerMessage.Refused.class::isInstance);
+  }
+
+  @Test
+  void lateRequestFromBeforeAFollowersRestartDoesNotBlockItsSnapshot() {
+    replica.write(KEY, "12", 0);
+    await().atMost(TIMEOUT).until(() -> !replica.rows().isEmpty());
+    byte[] next =
+        SnapshotChunk.decode(((PeerMessage.ObjectsPage) fetchChunk(10, new byte[0])).part()).next();
+    assertThat(next).isNotEmpty();
+    fetchChunk(1000, next); // The follower's previous process used higher ids.
+
+    assertThat(fetchChunk(11, next)).isInstanceOf(PeerMessage.Refused.class);
+    assertThat(fetchChunk(12, new byte[0])).isInstanceOf(PeerMessage.ObjectsPage.class);
+    assertThat(fetchChunk(13, next)).isInstanceOf(PeerMessage.ObjectsPage.class);
+  }
+
+  private PeerMessage.PeerResponse fetchChunk(long id, byte[] from) {
+    CompletableFuture<PeerMessage.PeerResponse> reply = new CompletableFuture<>();
+    PeerMessage.FetchObjects fetch =
+        new PeerMessage.FetchObjects(id, RaftReplicaUnderTest.RANGE, from, 1);
+    replica.tell(
+        new RaftReplica.FetchSnapshotChunk(
+            new NodeId("other"), fetch, DirectRef.of(reply::complete)));
+    await().atMost(TIMEOUT).until(reply::isDone);
+    return reply.join();
   }
 
   /**
