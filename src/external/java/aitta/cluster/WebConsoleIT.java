@@ -360,7 +360,7 @@ class WebConsoleIT {
     assertThat(row("n1").first()).containsText("up to date");
     awaitText("without the data of n2");
     assertThat(row("monday")).containsText(Pattern.compile("complete.*3 of 3 nodes"));
-    assertThat(row("tuesday")).containsText(Pattern.compile("failed.*file already exists"));
+    assertThat(row("tuesday")).containsText(Pattern.compile("failed.*tuesday/n1: not directory"));
     browser.check(page, "backups-failing-phone");
     page.setViewportSize(1280, 800);
     browser.check(page, "backups-failing");

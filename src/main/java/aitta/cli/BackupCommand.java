@@ -101,8 +101,9 @@ final class BackupCommand extends ClientSubcommand {
     List<String> unsavedNodes = nodes(now[0], node -> !isSaved(node));
     if (!unsavedNodes.isEmpty()) {
       printNotice(
-          "aitta: the backup is incomplete: it lacks the data of "
-              + String.join(", ", unsavedNodes));
+          "aitta: the backup is incomplete: it lacks the current data of "
+              + String.join(", ", unsavedNodes)
+              + (every == null ? "" : "; the nodes keep trying, so check again with aitta backup"));
     }
     return unsavedNodes.isEmpty() && !now[0].nodes().isEmpty() ? ExitCodes.OK : ExitCodes.FAILED;
   }

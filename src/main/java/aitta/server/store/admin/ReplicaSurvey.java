@@ -100,7 +100,8 @@ record ReplicaSurvey(List<ReplicaSet> ranges, NodeResponses<NodeReplicas> nodes)
     if (left >= needed) {
       return Optional.empty();
     }
-    String count = left + " of " + set.n() + " owners would be caught up, fewer than " + needed;
+    String count =
+        left + " of " + set.n() + " owners would be caught up, but a majority is " + needed;
     return Optional.of(
         problems.isEmpty()
             ? count + ": a range needs at least 3 owners to survive the loss of one"

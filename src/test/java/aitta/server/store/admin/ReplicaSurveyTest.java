@@ -77,7 +77,8 @@ class ReplicaSurveyTest {
   @Test
   void onlyTheUnreachableOwnerItselfMayStop() {
     lose("c", MissingNode.Reason.UNREACHABLE);
-    expectRefusal("a", "1 of 3 owners would be caught up, fewer than 2: c is unreachable", 0, 1);
+    expectRefusal(
+        "a", "1 of 3 owners would be caught up, but a majority is 2: c is unreachable", 0, 1);
     assertThat(stop("c").ok()).isTrue();
   }
 

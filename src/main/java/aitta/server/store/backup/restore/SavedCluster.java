@@ -142,7 +142,7 @@ public final class SavedCluster implements AutoCloseable {
     }
     if (shares.isEmpty()) {
       throw new BackupDamagedException(
-          "there is no complete share of a backup in %s: no backup file and no %s. Give the folder that is named after the backup%s"
+          "there is no complete share of a backup in %s: no backup file and no %s. Either the backup has failed, or you need to give the folder that is named after the backup%s"
               .formatted(
                   folder,
                   Manifest.FILE,
