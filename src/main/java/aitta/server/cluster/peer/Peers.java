@@ -160,7 +160,8 @@ public final class Peers {
   /**
    * Sends a request. No response arrives if the node is unreachable. If the node's version does not
    * support the request, it is not sent and is refused immediately with {@link
-   * PeerMessage.Reason#NOT_UNDERSTOOD}.
+   * PeerMessage.Reason#NOT_UNDERSTOOD}. A request for a leader that the transport does not take is
+   * refused too, because only a refusal allows its sender to repeat a write.
    *
    * @param budgetMillis how long the caller waits for the response; 0 if it expects none
    */
@@ -191,8 +192,15 @@ public final class Peers {
           notUnderstood(
               peerRequest.id(),
               "node " + to + " runs an older version that does not support this request"));
-    } else {
-      send(to, new Envelope(self, startMillis, upMillis(nowNanos), budgetMillis, peerRequest));
+    } else if (!send(
+            to, new Envelope(self, startMillis, upMillis(nowNanos), budgetMillis, peerRequest))
+        && peerRequest instanceof PeerMessage.ForwardToLeader) {
+      deliver(
+          to,
+          new PeerMessage.Refused(
+              peerRequest.id(),
+              PeerMessage.Reason.OVERLOADED,
+              "the request could not be queued for node " + to));
     }
   }
 
@@ -348,8 +356,10 @@ public final class Peers {
         });
   }
 
-  private void send(NodeId to, Envelope envelope) {
-    (transport.send(to, envelope) ? sent : unsent).increment();
+  private boolean send(NodeId to, Envelope envelope) {
+    boolean isSent = transport.send(to, envelope);
+    (isSent ? sent : unsent).increment();
+    return isSent;
   }
 
   /** See {@link PeerTransport#backlog}. */

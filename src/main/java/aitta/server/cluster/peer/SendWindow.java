@@ -65,7 +65,8 @@ final class SendWindow {
    * of any size can be sent.
    *
    * @param isAwaited whether a client waits for this very message, which no node would send again.
-   *     Such a message is treated as if the peer kept up
+   *     Such messages get twice the room of a peer that keeps up, so that replication cannot crowd
+   *     them out
    * @param transmit queues the message without blocking, and returns whether it did
    * @return whether the message was queued
    */
@@ -74,7 +75,8 @@ final class SendWindow {
     long now = nanos.getAsLong();
     oldestNanos = sent == acknowledged ? now : oldestNanos;
     boolean lags = now - oldestNanos >= LAG_NANOS;
-    long limit = isAwaited || !lags ? Math.max(share, account.capacity()) : share;
+    long limit =
+        isAwaited ? 2 * account.capacity() : lags ? share : Math.max(share, account.capacity());
     boolean isSent = sent - acknowledged < limit && transmit.getAsBoolean();
     if (isSent) {
       permit.forceGrow(bytes);

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
+import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.quorum.Request;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.PeerMessage;
@@ -50,6 +52,23 @@ class PeersTest {
     assertThat(replied).containsExactly(A);
     assertThat(sent).isEmpty();
     assertThat(deadlines).containsExactly(5_000 + TimeUnit.MILLISECONDS.toNanos(100));
+  }
+
+  @Test
+  void requestForALeaderIsRefusedIfTheTransportDoesNotTakeIt() {
+    Peers full =
+        new Peers(
+            A,
+            clock,
+            (from, request, deadline, reply) -> {},
+            (to, envelope) -> false,
+            DirectRef::of);
+    List<PeerMessage.PeerResponse> replies = new ArrayList<>();
+    long id = full.open((from, reply) -> replies.add(reply));
+    Request read =
+        new Request.Read(Key.of("b", "k"), ConsistencyLevel.QUORUM, false, Duration.ofSeconds(1));
+    full.ask(B, new PeerMessage.ForwardToLeader(id, 0, read), 100);
+    assertThat(replies).singleElement().isInstanceOf(PeerMessage.Refused.class);
   }
 
   @Test

@@ -101,6 +101,7 @@ class SendWindowTest {
 
     assertThat(send(1)).isFalse();
     assertThat(window.send(200, true, () -> true)).isTrue();
+    assertThat(window.send(800, true, () -> true)).isTrue();
     assertThat(window.send(1, true, () -> true)).isFalse();
   }
 
