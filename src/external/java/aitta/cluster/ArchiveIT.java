@@ -119,7 +119,9 @@ class ArchiveIT {
         .contains("aitta_build_info{commit=\"%s\",version=\"%s\"} 1".formatted(commit, version));
     await("the node to report its build")
         .untilAsserted(
-            () -> assertThat(run("./link status -o raw")).endsWith(version + "\t" + commit));
+            () ->
+                assertThat(run("./link status -o raw"))
+                    .contains("\t" + version + "\t" + commit + "\t"));
   }
 
   private static ShellBlock block(String containing) throws IOException {
