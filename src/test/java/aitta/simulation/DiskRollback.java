@@ -1,17 +1,29 @@
 package aitta.simulation;
 
+import aitta.core.model.NodeId;
+import aitta.core.raft.HardState;
+import aitta.core.raft.PersistentState;
+import aitta.core.raft.Position;
+import aitta.core.raft.Promise;
+import aitta.core.raft.Promises;
 import aitta.server.eventual.replica.PeerPositions.PeerPosition;
 import aitta.server.eventual.replica.ReplicaStatistics;
 import aitta.server.eventual.replica.table.SavedPositions;
 import aitta.server.persistence.state.table.TableId;
+import aitta.server.persistence.state.table.TableMark;
+import aitta.server.strong.replica.RaftReplica;
+import aitta.server.strong.table.RaftTable;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
+import org.apache.pekko.persistence.PersistentRepr;
 
 /**
  * Decides whether the simulation may restore a node's disk from a backup without exceeding what the
  * store guarantees. It may do so if the node knows that its disk is a copy. Otherwise the peers
  * must detect the rollback. They can detect it only if they have recorded on disk a higher sequence
- * number for the node's replicas than the backup has.
+ * number for the node's replicas than the backup has. The same applies to the votes and entries in
+ * the node's Raft logs, which can be active even in runs without a strong bucket.
  */
 final class DiskRollback {
   private DiskRollback() {}
@@ -40,8 +52,60 @@ final class DiskRollback {
       if (behind && !others.stream().allMatch(other -> hasSeen(other, node, range, then))) {
         return false;
       }
+      RaftState restored = RaftState.on(backup, range);
+      if (restored.differsFrom(RaftState.on(node.disk(), range))
+          && !others.stream()
+              .allMatch(other -> RaftState.on(other.disk(), range).exposes(node.id, restored))) {
+        return false;
+      }
     }
     return true;
+  }
+
+  /** The state with which a Raft replica would restart from a disk. */
+  private record RaftState(HardState hard, Position last, Map<NodeId, Promise> promises) {
+    static RaftState on(SimulatedDisk disk, int range) {
+      OpenDisk flushed = new OpenDisk(disk);
+      TableId table = RaftStorage.tableOf(flushed, range);
+      TableMark mark = flushed.mark(table).orElse(TableMark.NONE);
+      PersistentState saved = new RaftTable(table, flushed).read(RaftTable.appliedAt(mark));
+      RaftState state = new RaftState(saved.state(), saved.log().last(), saved.promises());
+      for (PersistentRepr persisted :
+          disk.journal.getOrDefault(table.persistenceId(), new SimulatedDisk.Events()).kept) {
+        if (persisted.sequenceNr() > mark.seqNr()) {
+          for (RaftReplica.Event event : ((RaftReplica.EventBatch) persisted.payload()).events()) {
+            state = state.after(event);
+          }
+        }
+      }
+      return state;
+    }
+
+    /**
+     * Ignores truncations, because the same batch appends the entries that replace the old ones.
+     */
+    private RaftState after(RaftReplica.Event event) {
+      if (event instanceof RaftReplica.TermAndVoteRecorded recorded) {
+        return new RaftState(recorded.state(), last, promises);
+      } else if (event instanceof RaftReplica.EntriesAppended added) {
+        return new RaftState(hard, added.entries().get(added.entries().size() - 1).at(), promises);
+      } else if (event instanceof RaftReplica.SnapshotCompleted snapshot) {
+        return new RaftState(hard, snapshot.at(), promises);
+      } else if (event instanceof RaftReplica.PromisesRecorded recorded) {
+        return new RaftState(hard, last, recorded.promises());
+      }
+      return this;
+    }
+
+    boolean differsFrom(RaftState other) {
+      return !hard.equals(other.hard) || !last.equals(other.last);
+    }
+
+    /** Whether this replica has recorded a vote or an entry of the peer that the peer now lacks. */
+    boolean exposes(NodeId peer, RaftState restored) {
+      Promise promise = promises.get(peer);
+      return promise != null && !Promises.isKept(promise, restored.hard, restored.last);
+    }
   }
 
   private static long last(SimulatedDisk disk, TableId table) {
