@@ -459,7 +459,9 @@ public final class ClientConnection {
    */
   synchronized void endIfOverdue(long nowNanos, Duration headTimeout, Duration idleTimeout) {
     admission.sweep();
-    if (pauses.hasJustResumed()) {
+    boolean isStuck = key.isValid() && (key.interestOps() & SelectionKey.OP_WRITE) != 0;
+    // A client is slow only while the node waits for it, not while the node itself is behind.
+    if (pauses.hasJustResumed() || !(starved || isStuck)) {
       pace.restart(nowNanos);
     } else if (channel.isOpen() && pace.holdsUpOthers(nowNanos)) {
       wasTooSlow = true;
@@ -467,7 +469,6 @@ public final class ClientConnection {
       wake.run(); // The protocol layer may be waiting to write.
       return;
     }
-    boolean isStuck = key.isValid() && (key.interestOps() & SelectionKey.OP_WRITE) != 0;
     if (isStuck && !isLasting && nowNanos - sentNanos >= idleTimeout.toNanos()) {
       close(); // Close even if the client keeps sending: its unread response holds memory.
       return;
