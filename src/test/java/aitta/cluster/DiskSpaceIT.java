@@ -63,8 +63,16 @@ class DiskSpaceIT {
       await("the journal to shrink, so that only deletes can free space")
           .atMost(LIMIT)
           .until(() -> size(disk.folder().resolve("journal").toFile()) < 15 << 20);
-      disk.fill(RESERVE - PART_BYTES * 5 / 4);
-      awaitDiskFull(node, true);
+      // The node may still be deleting obsolete files, so the filler takes what they free.
+      await("the disk to stay full")
+          .atMost(LIMIT)
+          .during(Duration.ofSeconds(10))
+          .pollInterval(Duration.ofMillis(500))
+          .until(
+              () -> {
+                disk.fill(RESERVE - PART_BYTES * 5 / 4);
+                return TestCluster.self(node).path("diskFull").asBoolean();
+              });
       assertThat(put(node, "deleted").status()).isEqualTo(503);
       assertThat(put(node, "redis-0").status()).isEqualTo(503);
 
@@ -74,7 +82,7 @@ class DiskSpaceIT {
       }
       deleteAllKeys(node, "deleted");
       flushDatabase(node);
-      awaitDiskFull(node, false);
+      awaitWritable(node);
       put(node, "deleted").expect(204);
       put(node, "redis-0").expect(204);
       assertThat(node.logSinceStart()).doesNotContain("ERROR");
@@ -85,11 +93,11 @@ class DiskSpaceIT {
     return node.client().put(Paths.key(bucket, "new") + "?timeout=5s", "x");
   }
 
-  private static void awaitDiskFull(TestNode node, boolean expected) {
-    await("the disk to be " + (expected ? "full" : "writable"))
+  private static void awaitWritable(TestNode node) {
+    await("the disk to be writable")
         .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(500))
-        .until(() -> TestCluster.self(node).path("diskFull").asBoolean() == expected);
+        .until(() -> !TestCluster.self(node).path("diskFull").asBoolean());
   }
 
   /** Writes random bytes, which RocksDB cannot compress. */

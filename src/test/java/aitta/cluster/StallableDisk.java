@@ -67,7 +67,7 @@ final class StallableDisk implements AutoCloseable {
   void fill(long freeBytes) {
     try {
       long free = Files.getFileStore(mount).getUsableSpace();
-      String size = Long.toString(Math.max(0, free - freeBytes));
+      String size = Long.toString(filler().toFile().length() + Math.max(0, free - freeBytes));
       ChildProcesses.run(List.of("fallocate", "--length", size, filler().toString()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
