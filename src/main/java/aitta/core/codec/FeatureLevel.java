@@ -22,7 +22,8 @@ public record FeatureLevel(int number, String build, String what) {
   public static final List<FeatureLevel> KNOWN =
       List.of(
           new FeatureLevel(1, "1.0.0", "the formats of the first release"),
-          new FeatureLevel(2, "1.1.0", "the formats for large data and for diagnosis"));
+          new FeatureLevel(
+              2, "1.1.0", "the formats for large data, diagnosis and replication plans"));
 
   public static final FeatureLevel FIRST = KNOWN.get(0);
 

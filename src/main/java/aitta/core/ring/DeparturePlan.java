@@ -1,10 +1,12 @@
 package aitta.core.ring;
 
 import aitta.core.model.NodeId;
+import aitta.core.ring.ReplicationPlan.Region;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -207,21 +209,30 @@ public final class DeparturePlan {
   }
 
   /**
-   * Returns the refusal message if too few nodes would remain after the departure, or an empty
-   * string if enough would remain.
+   * Returns the refusal message if too few nodes would remain in the region of the departing node,
+   * or an empty string if enough would remain.
    */
   private static String tooFewNodesReason(
       Ring before, Set<NodeId> left, NodeId node, boolean force) {
     if (left.isEmpty()) {
       return "without node " + node + " no node is left to hold the data; add another node first";
     }
-    if (left.size() >= before.replicas() || left.size() == staying(before).size() || force) {
+    Optional<Region> region = before.regionOf(node);
+    int replicas = region.map(Region::replicas).orElse(0);
+    List<NodeId> inRegion =
+        left.stream().filter(other -> before.regionOf(other).equals(region)).toList();
+    if (inRegion.size() >= replicas || before.isLeaving(node) || force) {
       return "";
     }
     return String.format(
-        "without node %s there would be %s nodes left (%s), too few for %s replicas. Add another"
-            + " node first, or repeat this with force=true to continue with fewer replicas",
-        node, left.size(), names(left), before.replicas());
+        "without node %s there would be %s nodes left%s%s, too few for %s replicas. Add another"
+            + " node first, lower the number with `aitta replicas`, or repeat this with force=true"
+            + " to continue with fewer replicas",
+        node,
+        inRegion.size(),
+        before.plan().hasRegions() ? " in region " + region.orElseThrow().name() : "",
+        inRegion.isEmpty() ? "" : " (" + names(inRegion) + ")",
+        replicas);
   }
 
   private static String reason(Ring ring, List<ReplicaSet> withoutMajority) {

@@ -20,11 +20,11 @@ public final class NeededNodes {
    * @return the number of ranges per node, omitting nodes that no range needs
    */
   public static Map<NodeId, Integer> ofMoves(Ring ring, Predicate<NodeId> which) {
-    List<List<NodeId>> target = ring.target();
+
     Map<NodeId, Integer> waiting = new TreeMap<>();
     for (ReplicaSet replicaSet : ring.replicaSets()) {
       Set<NodeId> gone = ring.removedOwnersOf(replicaSet);
-      NextReplicaSet.towards(replicaSet, target.get(replicaSet.range()), gone)
+      NextReplicaSet.in(ring, replicaSet)
           .ifPresent(
               next -> {
                 Set<NodeId> needed = new HashSet<>(replicaSet.owners());

@@ -64,6 +64,16 @@ public record ReplicaSet(int range, int epoch, List<NodeId> owners, List<NodeId>
     return n() / 2 + 1;
   }
 
+  /**
+   * Returns whether the last change dropped an owner and left an even number. A majority of the
+   * previous owners is then no longer a majority: if A and C of {A, B, C} have a write and C is
+   * dropped, only half of the owners have it. Quorums still find the write, but not after A has
+   * lost its disk.
+   */
+  public boolean hasShrunkToEven() {
+    return before.size() > n() && n() % 2 == 0;
+  }
+
   public boolean isOwner(NodeId node) {
     return owners.contains(node);
   }

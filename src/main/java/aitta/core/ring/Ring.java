@@ -4,10 +4,13 @@ import aitta.core.model.Invariant;
 import aitta.core.model.Key;
 import aitta.core.model.KeyRange;
 import aitta.core.model.NodeId;
+import aitta.core.ring.ReplicationPlan.Region;
 import aitta.core.ring.RingEntry.State;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,8 +23,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster's ring: its members and the current replica set of each range. Ranges whose owners
- * differ from the {@link #target} still have to move.
+ * The cluster's ring: its members, its replication plan, and the current replica set of each range.
+ * Ranges whose owners differ from the {@link #target} still have to move.
  *
  * <p>A ring is immutable and spreads by gossip, so {@link #merge} is commutative, associative and
  * idempotent. It holds no information on the reachability of nodes.
@@ -29,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 public final class Ring {
   private final String id;
   private final int ranges;
-  private final int replicas;
+  private final int initialReplicas;
+  private final PlanEntry plan;
   private final SortedMap<NodeId, RingEntry> entries;
   private final Map<NodeId, RingMember> members;
   private final ReplicaSets replicaSets;
@@ -42,13 +46,18 @@ public final class Ring {
    * @throws IllegalArgumentException if the components are inconsistent
    */
   Ring(
-      String id, int ranges, int replicas, Collection<RingEntry> entries, ReplicaSets replicaSets) {
+      String id,
+      int ranges,
+      int initialReplicas,
+      PlanEntry plan,
+      Collection<RingEntry> entries,
+      ReplicaSets replicaSets) {
     if (!NodeId.isLegal(id)) {
       throw new IllegalArgumentException(
           "ring id '" + id + "' must be 1 to 64 characters of A-Z a-z 0-9 . _ -");
     }
     KeyRange.checkCount(ranges);
-    Placement.checkReplicas(replicas);
+    Placement.checkReplicas(initialReplicas);
     if (replicaSets.byRange().size() != ranges) {
       throw new IllegalArgumentException(
           "a ring needs one replica set per range, but got "
@@ -59,7 +68,8 @@ public final class Ring {
     }
     this.id = id;
     this.ranges = ranges;
-    this.replicas = replicas;
+    this.initialReplicas = initialReplicas;
+    this.plan = plan;
     this.entries = Collections.unmodifiableSortedMap(byId(entries));
     this.members = Collections.unmodifiableMap(present(this.entries));
     this.replicaSets = replicaSets;
@@ -86,6 +96,7 @@ public final class Ring {
         id,
         ranges,
         replicas,
+        PlanEntry.initial(replicas),
         members.stream().map(member -> new RingEntry(member, 1, State.PRESENT)).toList(),
         new ReplicaSets(
             IntStream.range(0, ranges).mapToObj(r -> new ReplicaSet(r, 1, placed.get(r))).toList(),
@@ -101,18 +112,52 @@ public final class Ring {
     return ranges;
   }
 
-  /** Returns the replication factor (N). */
-  public int replicas() {
-    return replicas;
+  /** Returns the replication factor with which the cluster was created, which never changes. */
+  public int initialReplicas() {
+    return initialReplicas;
   }
 
   /**
-   * Returns a version number for display, which grows with every change to a member or replica set.
-   * Do not base decisions on it, because different rings can have the same version while gossip is
-   * converging.
+   * Returns the replication factor (N) of the plan. A range that is still moving can have more or
+   * fewer owners.
+   */
+  public int replicas() {
+    return plan().replicas();
+  }
+
+  /** Returns the plan that an operator has set last, or else the initial replication factor. */
+  public ReplicationPlan plan() {
+    return plan.plan();
+  }
+
+  PlanEntry planEntry() {
+    return plan;
+  }
+
+  /** Returns the region of a current or removed member, or empty if the plan has none for it. */
+  public Optional<Region> regionOf(NodeId node) {
+    return entryOf(node).flatMap(entry -> plan().regionOf(entry.member().zone()));
+  }
+
+  /** Returns the current and removed members that are not in the region of {@code node}. */
+  public Set<NodeId> remoteFrom(NodeId node) {
+    if (!plan().hasRegions()) {
+      return Set.of();
+    }
+    Optional<Region> region = regionOf(node);
+    return entries.keySet().stream()
+        .filter(other -> !regionOf(other).equals(region))
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /**
+   * Returns a version number for display, which grows with every change to the plan, a member or a
+   * replica set. Do not base decisions on it, because different rings can have the same version
+   * while gossip is converging.
    */
   public long version() {
-    return entries.values().stream().mapToLong(RingEntry::version).sum()
+    return plan.version()
+        + entries.values().stream().mapToLong(RingEntry::version).sum()
         + replicaSets().stream().mapToLong(replicaSet -> replicaSet.epoch() - 1).sum();
   }
 
@@ -188,8 +233,9 @@ public final class Ring {
   }
 
   /**
-   * Returns the owners that each range should have, given the current members, with the primary
-   * first. Leaving nodes get ranges only if they are among the {@link #placed} members.
+   * Returns the owners that each range should have, given the plan and the current members, with
+   * the primary first. Each region is placed separately, and the owners are listed in the order of
+   * the regions. Leaving nodes get ranges only if they are among the {@link #placed} members.
    *
    * @throws IllegalStateException if all members have been removed
    */
@@ -199,31 +245,115 @@ public final class Ring {
       if (members.isEmpty()) {
         throw new IllegalStateException("all members of " + this + " were removed");
       }
-      known = Placement.owners(placed(), ranges, replicas);
+      List<List<List<NodeId>>> regions = new ArrayList<>();
+      placedByRegion()
+          .forEach(
+              (region, nodes) -> regions.add(Placement.owners(nodes, ranges, region.replicas())));
+      known =
+          IntStream.range(0, ranges)
+              .mapToObj(
+                  range -> regions.stream().flatMap(owners -> owners.get(range).stream()).toList())
+              .toList();
       target = known; // Racing threads compute the same value, so no lock is needed.
     }
     return known;
   }
 
   /**
-   * Returns the members on which ranges are placed, normally those that are not leaving.
+   * Returns the members on which ranges are placed, normally those that are not leaving and whose
+   * region has replicas.
    *
-   * <p>If fewer than N members are staying, leaving nodes are included to make up N, and must wait
-   * for another node to join. Otherwise two nodes that leave on different sides of a network
-   * partition could shrink the ring below N nodes. A node that leaves by force is not held back in
-   * this way.
+   * <p>If fewer members are staying in a region than it has replicas, leaving nodes are included to
+   * make up the number, and must wait for another node to join. Otherwise two nodes that leave on
+   * different sides of a network partition could shrink the ring below N nodes. A node that leaves
+   * by force is not held back in this way.
    */
   public Collection<RingMember> placed() {
-    List<RingEntry> staying = entries.values().stream().filter(RingEntry::isPresent).toList();
-    List<RingMember> placed =
-        Stream.concat(
-                staying.stream(),
-                entries.values().stream()
-                    .filter(one -> one.isLeaving() && !one.isForced())
-                    .limit(Math.max(0, replicas - staying.size())))
-            .map(RingEntry::member)
-            .toList();
-    return placed.isEmpty() ? members.values() : placed;
+    return placedByRegion().values().stream().flatMap(Collection::stream).toList();
+  }
+
+  /**
+   * Returns the placed members of each region that has some. The data must be somewhere, so the
+   * initial replication factor applies if no node is left for the plan, and all members are used if
+   * all are leaving by force.
+   */
+  private Map<Region, Collection<RingMember>> placedByRegion() {
+    Map<Region, Collection<RingMember>> placed = placedUnder(plan());
+    if (!placed.isEmpty()) {
+      return placed;
+    }
+    ReplicationPlan initial = ReplicationPlan.of(initialReplicas);
+    placed = placedUnder(initial);
+    placed.putIfAbsent(initial.regions().get(0), members.values());
+    return placed;
+  }
+
+  private Map<Region, Collection<RingMember>> placedUnder(ReplicationPlan wanted) {
+    Map<Region, Collection<RingMember>> placed = new LinkedHashMap<>();
+    for (Region region : wanted.regions()) {
+      List<RingEntry> staying = entriesIn(wanted, region).filter(RingEntry::isPresent).toList();
+      Stream<RingEntry> heldBack =
+          entriesIn(wanted, region)
+              .filter(one -> one.isLeaving() && !one.isForced())
+              .limit(Math.max(0, region.replicas() - staying.size()));
+      List<RingMember> nodes =
+          Stream.concat(staying.stream(), heldBack).map(RingEntry::member).toList();
+      if (region.replicas() > 0 && !nodes.isEmpty()) {
+        placed.put(region, nodes);
+      }
+    }
+    return placed;
+  }
+
+  private Stream<RingEntry> entriesIn(ReplicationPlan wanted, Region region) {
+    return entries.values().stream()
+        .filter(entry -> wanted.regionOf(entry.member().zone()).equals(Optional.of(region)));
+  }
+
+  /**
+   * Checks that each region of a plan has a staying member for each of its replicas.
+   *
+   * @return a message for the operator that says what is missing, or empty if the plan can be met
+   */
+  public Optional<String> refusalOf(ReplicationPlan wanted) {
+    for (Region region : wanted.regions()) {
+      long staying = entriesIn(wanted, region).filter(RingEntry::isPresent).count();
+      if (staying >= region.replicas()) {
+        continue;
+      }
+      if (entriesIn(wanted, region).allMatch(RingEntry::isRemoved)) {
+        return Optional.of(
+            String.format(
+                "no node is in region %s. A region is a prefix of zone names, and the zones are %s."
+                    + " Correct the name, or first give the region 0 replicas and start its nodes",
+                region.name(),
+                members.values().stream()
+                    .map(RingMember::zone)
+                    .distinct()
+                    .sorted()
+                    .collect(Collectors.joining(", "))));
+      }
+      return Optional.of(
+          String.format(
+              "%s needs one node per replica, so %s in all, but has only %s, not counting nodes that"
+                  + " are leaving. Add nodes first, or choose fewer replicas",
+              wanted.hasRegions() ? "region " + region.name() : "the cluster",
+              region.replicas(),
+              staying));
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Returns a ring with the given plan, or this ring if it has that plan already. Replica sets stay
+   * unchanged. Nodes below feature level 2 would drop the plan, so the caller must check the level.
+   */
+  public Ring withPlan(ReplicationPlan wanted) {
+    if (wanted.equals(plan())) {
+      return this;
+    }
+    PlanEntry next = new PlanEntry(wanted, plan.version() + 1);
+    return new Ring(id, ranges, initialReplicas, next, entries.values(), replicaSets);
   }
 
   /**
@@ -289,15 +419,15 @@ public final class Ring {
   }
 
   private Ring with(ReplicaSets changed) {
-    return new Ring(id, ranges, replicas, entries.values(), changed).placedAs(this);
+    return new Ring(id, ranges, initialReplicas, plan, entries.values(), changed).placedAs(this);
   }
 
   /**
    * Reuses the cached placement and fallback order of {@code other} if both rings have the same
-   * membership entries.
+   * plan and membership entries.
    */
   private Ring placedAs(Ring other) {
-    if (entries.equals(other.entries)) {
+    if (plan.equals(other.plan) && entries.equals(other.entries)) {
       target = other.target;
       fallbacks = other.fallbacks;
     }
@@ -307,16 +437,29 @@ public final class Ring {
   /**
    * Returns a ring in which {@code member} is added or updated. A leaving member remains leaving.
    * Replica sets stay unchanged.
+   *
+   * <p>A member keeps its zone if the new zone would take it out of its region. Otherwise a region
+   * whose nodes restart without their zone setting would lose all its replicas.
    */
   public Ring withMember(RingMember member) {
     RingEntry old = entries.get(member.id());
     if (old == null) {
       return with(new RingEntry(member, 1, State.PRESENT));
     }
-    if (!old.isRemoved() && old.member().equals(member)) {
-      return this;
+    if (old.isRemoved()) {
+      return with(old.next(member, State.PRESENT));
     }
-    return with(old.next(member, old.isLeaving() ? old.state() : State.PRESENT));
+    RingMember updated =
+        wouldLeaveRegion(member)
+            ? new RingMember(member.id(), old.member().zone(), member.weight())
+            : member;
+    return old.member().equals(updated) ? this : with(old.next(updated, old.state()));
+  }
+
+  /** Returns whether the ring has this node in a region that does not contain its new zone. */
+  public boolean wouldLeaveRegion(RingMember updated) {
+    Optional<Region> region = regionOf(updated.id());
+    return region.isPresent() && !region.equals(plan().regionOf(updated.zone()));
   }
 
   /**
@@ -359,20 +502,22 @@ public final class Ring {
   private Ring with(RingEntry changed) {
     SortedMap<NodeId, RingEntry> all = new TreeMap<>(entries);
     all.put(changed.id(), changed);
-    return new Ring(id, ranges, replicas, all.values(), replicaSets);
+    return new Ring(id, ranges, initialReplicas, plan, all.values(), replicaSets);
   }
 
   /**
-   * Returns whether {@code other} has the same id, number of ranges and replication factor, which
-   * {@link #merge} requires.
+   * Returns whether {@code other} has the same id, number of ranges and initial replication factor,
+   * which {@link #merge} requires.
    */
   public boolean isSameRing(Ring other) {
-    return id.equals(other.id) && ranges == other.ranges && replicas == other.replicas;
+    return id.equals(other.id)
+        && ranges == other.ranges
+        && initialReplicas == other.initialReplicas;
   }
 
   /**
-   * Merges two rings by taking the newer entry of each member and the newer replica set of each
-   * range.
+   * Merges two rings by taking the newer plan, the newer entry of each member and the newer replica
+   * set of each range.
    *
    * @throws IllegalArgumentException unless {@link #isSameRing} holds
    */
@@ -383,7 +528,14 @@ public final class Ring {
     }
     SortedMap<NodeId, RingEntry> all = new TreeMap<>(entries);
     other.entries.forEach((node, entry) -> all.merge(node, entry, RingEntry::join));
-    Ring merged = new Ring(id, ranges, replicas, all.values(), replicaSets.join(other.replicaSets));
+    Ring merged =
+        new Ring(
+            id,
+            ranges,
+            initialReplicas,
+            plan.join(other.plan),
+            all.values(),
+            replicaSets.join(other.replicaSets));
     Invariant.check(
         merged.version() >= Math.max(version(), other.version()),
         "merging %s with %s would undo a change",
@@ -392,9 +544,9 @@ public final class Ring {
     return merged.placedAs(other).placedAs(this);
   }
 
-  /** Returns the ring's id, number of ranges and replication factor, for error messages. */
+  /** Returns the ring's id, number of ranges and initial replication factor, for error messages. */
   String name() {
-    return id + " (Q=" + ranges + ", N=" + replicas + ")";
+    return id + " (Q=" + ranges + ", N=" + initialReplicas + ")";
   }
 
   private static SortedMap<NodeId, RingEntry> byId(Collection<RingEntry> entries) {
@@ -422,6 +574,7 @@ public final class Ring {
   public boolean equals(Object other) {
     return other instanceof Ring that
         && isSameRing(that)
+        && plan.equals(that.plan)
         && entries.equals(that.entries)
         && replicaSets.equals(that.replicaSets);
   }

@@ -24,13 +24,14 @@ import java.util.stream.Stream;
  * byte     format version: 1
  * text     ring id
  * byte     log2 Q
- * byte     N
+ * byte     the initial N
  * varint   number of node ids, then each id as text; "node" below is an index into this list
  * varint   number of members, then for each member:
  *            varint node, text zone, 8 bytes weight (IEEE 754), varint version,
  *            byte state (0 present, 1 removed, 2 leaving, 3 leaving by force), record terminator
  * Q times  varint epoch, byte forced (0 or 1), byte n, n varints (the owners),
  *            varint length, then the previous owners, if any, encoded like the owners
+ * varint   version of the plan, then the plan as text; both are absent until a plan is set
  * 4 bytes  CRC32C of all preceding bytes
  * </pre>
  *
@@ -53,7 +54,7 @@ public final class RingFormat {
    */
   public static byte[] encode(Ring ring) {
     Output out = new Output(256 + 10 * ring.ranges()).putByte(FORMAT).putString(ring.id());
-    out.putByte(Integer.numberOfTrailingZeros(ring.ranges())).putByte(ring.replicas());
+    out.putByte(Integer.numberOfTrailingZeros(ring.ranges())).putByte(ring.initialReplicas());
     Map<NodeId, Integer> index = writeNodes(ring, out);
     out.putVarint(ring.entries().size());
     for (RingEntry entry : ring.entries()) {
@@ -73,6 +74,9 @@ public final class RingFormat {
         writeAll(replicaSet.before(), index, added.putByte(replicaSet.before().size()));
       }
       out.putBytes(added.toBytes());
+    }
+    if (ring.planEntry().version() > 0) {
+      out.putVarint(ring.planEntry().version()).putString(ring.plan().toString());
     }
     byte[] body = out.toBytes();
     return ByteBuffer.allocate(body.length + CRC_BYTES)
@@ -165,7 +169,13 @@ public final class RingFormat {
       List<NodeId> before = readAll(nodes, new Input(in.getBytes()).optional());
       replicaSets.add(new ReplicaSet(range, epoch, owners, before));
     }
-    return new Ring(id, 1 << logRanges, replicas, members, new ReplicaSets(replicaSets, forced));
+    int planVersion = intOf(in.optional());
+    PlanEntry plan =
+        planVersion == 0
+            ? PlanEntry.initial(replicas)
+            : new PlanEntry(ReplicationPlan.parse(in.getString()), planVersion);
+    return new Ring(
+        id, 1 << logRanges, replicas, plan, members, new ReplicaSets(replicaSets, forced));
   }
 
   private static List<NodeId> readAll(List<NodeId> nodes, Input in) {

@@ -187,7 +187,7 @@ public final class Lifecycle {
     if (ring.isPresent()) {
       ConfigCompatibility kept =
           ConfigCompatibility.of(
-              settings.cluster().name(), ring.get().ranges(), ring.get().replicas());
+              settings.cluster().name(), ring.get().ranges(), ring.get().initialReplicas());
       List<String> mismatches = kept.refusals(compatibility(settings));
       if (!mismatches.isEmpty()) {
         throw new IOException(

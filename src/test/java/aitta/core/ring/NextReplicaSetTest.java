@@ -18,7 +18,8 @@ class NextReplicaSetTest {
   }
 
   private static List<NodeId> next(List<NodeId> owners, List<NodeId> target, String... gone) {
-    return NextReplicaSet.towards(new ReplicaSet(0, 1, owners), target, Set.copyOf(nodes(gone)))
+    return NextReplicaSet.towards(
+            new ReplicaSet(0, 1, owners), target, Set.copyOf(nodes(gone)), node -> "")
         .map(ReplicaSet::owners)
         .orElse(List.of());
   }
@@ -49,14 +50,14 @@ class NextReplicaSetTest {
       Collections.shuffle(all, random);
       List<NodeId> target = List.copyOf(all.subList(0, 1 + random.nextInt(4)));
       ReplicaSet replicaSet = new ReplicaSet(0, 1, from);
-      Optional<ReplicaSet> next = NextReplicaSet.towards(replicaSet, target, Set.of());
+      Optional<ReplicaSet> next = NextReplicaSet.towards(replicaSet, target, Set.of(), node -> "");
       while (next.isPresent()) {
         assertThat(NextReplicaSet.isStep(replicaSet, next.get()))
             .as("%s to %s", replicaSet, next)
             .isTrue();
         replicaSet = next.get();
         assertThat(replicaSet.epoch()).as("from %s to %s", from, target).isLessThan(12);
-        next = NextReplicaSet.towards(replicaSet, target, Set.of());
+        next = NextReplicaSet.towards(replicaSet, target, Set.of(), node -> "");
       }
       assertThat(replicaSet.owners()).isEqualTo(target);
     }

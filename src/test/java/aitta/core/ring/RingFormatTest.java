@@ -34,7 +34,8 @@ class RingFormatTest {
         IntStream.range(0, 16)
             .mapToObj(r -> new ReplicaSet(r, 1 + r * r, r < 8 ? List.of(one, two) : List.of(two)))
             .toList();
-    return new Ring("6f1c2a90-ring", 16, 2, members, new ReplicaSets(lists, Set.of()))
+    return new Ring(
+            "6f1c2a90-ring", 16, 2, PlanEntry.initial(2), members, new ReplicaSets(lists, Set.of()))
         .withReplicaSets(new ReplicaSet(5, 27, List.of(late, one)))
         .withReplicaSets(new ReplicaSet(15, 300, List.of(new NodeId("not-yet-known"))));
   }

@@ -193,7 +193,7 @@ class RingTest {
     assertThatThrownBy(() -> new ReplicaSet(1, 0, List.of(N1))).hasMessageContaining("epoch 0");
     assertThatThrownBy(() -> new ReplicaSet(1, 1, List.of()))
         .hasMessageContaining("1 to 16 owners");
-    assertThatThrownBy(() -> new Ring("r", 32, 1, List.of(), lists))
+    assertThatThrownBy(() -> new Ring("r", 32, 1, PlanEntry.initial(1), List.of(), lists))
         .hasMessageContaining("16 replica sets for 32 ranges");
   }
 

@@ -130,9 +130,9 @@ public final class Decommission {
     boolean heldBack = ring.isHeldBack(self);
     if (heldBack && !warnedAboutDelay) {
       LOG.warn(
-          "This node was asked to leave and stays for now, because fewer than {} nodes would remain."
-              + " Add a node, or repeat the request with force=true",
-          ring.replicas());
+          "This node was asked to leave and stays for now, because too few nodes would remain for"
+              + " the replication plan {}. Add a node, or repeat the request with force=true",
+          ring.plan());
     }
     warnedAboutDelay = heldBack;
   }

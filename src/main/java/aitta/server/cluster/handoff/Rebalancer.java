@@ -86,8 +86,6 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
   // Stalled changes that were suspended so that other changes can run, keyed by range.
   private final Map<Integer, RangeChange> suspended = new HashMap<>();
   private final Map<Integer, Long> sealedSince = new HashMap<>();
-  private Ring targetRing;
-  private List<List<NodeId>> target = List.of();
   private int firstRange; // where the next scan starts, so that no range starves
 
   private Rebalancer(
@@ -141,29 +139,22 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
 
   private void scan(long now) {
     Ring ring = owners.ring();
-    if (ring != targetRing) {
-      targetRing = ring;
-      target = ring.target();
-    }
     int ranges = owners.ranges();
     int first = firstRange;
     for (int i = 0; i < ranges; i++) {
-      checkRange(owners.replicaSet((first + i) % ranges), now);
+      checkRange(ring, owners.replicaSet((first + i) % ranges), now);
     }
   }
 
-  private void checkRange(ReplicaSet replicaSet, long now) {
+  private void checkRange(Ring ring, ReplicaSet replicaSet, long now) {
     int range = replicaSet.range();
     boolean sealed = isLeftSealed(replicaSet, now);
     if (!sealed && !isFirst(replicaSet)) {
       forget(range); // Another node is responsible for this range, which is the common case.
       return;
     }
-    Set<NodeId> gone = targetRing.removedOwnersOf(replicaSet);
-    Optional<ReplicaSet> next =
-        replicaSet.owners().equals(target.get(range))
-            ? Optional.empty()
-            : NextReplicaSet.towards(replicaSet, target.get(range), gone);
+    Set<NodeId> gone = ring.removedOwnersOf(replicaSet);
+    Optional<ReplicaSet> next = NextReplicaSet.in(ring, replicaSet);
     boolean mine = sealed || next.isPresent();
     RangeChange known = running.getOrDefault(range, suspended.get(range));
     if (known != null && (!mine || !known.readiness.isSame(replicaSet, next, gone))) {
@@ -362,7 +353,7 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
               "Range {} has been moving from {} to {} for {} s and is still waiting: {}",
               range,
               change.readiness.replicaSet(),
-              target.get(range),
+              owners.ring().target().get(range),
               SLOW_CHANGE_NANOS / 1_000_000_000,
               change.readiness.missing().orElse(""));
     }

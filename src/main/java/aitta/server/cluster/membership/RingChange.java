@@ -2,6 +2,7 @@ package aitta.server.cluster.membership;
 
 import aitta.core.model.NodeId;
 import aitta.core.ring.DeparturePlan;
+import aitta.core.ring.ReplicationPlan;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
 import java.util.Set;
@@ -19,6 +20,14 @@ public sealed interface RingChange {
     @Override
     public Ring applyTo(Ring ring) {
       return ring.members().containsKey(member.id()) ? ring.withMember(member) : ring;
+    }
+  }
+
+  /** Sets the replication plan. The sender must check that the cluster has feature level 2. */
+  record SetPlan(ReplicationPlan plan) implements RingChange {
+    @Override
+    public Ring applyTo(Ring ring) {
+      return ring.refusalOf(plan).isEmpty() ? ring.withPlan(plan) : ring;
     }
   }
 

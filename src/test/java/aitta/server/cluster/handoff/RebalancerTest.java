@@ -106,7 +106,7 @@ class RebalancerTest {
     return IntStream.range(0, RANGES)
         .filter(
             range ->
-                NextReplicaSet.towards(ring.replicaSetOf(range), ring.target().get(range), Set.of())
+                NextReplicaSet.in(ring, ring.replicaSetOf(range))
                     .filter(next -> next.isOwner(newcomer))
                     .isPresent())
         .boxed()
