@@ -15,6 +15,7 @@ import java.util.TreeMap;
  * @param ranges the number of key ranges (Q in the Dynamo paper)
  * @param ringVersion increases with every change of the ring
  * @param heldUpBy the nodes that are blocking ranges from moving to their new owners
+ * @param plan the replication plan, such as {@code eu=3,us=3}; null if the node runs release 1.0.0
  */
 public record ClusterReport(
     String node,
@@ -23,7 +24,8 @@ public record ClusterReport(
     long ringVersion,
     List<Node> nodes,
     List<Transfer> transfers,
-    List<HeldUpBy> heldUpBy) {
+    List<HeldUpBy> heldUpBy,
+    String plan) {
 
   public ClusterReport {
     nodes = List.copyOf(nodes);
@@ -67,6 +69,7 @@ public record ClusterReport(
    * @param usedBytes the disk space that the node's data and event journal take, including deleted
    *     data that has not been freed yet; null if the node has not reported it
    * @param freeBytes the free space on the node's disk; null if {@code usedBytes} is
+   * @param region the node's region in the replication plan; null if no region matches its zone
    */
   public record Node(
       String id,
@@ -87,7 +90,8 @@ public record ClusterReport(
       int setAside,
       String start,
       Long usedBytes,
-      Long freeBytes) {
+      Long freeBytes,
+      String region) {
     public Node {
       hintsFor = Collections.unmodifiableMap(new TreeMap<>(hintsFor)); // Sort by node id.
     }

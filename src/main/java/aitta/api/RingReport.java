@@ -6,9 +6,11 @@ import java.util.List;
  * The owners of all ranges, returned by {@code GET /v1/cluster/ring}.
  *
  * @param id a random id that identifies the cluster
- * @param replicas the replication factor
+ * @param replicas the planned replication factor; while it changes, ranges can have more or fewer
+ *     owners
+ * @param plan the replication plan, such as {@code eu=3,us=3}; null if the node runs release 1.0.0
  */
-public record RingReport(String id, long version, int replicas, List<Range> ranges) {
+public record RingReport(String id, long version, int replicas, List<Range> ranges, String plan) {
 
   public RingReport {
     ranges = List.copyOf(ranges);

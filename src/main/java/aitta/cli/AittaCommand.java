@@ -98,6 +98,7 @@ public final class AittaCommand implements Runnable {
               RepairCommand.class,
               BackupCommand.class,
               RestoreCommand.class,
+              ReplicasCommand.class,
               LeaveCommand.class,
               RemoveCommand.class),
           TaskGroup.of("Create credentials", SecretCommand.class, TokenCommand.class),

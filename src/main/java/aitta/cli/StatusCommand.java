@@ -28,8 +28,12 @@ final class StatusCommand extends ClientSubcommand {
       console()
           .out()
           .printf(
-              "As %s sees it: %d replicas, %d ranges, ring version %d.%n%n",
-              report.node(), report.replicas(), report.ranges(), report.ringVersion());
+              "As %s sees it: %d replicas%s, %d ranges, ring version %d.%n%n",
+              report.node(),
+              report.replicas(),
+              regions(report),
+              report.ranges(),
+              report.ringVersion());
     }
     printer.print(nodes(report, format == OutputFormat.TABLE));
     if (format == OutputFormat.TABLE && !report.transfers().isEmpty()) {
@@ -40,19 +44,32 @@ final class StatusCommand extends ClientSubcommand {
       report.nodes().stream()
           .filter(node -> node.start() != null)
           .forEach(node -> console().out().printf("%n%s.%n", unreachableNotice(node)));
-      report.heldUpBy().forEach(this::printBlockedRanges);
+      report.heldUpBy().forEach(node -> console().out().printf("%n%s%n", blockedRanges(node)));
       HeldUpBy.advice(report.heldUpBy()).ifPresent(console().out()::println);
       report.nodes().stream().filter(node -> node.setAside() > 0).forEach(this::printOrphanedData);
+      report.nodes().stream()
+          .filter(node -> report.plan() != null && node.region() == null)
+          .forEach(this::printMissingRegion);
     }
     return ExitCodes.OK;
   }
 
-  private void printBlockedRanges(HeldUpBy node) {
+  private static String regions(ClusterReport report) {
+    return report.plan() != null && report.plan().contains("=") ? " (" + report.plan() + ")" : "";
+  }
+
+  private void printMissingRegion(ClusterReport.Node node) {
     console()
         .out()
         .printf(
-            "%n%d range%s can't move to other nodes yet: waiting for %s.%n",
-            node.ranges(), node.ranges() == 1 ? "" : "s", node);
+            "%nNode %s gets no ranges, because no region of the plan matches its zone %s.%n",
+            node.id(), node.zone());
+  }
+
+  static String blockedRanges(HeldUpBy node) {
+    return String.format(
+        "%d range%s can't move to other nodes yet: waiting for %s.",
+        node.ranges(), node.ranges() == 1 ? "" : "s", node);
   }
 
   private void printOrphanedData(ClusterReport.Node node) {
@@ -77,7 +94,7 @@ final class StatusCommand extends ClientSubcommand {
             .collect(Collectors.joining(", "));
   }
 
-  private static Object size(Long bytes, boolean forPeople) {
+  static Object size(Long bytes, boolean forPeople) {
     return bytes != null && forPeople ? Amounts.bytes(bytes) : bytes;
   }
 
@@ -101,7 +118,8 @@ final class StatusCommand extends ClientSubcommand {
                         node.version(),
                         node.commit(),
                         size(node.usedBytes(), forPeople),
-                        size(node.freeBytes(), forPeople)))
+                        size(node.freeBytes(), forPeople),
+                        node.region()))
             .toList();
     return new Report(
         List.of(
@@ -119,7 +137,8 @@ final class StatusCommand extends ClientSubcommand {
             "VERSION",
             "COMMIT",
             "USED",
-            "FREE"),
+            "FREE",
+            "REGION"),
         rows,
         report);
   }

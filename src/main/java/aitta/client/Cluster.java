@@ -10,6 +10,7 @@ import aitta.api.LocateReport;
 import aitta.api.LossReport;
 import aitta.api.MovePlan;
 import aitta.api.RepairReport;
+import aitta.api.ReplicationReport;
 import aitta.api.RestoreReport;
 import aitta.api.RingReport;
 import aitta.api.SlowReport;
@@ -241,6 +242,35 @@ public final class Cluster {
   /** Returns the ranges that {@link #remove} would move, without changing the cluster. */
   public MovePlan planRemove(String node, boolean force) {
     return dryRun(member(node, "remove").with("force", force ? "true" : null), MovePlan.class);
+  }
+
+  /** Returns the replication plan, and how far the ranges are from following it. */
+  public ReplicationReport replicas() {
+    return report(TargetBuilder.at("/v1/cluster/replicas"), ReplicationReport.class);
+  }
+
+  /**
+   * Sets the replication plan. The ranges change their owners in the background; use {@link
+   * #replicas} to follow the progress.
+   *
+   * @param plan a replication factor such as {@code 5}, or one per region, as in {@code eu=3,us=3}
+   * @throws aitta.client.error.RefusedException if the plan is invalid or the nodes cannot meet it
+   */
+  public ReplicationReport setReplicas(String plan) {
+    return putPlan("/v1/cluster/replicas", plan, RetrySafety.HARMLESS);
+  }
+
+  /** Returns what {@link #setReplicas} would move, without changing the cluster. */
+  public ReplicationReport planReplicas(String plan) {
+    return putPlan("/v1/cluster/replicas?dry-run=true", plan, RetrySafety.READ);
+  }
+
+  private ReplicationReport putPlan(String target, String plan, RetrySafety repeat) {
+    HttpCall call =
+        HttpCall.change("PUT", target, repeat)
+            .withDefaultTimeout(CHANGE_TIMEOUT)
+            .withJson(Map.of("plan", plan));
+    return sent(call, ReplicationReport.class);
   }
 
   private static TargetBuilder member(String node, String what) {

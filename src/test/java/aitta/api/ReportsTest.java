@@ -45,9 +45,11 @@ class ReportsTest {
                     2,
                     "data/cluster/start-n1",
                     30L,
-                    40L)),
+                    40L,
+                    "a")),
             List.of(new ClusterReport.Transfer(5, "n1", "n2", 1, 2, 3, null)),
-            List.of(new HeldUpBy("n3", HeldUpBy.Reason.DISK_FULL, 4)));
+            List.of(new HeldUpBy("n3", HeldUpBy.Reason.DISK_FULL, 4)),
+            "a=3");
     assertThat(json(report))
         .isEqualTo(
             "{\"node\":\"n1\",\"replicas\":3,\"ranges\":128,\"ringVersion\":7,\"nodes\":[{"
@@ -56,11 +58,11 @@ class ReportsTest {
                 + "\"version\":\"1.0.0\",\"commit\":\"0123456789ab\",\"rangesOwned\":43,"
                 + "\"keys\":10,\"bytes\":20,\"hintsHeld\":17,\"hintsFor\":{\"n2\":17,\"n3\":2},"
                 + "\"catchingUp\":1,\"diskFull\":true,\"setAside\":2,"
-                + "\"start\":\"data/cluster/start-n1\",\"usedBytes\":30,\"freeBytes\":40}"
+                + "\"start\":\"data/cluster/start-n1\",\"usedBytes\":30,\"freeBytes\":40,\"region\":\"a\"}"
                 + "],\"transfers\":[{\"range\":5,"
                 + "\"from\":\"n1\",\"to\":\"n2\",\"bytesDone\":1,\"bytesTotal\":2,"
                 + "\"bytesPerSecond\":3,\"etaSeconds\":null}],\"heldUpBy\":[{\"node\":\"n3\","
-                + "\"reason\":\"disk-full\",\"ranges\":4}]}");
+                + "\"reason\":\"disk-full\",\"ranges\":4}],\"plan\":\"a=3\"}");
     assertThat(Json.MAPPER.readValue(json(report), ClusterReport.class)).isEqualTo(report);
   }
 
@@ -73,14 +75,15 @@ class ReportsTest {
             3,
             List.of(
                 new RingReport.Range(
-                    17, "0".repeat(32), "f".repeat(32), List.of("n1", "n2"), List.of("n3"), 4)));
+                    17, "0".repeat(32), "f".repeat(32), List.of("n1", "n2"), List.of("n3"), 4)),
+            "3");
     assertThat(json(report))
         .isEqualTo(
             "{\"id\":\"id\",\"version\":7,\"replicas\":3,\"ranges\":[{\"range\":17,\"from\":\""
                 + "0".repeat(32)
                 + "\",\"to\":\""
                 + "f".repeat(32)
-                + "\",\"owners\":[\"n1\",\"n2\"],\"pending\":[\"n3\"],\"version\":4}]}");
+                + "\",\"owners\":[\"n1\",\"n2\"],\"pending\":[\"n3\"],\"version\":4}],\"plan\":\"3\"}");
     assertThat(Json.MAPPER.readValue(json(report), RingReport.class)).isEqualTo(report);
   }
 

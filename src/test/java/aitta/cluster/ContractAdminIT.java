@@ -59,6 +59,18 @@ class ContractAdminIT {
   }
 
   @Test
+  void dryRunsAndRefusedPlansLeaveTheReplicationPlanUnchanged() {
+    Reply dryRun = client.putJson("/v1/cluster/replicas?dry-run=true", "{\"plan\":\"2\"}");
+    assertThat(dryRun.expect(200).json().path("rangesChanging").asInt()).isEqualTo(16);
+    client
+        .putJson("/v1/cluster/replicas", "{\"plan\":\"mars=3\"}")
+        .expectProblem(409, "membership-conflict");
+    JsonNode report = client.get("/v1/cluster/replicas").expect(200).json();
+    assertThat(report.path("plan").asText()).isEqualTo("3");
+    assertThat(report.path("rangesChanging").asInt()).isZero();
+  }
+
+  @Test
   void backupAndRestoreEndpointsReportSuccessAndErrors() {
     String name = Paths.fresh("by-hand");
     String body = "{\"name\":\"" + name + "\"}";

@@ -456,7 +456,14 @@ final class DataWiring {
 
   ClusterAdministration.Services adminServices() {
     return new ClusterAdministration.Services(
-        routes, reports, repairs, replicaReports, activityReports, backups, metricsExchange);
+        routes,
+        shared.peers(),
+        reports,
+        repairs,
+        replicaReports,
+        activityReports,
+        backups,
+        metricsExchange);
   }
 
   SharedContext shared() {

@@ -45,10 +45,10 @@ class TopologyTest {
   void hashRingWithMissingKeyRangesIsIgnored() {
     Topology topology = known();
     RingReport ring = ring(9, "n1");
-    assertThat(topology.with(new RingReport("id", 9, 3, List.of()))).isSameAs(topology);
-    assertThat(topology.with(new RingReport("id", 9, 3, ring.ranges().subList(0, 15))))
+    assertThat(topology.with(new RingReport("id", 9, 3, List.of(), "3"))).isSameAs(topology);
+    assertThat(topology.with(new RingReport("id", 9, 3, ring.ranges().subList(0, 15), "3")))
         .isSameAs(topology);
-    assertThat(topology.with(new RingReport("id", 9, 3, ring.ranges().subList(8, 16))))
+    assertThat(topology.with(new RingReport("id", 9, 3, ring.ranges().subList(8, 16), "3")))
         .isSameAs(topology);
   }
 
@@ -134,17 +134,17 @@ class TopologyTest {
       List<String> ids = i == RANGE ? List.of(owners) : List.of("n1");
       ranges.add(new RingReport.Range(i, "0", "f", ids, List.of(), 1));
     }
-    return new RingReport("id", version, 3, ranges);
+    return new RingReport("id", version, 3, ranges, "3");
   }
 
   private static ClusterReport report(ClusterReport.Node... nodes) {
-    return new ClusterReport("n1", 3, 16, 7, List.of(nodes), List.of(), List.of());
+    return new ClusterReport("n1", 3, 16, 7, List.of(nodes), List.of(), List.of(), "3");
   }
 
   private static ClusterReport.Node node(String id, String http, Status status) {
     return new ClusterReport.Node(
         id, "p", http, "z", 1, status, null, null, 1, 0, 0, 0, Map.of(), 0, false, 0, null, null,
-        null);
+null, "*");
   }
 
   private static URI uri(String address) {

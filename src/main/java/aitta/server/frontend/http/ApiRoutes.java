@@ -29,6 +29,7 @@ import aitta.server.frontend.http.cluster.ClusterHandlers;
 import aitta.server.frontend.http.cluster.ConsoleHandlers;
 import aitta.server.frontend.http.cluster.MemberHandlers;
 import aitta.server.frontend.http.cluster.NodeHandlers;
+import aitta.server.frontend.http.cluster.ReplicationHandlers;
 import aitta.server.frontend.http.cluster.SettingsHandlers;
 import aitta.server.frontend.http.limit.StoreCall;
 import aitta.server.frontend.http.object.BatchHandlers;
@@ -70,6 +71,7 @@ final class ApiRoutes extends ApiDirectives {
   private final FeedHandlers feeds;
   private final ClusterHandlers cluster;
   private final MemberHandlers members;
+  private final ReplicationHandlers replication;
   private final BackupHandlers backups;
   private final SettingsHandlers runtime;
   private final NodeHandlers node;
@@ -94,6 +96,7 @@ final class ApiRoutes extends ApiDirectives {
     feeds = new FeedHandlers(store, settings, storeCall.memory(), openFeeds, clock);
     cluster = new ClusterHandlers(store.administration(), store::ranges, storeCall);
     members = new MemberHandlers(store.administration(), storeCall);
+    replication = new ReplicationHandlers(store.administration(), bodies, storeCall);
     backups = new BackupHandlers(store.administration(), bodies, storeCall);
     runtime = new SettingsHandlers(store.administration(), bodies, storeCall);
     node = new NodeHandlers(store, telemetry);
@@ -238,6 +241,12 @@ final class ApiRoutes extends ApiDirectives {
             () ->
                 concat(
                     getOrHead(() -> asAdmin(runtime::read)), put(() -> asAdmin(runtime::update)))),
+        path(
+            "replicas",
+            () ->
+                concat(
+                    getOrHead(() -> withToken(CLUSTER, replication::read)),
+                    put(() -> asAdmin(replication::update)))),
         pathPrefix(segment("nodes").slash(NAME), this::member),
         path(
             "backup",

@@ -9,11 +9,13 @@ import aitta.api.LocateReport;
 import aitta.api.LossReport;
 import aitta.api.MetricsReport;
 import aitta.api.RepairReport;
+import aitta.api.ReplicationReport;
 import aitta.api.RingReport;
 import aitta.api.SlowReport;
 import aitta.api.StopReport;
 import aitta.api.TopReport;
 import aitta.core.model.Key;
+import aitta.core.ring.ReplicationPlan;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.cluster.settings.TooManySettingsException;
 import aitta.server.store.backup.full.BackupCoordinator;
@@ -76,6 +78,16 @@ public interface Administration {
    *     remain, or some ranges would lose a majority of their owners
    */
   CompletionStage<NodeReply<MemberOutcome>> remove(String node, boolean force, boolean dryRun);
+
+  /** Reports the replication plan, and how far the ranges are from following it. */
+  CompletionStage<NodeReply<ReplicationReport>> replication();
+
+  /**
+   * Sets the replication plan. The ranges then change their owners in the background.
+   *
+   * @param dryRun whether to only report what the plan would change
+   */
+  CompletionStage<NodeReply<PlanOutcome>> setPlan(ReplicationPlan plan, boolean dryRun);
 
   /**
    * Starts anti-entropy between the reachable owners of a range immediately.

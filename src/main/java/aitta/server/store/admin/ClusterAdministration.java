@@ -9,16 +9,20 @@ import aitta.api.LocateReport;
 import aitta.api.LossReport;
 import aitta.api.MetricsReport;
 import aitta.api.RepairReport;
+import aitta.api.ReplicationReport;
 import aitta.api.RingReport;
 import aitta.api.SlowReport;
 import aitta.api.StopReport;
 import aitta.api.TopReport;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
+import aitta.core.ring.ReplicationPlan;
 import aitta.core.ring.Route;
 import aitta.server.cluster.NodeContext;
+import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.Readiness;
+import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.cluster.settings.SettingsClient;
 import aitta.server.store.activity.ActivityReports;
@@ -41,6 +45,7 @@ public final class ClusterAdministration implements Administration {
   /** The components that exist only once the node has joined a ring. */
   public record Services(
       Route.Routes routes,
+      Peers peers,
       NodeReports reports,
       RepairReports repairs,
       ReplicaReports replicas,
@@ -137,6 +142,24 @@ public final class ClusterAdministration implements Administration {
   public CompletionStage<NodeReply<MemberOutcome>> remove(
       String id, boolean force, boolean dryRun) {
     return whenReady(() -> members.remove(id, force, dryRun));
+  }
+
+  @Override
+  public CompletionStage<NodeReply<ReplicationReport>> replication() {
+    return report(view -> replicationAdmin(view).report());
+  }
+
+  @Override
+  public CompletionStage<NodeReply<PlanOutcome>> setPlan(ReplicationPlan plan, boolean dryRun) {
+    return whenReady(() -> replicationAdmin(node.view().get()).set(plan, dryRun));
+  }
+
+  private ReplicationAdmin replicationAdmin(ClusterView view) {
+    return new ReplicationAdmin(
+        view,
+        services.get().reports(),
+        services.get().peers()::supports,
+        change -> members.change(change).thenApply(RingKeeper.ChangeResult::ring));
   }
 
   @Override

@@ -116,7 +116,7 @@ public record MemberAdmin(
    * Changes the ring. The stage completes with the latest ring once the change has been sent to the
    * other nodes.
    */
-  private CompletionStage<RingKeeper.ChangeResult> change(RingChange change) {
+  CompletionStage<RingKeeper.ChangeResult> change(RingChange change) {
     CompletionStage<RingKeeper.ChangeResult> kept =
         AskPattern.ask(
             keeper,

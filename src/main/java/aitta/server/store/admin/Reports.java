@@ -10,6 +10,7 @@ import aitta.core.model.KeyRange;
 import aitta.core.model.NodeId;
 import aitta.core.ring.NeededNodes;
 import aitta.core.ring.ReplicaSet;
+import aitta.core.ring.ReplicationPlan;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingEntry;
 import aitta.core.ring.RingMember;
@@ -56,10 +57,11 @@ public final class Reports {
         ring.version(),
         nodes,
         transfers(view, reports),
-        heldUpBy(view, ring, reports));
+        heldUpBy(view, ring, reports),
+        ring.plan().toString());
   }
 
-  private static List<HeldUpBy> heldUpBy(ClusterView view, Ring ring, NodeReports reports) {
+  static List<HeldUpBy> heldUpBy(ClusterView view, Ring ring, NodeReports reports) {
     Map<NodeId, HeldUpBy.Reason> reasons = new TreeMap<>();
     for (NodeId id : ring.members().keySet()) {
       if (!view.isReachable(id)) {
@@ -116,7 +118,7 @@ public final class Reports {
   }
 
   /** Returns the ring's members, plus any removed nodes that still own ranges. */
-  private static SortedSet<NodeId> reportedNodes(Ring ring) {
+  static SortedSet<NodeId> reportedNodes(Ring ring) {
     SortedSet<NodeId> nodes = new TreeSet<>(ring.members().keySet());
     for (RingEntry entry : ring.entries()) {
       if (entry.isRemoved() && !ring.rangesOwnedBy(entry.id()).isEmpty()) {
@@ -159,7 +161,13 @@ public final class Reports {
         report.orphanedFolders(),
         status == ClusterReport.Status.UNREACHABLE ? starts.get(id.value()) : null,
         hasDisk ? report.usedBytes() : null,
-        hasDisk ? report.freeBytes() : null);
+        hasDisk ? report.freeBytes() : null,
+        regionName(ring, id));
+  }
+
+  /** Returns the name of a node's region, or null if no region of the plan matches its zone. */
+  static String regionName(Ring ring, NodeId id) {
+    return ring.regionOf(id).map(ReplicationPlan.Region::name).orElse(null);
   }
 
   /**
@@ -212,7 +220,8 @@ public final class Reports {
               names(target.get(i).stream().filter(node -> !replicaSet.isOwner(node)).toList()),
               replicaSet.epoch()));
     }
-    return new RingReport(ring.id(), ring.version(), ring.replicas(), ranges);
+    return new RingReport(
+        ring.id(), ring.version(), ring.replicas(), ranges, ring.plan().toString());
   }
 
   public static LocateReport locate(Key key, Route route) {

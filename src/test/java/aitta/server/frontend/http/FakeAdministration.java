@@ -12,14 +12,17 @@ import aitta.api.LossReport;
 import aitta.api.MetricsReport;
 import aitta.api.MovePlan;
 import aitta.api.RepairReport;
+import aitta.api.ReplicationReport;
 import aitta.api.RingReport;
 import aitta.api.SlowReport;
 import aitta.api.StopReport;
 import aitta.api.TopReport;
 import aitta.core.model.Key;
+import aitta.core.ring.ReplicationPlan;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.store.admin.Administration;
 import aitta.server.store.admin.MemberOutcome;
+import aitta.server.store.admin.PlanOutcome;
 import aitta.server.store.backup.full.BackupCoordinator;
 import aitta.server.store.backup.restore.RestoreBatch;
 import aitta.server.store.backup.restore.RestoreIntake;
@@ -76,8 +79,9 @@ public final class FakeAdministration implements Administration {
             0,
             null,
             null,
-            null);
-    return given(new ClusterReport("n1", 3, 128, 7, List.of(node), List.of(), List.of()));
+            null,
+            "*");
+    return given(new ClusterReport("n1", 3, 128, 7, List.of(node), List.of(), List.of(), "3"));
   }
 
   @Override
@@ -87,7 +91,7 @@ public final class FakeAdministration implements Administration {
     }
     RingReport.Range range =
         new RingReport.Range(17, "0".repeat(32), "f".repeat(32), List.of("n1"), List.of(), 4);
-    return given(new RingReport("ring", 7, 3, List.of(range)));
+    return given(new RingReport("ring", 7, 3, List.of(range), "3"));
   }
 
   @Override
@@ -134,6 +138,34 @@ public final class FakeAdministration implements Administration {
   public CompletionStage<NodeReply<MemberOutcome>> remove(
       String node, boolean force, boolean dryRun) {
     return change("remove " + node, force, dryRun);
+  }
+
+  @Override
+  public CompletionStage<NodeReply<ReplicationReport>> replication() {
+    return given(reportOn(ReplicationPlan.of(3)));
+  }
+
+  @Override
+  public CompletionStage<NodeReply<PlanOutcome>> setPlan(ReplicationPlan plan, boolean dryRun) {
+    store.memberChanges.add("plan " + plan + (dryRun ? ", dry" : ""));
+    return given(
+        plan.replicas() > 9
+            ? new PlanOutcome.Refused("too few nodes")
+            : new PlanOutcome.Accepted(reportOn(plan)));
+  }
+
+  private static ReplicationReport reportOn(ReplicationPlan plan) {
+    return new ReplicationReport(
+        plan.toString(),
+        plan.replicas(),
+        7,
+        List.of(new ReplicationReport.Region("*", 3)),
+        List.of(new ReplicationReport.Node("n1", "default", "*", 128, 0, 0, 128, 4, 4)),
+        128,
+        0,
+        0,
+        List.of(),
+        List.of());
   }
 
   @Override

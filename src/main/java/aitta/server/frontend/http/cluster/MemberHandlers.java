@@ -29,7 +29,7 @@ public record MemberHandlers(Administration admin, StoreCall storeCall) {
    * The timeout of a membership request. It is long enough for this node to notify the other nodes
    * before it responds, which includes a short wait for unreachable nodes.
    */
-  private static final Duration TIMEOUT = Duration.ofSeconds(8);
+  static final Duration TIMEOUT = Duration.ofSeconds(8);
 
   /** Makes a node hand off its data and stop. */
   public CompletionStage<HttpResponse> leave(ApiCall call, String encodedId) throws Refusal {
