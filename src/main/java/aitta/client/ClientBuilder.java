@@ -23,6 +23,7 @@ public final class ClientBuilder {
   private final List<URI> nodes = new ArrayList<>();
   private String token = System.getenv("AITTA_TOKEN");
   private Path authorities;
+  private String region;
   private boolean followsRing = true;
   private Duration ringInterval = Duration.ofSeconds(10);
   private Duration deadline = Duration.ofSeconds(10);
@@ -92,6 +93,18 @@ public final class ClientBuilder {
   }
 
   /**
+   * Sets the region whose nodes the client prefers. By default, this is the region of the first
+   * {@link #node} that responds. The client still fails over to other regions. The setting has no
+   * effect without {@link #followRing}.
+   *
+   * @param name a region of the replication plan, such as {@code eu}, or a zone in that region
+   */
+  public ClientBuilder region(String name) {
+    region = name;
+    return this;
+  }
+
+  /**
    * Sets how often the client refreshes its copy of the hash ring (default: 10 s). An idle client
    * does not refresh the ring.
    */
@@ -149,7 +162,8 @@ public final class ClientBuilder {
    * @throws IllegalArgumentException if a setting is invalid
    */
   public AittaClient build() {
-    ClientSettings settings = new ClientSettings(nodes, followsRing, ringInterval, deadline);
+    ClientSettings settings =
+        new ClientSettings(nodes, followsRing, ringInterval, deadline, region);
     if (maxInFlight < 1 || maxInFlight > MAX_IN_FLIGHT || maxWaiting < 0) {
       throw new IllegalArgumentException(
           "maxInFlight must be 1 to 4096 and maxWaiting must be at least 0, but they are "

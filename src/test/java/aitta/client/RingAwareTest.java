@@ -97,6 +97,16 @@ class RingAwareTest {
   }
 
   @Test
+  void discoveryStartsAtTheFirstSeedAndMovesOnIfItIsUnavailable() {
+    try (ScriptedNode first = ScriptedNode.answering(ScriptedNode.ScriptedResponse.of(503))) {
+      client.close();
+      client = AittaClient.builder().node(first.url()).node(cluster.node(0).url()).build();
+      awaitRingDiscovery();
+      assertThat(first.requests()).anyMatch(request -> request.path().equals("/v1/cluster"));
+    }
+  }
+
+  @Test
   void unchangedRingIsNotFetchedAgain() {
     awaitRingDiscovery();
     int known = cluster.requests("GET /v1/cluster/ring").size();

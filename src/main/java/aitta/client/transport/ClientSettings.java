@@ -12,9 +12,10 @@ import java.util.List;
  * @param followsRing whether to discover the ring and send each request to an owner of its key
  * @param ringInterval how often to refresh the ring while the client is in use
  * @param deadline the time limit of each call, including retries
+ * @param region the preferred region, or null for that of the first seed node that responds
  */
 public record ClientSettings(
-    List<URI> nodes, boolean followsRing, Duration ringInterval, Duration deadline) {
+    List<URI> nodes, boolean followsRing, Duration ringInterval, Duration deadline, String region) {
   public ClientSettings {
     nodes = List.copyOf(nodes);
     if (nodes.isEmpty()) {

@@ -11,7 +11,8 @@ import java.util.function.Predicate;
 
 /**
  * Determines the order in which a call tries nodes: first the owners of the key, then the other
- * known nodes, then the configured seed nodes.
+ * known nodes, then the configured seed nodes. Among the owners and among the other nodes, those in
+ * the client's region come first.
  */
 final class NodeOrder {
   private NodeOrder() {}
@@ -30,9 +31,9 @@ final class NodeOrder {
     Set<URI> all = new LinkedHashSet<>();
     if (call.key() != null) {
       int start = call.firstOwner() ? 0 : call.key().hashCode() + salt;
-      all.addAll(rotated(topology.owners(call.key()), start));
+      all.addAll(localFirst(topology.owners(call.key()), topology, start));
     }
-    all.addAll(rotated(reachable(topology), salt));
+    all.addAll(localFirst(reachable(topology), topology, salt));
     all.addAll(rotated(given, salt));
     all.addAll(topology.nodes().values());
     List<URI> healthy = new ArrayList<>(all.size());
@@ -49,6 +50,16 @@ final class NodeOrder {
         .filter(node -> !topology.unreachable().contains(node.getKey()))
         .map(Map.Entry::getValue)
         .toList();
+  }
+
+  /** Rotates the local and the remote nodes separately, so that each group is loaded evenly. */
+  private static List<URI> localFirst(List<URI> nodes, Topology topology, int start) {
+    List<URI> local = new ArrayList<>();
+    List<URI> remote = new ArrayList<>();
+    nodes.forEach(node -> (topology.local().contains(node) ? local : remote).add(node));
+    List<URI> ordered = rotated(local, start);
+    ordered.addAll(rotated(remote, start));
+    return ordered;
   }
 
   private static List<URI> rotated(List<URI> nodes, int start) {

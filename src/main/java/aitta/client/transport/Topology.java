@@ -5,6 +5,7 @@ import aitta.api.RingReport;
 import aitta.core.model.Key;
 import java.net.URI;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -18,11 +19,20 @@ import java.util.Set;
  * @param nodes the addresses by node id
  * @param unreachable the ids of the nodes that the cluster reported as unreachable or removed
  * @param owners the owners of each range, in preference order; empty if the ring is not known yet
+ * @param home the client's zone or region, or null until a node has reported its own zone
+ * @param local the addresses of the nodes in the region of {@code home}
  */
 record Topology(
-    long version, Map<String, URI> nodes, Set<String> unreachable, List<List<String>> owners) {
-  /** The topology of a client that has not contacted the cluster yet. */
-  static final Topology UNKNOWN = new Topology(0, Map.of(), Set.of(), List.of());
+    long version,
+    Map<String, URI> nodes,
+    Set<String> unreachable,
+    List<List<String>> owners,
+    String home,
+    Set<URI> local) {
+  /** Returns the topology of a client that has not contacted the cluster yet. */
+  static Topology unknown(String home) {
+    return new Topology(0, Map.of(), Set.of(), List.of(), home, Set.of());
+  }
 
   /**
    * Returns a copy with the nodes from {@code report} and the same ring.
@@ -30,19 +40,45 @@ record Topology(
    * @param scheme the URI scheme of the reporting node, which is assumed for all nodes
    */
   Topology with(ClusterReport report, String scheme) {
+    // The client remembers a zone, because a new plan can put that zone into another region.
+    String zone = home == null ? zoneOfReporter(report) : home;
+    String region = zone == null ? "*" : regionOf(zone, report);
+    Set<URI> inRegion = new LinkedHashSet<>();
     Map<String, URI> found = new LinkedHashMap<>();
     Set<String> unreachableIds = new LinkedHashSet<>();
     for (ClusterReport.Node node : report.nodes()) {
       URI address = address(scheme, node.http());
       if (address != null) {
         found.put(node.id(), address);
+        if (region.equals(node.region())) {
+          inRegion.add(address);
+        }
       }
       if (node.status() == ClusterReport.Status.UNREACHABLE
           || node.status() == ClusterReport.Status.REMOVED) {
         unreachableIds.add(node.id());
       }
     }
-    return found.isEmpty() ? this : new Topology(version, found, unreachableIds, owners);
+    return found.isEmpty()
+        ? this
+        : new Topology(version, found, unreachableIds, owners, zone, inRegion);
+  }
+
+  private static String zoneOfReporter(ClusterReport report) {
+    return report.nodes().stream()
+        .filter(node -> node.id().equals(report.node()))
+        .findFirst()
+        .map(ClusterReport.Node::zone)
+        .orElse(null);
+  }
+
+  /** Returns the longest name of a region that is a prefix of the zone, or else {@code *}. */
+  private static String regionOf(String zone, ClusterReport report) {
+    return report.nodes().stream()
+        .map(ClusterReport.Node::region)
+        .filter(region -> region != null && zone.startsWith(region))
+        .max(Comparator.comparingInt(String::length))
+        .orElse("*");
   }
 
   /**
@@ -61,7 +97,7 @@ record Topology(
       }
       byRange.add(ring.ranges().get(i).owners());
     }
-    return new Topology(ring.version(), nodes, unreachable, List.copyOf(byRange));
+    return new Topology(ring.version(), nodes, unreachable, List.copyOf(byRange), home, local);
   }
 
   /** Parses a node address, or returns null if it is invalid. */

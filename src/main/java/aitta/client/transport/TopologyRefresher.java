@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -28,8 +29,9 @@ public final class TopologyRefresher {
   private final NodeHealth health;
   private final ClientSettings settings;
   private final int salt;
-  private final AtomicReference<Topology> known = new AtomicReference<>(Topology.UNKNOWN);
+  private final AtomicReference<Topology> known;
   private final AtomicBoolean running = new AtomicBoolean();
+  private final AtomicInteger nextSeed = new AtomicInteger();
   private volatile long lastNanos;
   private volatile boolean started;
   private volatile boolean suspected;
@@ -40,6 +42,7 @@ public final class TopologyRefresher {
     this.health = health;
     this.settings = settings;
     this.salt = salt;
+    this.known = new AtomicReference<>(Topology.unknown(settings.region()));
   }
 
   Topology topology() {
@@ -71,15 +74,18 @@ public final class TopologyRefresher {
   private CompletableFuture<Void> refresh() {
     HttpCall call = HttpCall.read("/v1/cluster");
     long now = System.nanoTime();
+    // The first node that responds determines the client's region, so try the seeds in order.
+    int start = known.get().home() == null ? nextSeed.get() : salt;
     List<URI> order =
         NodeOrder.order(
-            call, known.get(), settings.nodes(), salt, node -> health.isHealthy(node, now));
+            call, known.get(), settings.nodes(), start, node -> health.isHealthy(node, now));
     URI node = order.get(0);
     return transport
         .send(node, call, LIMIT)
         .thenCompose(
             reply -> {
               if (reply.status() != 200) {
+                avoidIfBlamed(node, RetryPolicy.classify(reply));
                 return CompletableFuture.completedFuture(null);
               }
               ClusterReport report = parsed(reply, ClusterReport.class);
@@ -91,13 +97,19 @@ public final class TopologyRefresher {
             })
         .whenComplete(
             (done, failure) -> {
-              if (failure != null
-                  && RetryPolicy.classify(HttpTransport.unwrapped(failure)).blamesNode()) {
-                // Marking the node as failed makes the next refresh use another node.
-                health.failed(node, System.nanoTime());
-                suspected = true;
+              if (failure != null) {
+                avoidIfBlamed(node, RetryPolicy.classify(HttpTransport.unwrapped(failure)));
               }
             });
+  }
+
+  /** Makes the next refresh come early and use another node, if this one is unavailable. */
+  private void avoidIfBlamed(URI node, RetryPolicy.Verdict verdict) {
+    if (verdict.blamesNode()) {
+      health.failed(node, System.nanoTime());
+      nextSeed.incrementAndGet();
+      suspected = true;
+    }
   }
 
   private CompletableFuture<Void> fetchRing(URI node) {

@@ -55,12 +55,13 @@ class TopologyTest {
   @Test
   void nodesWithAMalformedAddressAreIgnored() {
     Topology topology =
-        Topology.UNKNOWN.with(
-            report(
-                node("n1", "", Status.UP),
-                node("n2", "no port", Status.UP),
-                node("n3", "h3:3", Status.UP)),
-            "https");
+        Topology.unknown(null)
+            .with(
+                report(
+                    node("n1", "", Status.UP),
+                    node("n2", "no port", Status.UP),
+                    node("n3", "h3:3", Status.UP)),
+                "https");
     assertThat(topology.nodes()).containsExactly(Map.entry("n3", URI.create("https://h3:3")));
   }
 
@@ -94,7 +95,7 @@ class TopologyTest {
   @Test
   void seedNodesAreUsedUntilTheTopologyIsKnown() {
     HttpCall call = HttpCall.read("/").on(KEY, false);
-    assertThat(NodeOrder.order(call, Topology.UNKNOWN, List.of(uri("seed:9")), 5, n -> true))
+    assertThat(NodeOrder.order(call, Topology.unknown(null), List.of(uri("seed:9")), 5, n -> true))
         .containsExactly(uri("seed:9"));
   }
 
@@ -117,8 +118,60 @@ class TopologyTest {
     assertThat(health.isHealthy(node, 0)).isTrue();
   }
 
+  @Test
+  void ownersInTheRegionOfTheFirstContactAreTriedFirstAndShareTheLoad() {
+    Topology topology = Topology.unknown(null).with(twoRegions("us1", "eu", "us"), "http");
+    topology = topology.with(ring(7, "eu1", "eu2", "us1", "us2"));
+    List<String> first = new ArrayList<>();
+    for (int salt = 0; salt < 4; salt++) {
+      List<String> hosts = hosts(topology, salt);
+      first.add(hosts.get(0));
+      assertThat(hosts.subList(2, 4)).containsExactlyInAnyOrder("eu1", "eu2");
+      assertThat(hosts).endsWith("us3", "eu3");
+    }
+    assertThat(first).containsExactlyInAnyOrder("us1", "us1", "us2", "us2");
+  }
+
+  @Test
+  void clientKeepsItsZoneWhenThePlanChangesAndARemoteNodeReports() {
+    Topology topology =
+        Topology.unknown(null).with(twoRegions("us1", "*", "*"), "http").with(ring(7, "eu1"));
+    assertThat(hosts(topology, 0)).startsWith("eu1");
+    topology =
+        topology.with(twoRegions("eu1", "eu", "us"), "http").with(ring(8, "eu1", "eu2", "us2"));
+    assertThat(hosts(topology, 0)).startsWith("us2").endsWith("eu3");
+  }
+
+  @Test
+  void namedRegionOverridesTheFirstContactEvenIfOnlyTheWildcardMatchesIt() {
+    for (String eu : List.of("eu", "*")) {
+      Topology topology =
+          Topology.unknown("eu")
+              .with(twoRegions("us1", eu, "us"), "http")
+              .with(ring(7, "us1", "eu2"));
+      assertThat(hosts(topology, 0)).startsWith("eu2", "us1", "eu1", "eu3");
+    }
+  }
+
+  private static List<String> hosts(Topology topology, int salt) {
+    return NodeOrder.order(
+            HttpCall.read("/").on(KEY, false), topology, List.of(), salt, node -> true)
+        .stream()
+        .map(URI::getHost)
+        .toList();
+  }
+
+  /** Returns a report on six nodes, each of which has its id as its zone and its host name. */
+  private static ClusterReport twoRegions(String reporter, String regionOfEu, String regionOfUs) {
+    List<ClusterReport.Node> nodes = new ArrayList<>();
+    for (String id : List.of("eu1", "eu2", "eu3", "us1", "us2", "us3")) {
+      nodes.add(node(id, id + ":1", Status.UP, id.startsWith("eu") ? regionOfEu : regionOfUs));
+    }
+    return new ClusterReport(reporter, 4, 16, 7, nodes, List.of(), List.of(), null);
+  }
+
   private static Topology known() {
-    return Topology.UNKNOWN
+    return Topology.unknown(null)
         .with(
             report(
                 node("n1", "h1:1", Status.UP),
@@ -142,9 +195,13 @@ class TopologyTest {
   }
 
   private static ClusterReport.Node node(String id, String http, Status status) {
+    return node(id, http, status, null);
+  }
+
+  private static ClusterReport.Node node(String id, String http, Status status, String region) {
     return new ClusterReport.Node(
-        id, "p", http, "z", 1, status, null, null, 1, 0, 0, 0, Map.of(), 0, false, 0, null, null,
-null, "*");
+        id, "p", http, id, 1, status, null, null, 1, 0, 0, 0, Map.of(), 0, false, 0, null, null,
+        null, region);
   }
 
   private static URI uri(String address) {
