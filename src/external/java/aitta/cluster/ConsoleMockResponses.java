@@ -87,6 +87,22 @@ final class ConsoleMockResponses {
         });
   }
 
+  /** Mocks a new plan that adds the region us, whose only node n3 is catching up. */
+  static void newRegion(Page page) {
+    page.route(
+        "**/v1/cluster/replicas",
+        route -> {
+          ObjectNode report =
+              fetched(route).put("plan", "*=2,us=1").put("ranges", 16).put("rangesChanging", 6);
+          ArrayNode regions = report.put("bytesToCopy", 6 << 20).putArray("regions");
+          regions.addObject().put("name", "*").put("replicas", 2);
+          regions.addObject().put("name", "us").put("replicas", 1);
+          ((ObjectNode) report.path("nodes").get(2)).put("region", "us").put("rangesToReceive", 6);
+          report.putArray("heldUpBy").addObject().put("node", "n3").put("reason", "catching-up");
+          respond(route, 200, report);
+        });
+  }
+
   /** Mocks a cluster of 24 nodes with long names and 4096 ranges. */
   static void large(Page page) {
     int ranges = 4096;

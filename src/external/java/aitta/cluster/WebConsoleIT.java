@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -284,6 +285,21 @@ class WebConsoleIT {
     dialog.getByText("Let n2 leave", new Locator.GetByTextOptions().setExact(true)).click();
     assertThat(dialog).hasCount(0);
     assertThat(ConsoleMockResponses.posted()).containsExactly("/leave?dry-run=true", "/leave");
+  }
+
+  @Order(5)
+  @Test
+  void showsTheReplicationPlanAndTheProgressOfAChange() {
+    for (Viewport look : List.of(Viewport.DESKTOP_LIGHT, Viewport.PHONE_DARK)) {
+      page = browser.open(base, look);
+      page.navigate(base + "/");
+      awaitText("The plan is 3 replicas of each range.");
+      ConsoleMockResponses.newRegion(page);
+      awaitText("10 of 16 ranges have their planned owners");
+      awaitText("waiting for n3 (catching up)");
+      assertThat(page.locator(".regions tr:has-text('n3')")).containsText("6 replicas to copy");
+      browser.check(page, "regions-" + look);
+    }
   }
 
   @Order(6)

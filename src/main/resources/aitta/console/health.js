@@ -8,7 +8,7 @@ export function findings(cluster, ring, repair) {
   const ids = (nodes) => list(nodes.map((node) => node.id));
   const away = cluster.nodes.filter((node) => node.status === 'unreachable');
   if (away.length > 0) {
-    found.push(bad(`${ids(away)} cannot be reached. Fallback nodes store ${away.length === 1 ? 'its' : 'their'} writes as hints.`));
+    found.push(bad(`${ids(away)} cannot be reached. Other nodes store ${away.length === 1 ? 'its' : 'their'} writes as hints.`));
   }
   for (const node of away.filter((one) => one.start)) {
     found.push(bad(`To restart ${node.id}, run this in a terminal: '${node.start}'`));

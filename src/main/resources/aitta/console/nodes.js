@@ -33,7 +33,7 @@ export class NodeTable {
       set(row, 'class', node.status === 'unreachable' ? 'away' : null);
       set(row.pick, 'aria-pressed', chosen === node.id ? 'true' : 'false');
       const here = node.id === cluster.node;
-      say(row.note, [here ? 'this node' : null, `zone ${node.zone}`,
+      say(row.note, [here ? 'this node' : null, node.region === '*' ? null : node.region ? `region ${node.region}` : 'no region', `zone ${node.zone}`,
         node.weight === 1 ? null : `weight ${figure(node.weight)}`].filter(Boolean).join(' · '));
       link(row.link, here ? null : `${location.protocol}//${node.http}/`, node);
       say(row.status, node.status);

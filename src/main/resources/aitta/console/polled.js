@@ -1,4 +1,4 @@
-// A card that shows a report on the whole cluster. Such a report involves every node, so it is requested only while
+// A card that shows a report on the whole cluster. Such a report can involve every node, so it is requested only while
 // the card is on the page and the tab is visible.
 
 import { explain, json, refused } from './api.js';
@@ -50,7 +50,7 @@ export function polled(id, title, path, draw, ...controls) {
       const selection = getSelection();
       if (next !== drawn && (selection.isCollapsed || !place.contains(selection.anchorNode))) {
         drawn = next;
-        put(place, report.missing.map(({ node, reason }) =>
+        put(place, report.missing?.map(({ node, reason }) =>
           h('p', { class: 'mark warn' }, `This report is incomplete: ${node} ${MISSING[reason] ?? reason}.`)), draw(report));
       }
     }

@@ -1,4 +1,4 @@
-// The Cluster page, which is the console's start page. It shows health messages, the nodes, the leaders and the ring.
+// The Cluster page, which is the console's start page. It shows health messages, the nodes, the replication plan, the leaders and the ring.
 
 import { explain } from './api.js';
 import { backupProblems } from './backups.js';
@@ -10,6 +10,7 @@ import { NodeTable } from './nodes.js';
 import * as palette from './palette.js';
 import { RangeCard, RangeTable, transfers } from './ranges.js';
 import { RepairCard } from './repair.js';
+import { replication } from './replication.js';
 import { draw, VIEW_BOX } from './ring.js';
 import { state, subscribe } from './store.js';
 import { glance } from './view-traffic.js';
@@ -79,6 +80,7 @@ class ClusterPage {
     put(this.#root, this.title, this.findings,
       h('section', { class: 'card nodes-card', 'aria-labelledby': 'nodes-title' },
         h('h2', { id: 'nodes-title' }, 'Nodes'), this.nodes.element),
+      replication(),
       leaders(),
       h('div', { class: 'columns' },
         h('section', { class: 'card ring-card', 'aria-labelledby': 'ring-title' },
@@ -130,13 +132,16 @@ class ClusterPage {
     this.#drawn = basis;
     draw(this.svg, cluster, ring, this.#look);
     const [ranges, replicas, version] = this.center.children;
+    const sizes = new Set(ring.ranges.map((range) => range.owners.length));
+    const most = Math.max(...sizes);
+    const from = sizes.size > 1 ? `${Math.min(...sizes)} to ` : '';
     say(ranges, count(ring.ranges.length));
-    say(replicas, `ranges × ${Math.min(ring.replicas, cluster.nodes.length)}`);
+    say(replicas, `ranges × ${from}${most}`);
     say(version, `ring version ${count(ring.version)}`);
     const alone = oneZone(cluster, ring);
     const pending = ring.ranges.filter((range) => range.pending.length > 0).length;
     say(this.ringSummary, [
-      `${many(ring.ranges.length, 'range')}, each with ${many(Math.min(ring.replicas, cluster.nodes.length), 'owner')}; the outer band shows the first owner.`,
+      `${many(ring.ranges.length, 'range')}, each with ${from}${many(most, 'owner')}; the outer band shows the first owner.`,
       pending > 0 ? `${many(pending, 'range')} ${pending === 1 ? 'has' : 'have'} a new owner receiving its data, shown as an outer rim.` : null,
       alone > 0 ? `${many(alone, 'range')} ${alone === 1 ? 'has' : 'have'} all replicas in one zone.` : null,
       this.#look.chosen ? `Only the ranges of ${this.#look.chosen} are highlighted.` : null,

@@ -75,6 +75,7 @@ public final class ConsoleHandlers {
           "ranges.js",
           "repair.js",
           "replicas.js",
+          "replication.js",
           "ring.js",
           "rove.js",
           "sequences.js",
