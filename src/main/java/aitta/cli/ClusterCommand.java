@@ -5,6 +5,7 @@ import aitta.cli.local.ChildJvm;
 import aitta.cli.local.ClusterPlan;
 import aitta.cli.local.Heap;
 import aitta.cli.local.LocalCluster;
+import aitta.core.ring.ReplicationPlan;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
@@ -26,6 +27,12 @@ final class ClusterCommand extends Subcommand {
       description =
           "Number of nodes, 1 to 9 (default: ${DEFAULT-VALUE}). Their ids are n1, n2, ...")
   private int nodes;
+
+  @Option(
+      names = "--regions",
+      paramLabel = "PLAN",
+      description = "Set this replication plan, such as eu=3,us=3, and start one node per replica.")
+  private String regions;
 
   @Option(
       names = "--heap",
@@ -63,10 +70,17 @@ final class ClusterCommand extends Subcommand {
 
   @Override
   public Integer call() throws InterruptedException {
+    if (regions != null && spec.commandLine().getParseResult().hasMatchedOption("--nodes")) {
+      throw usageError("--regions determines the number of nodes, so omit --nodes");
+    }
+    Path folder = data.toAbsolutePath().normalize();
     ClusterPlan plan;
     ChildJvm jvm;
     try {
-      plan = new ClusterPlan(nodes, port, httpPort, data.toAbsolutePath().normalize());
+      plan =
+          regions == null
+              ? new ClusterPlan(nodes, port, httpPort, folder)
+              : ClusterPlan.inRegions(ReplicationPlan.parse(regions), port, httpPort, folder);
       jvm = ChildJvm.likeThisOne(Heap.parse(heap));
     } catch (IllegalArgumentException e) {
       throw usageError(e.getMessage());

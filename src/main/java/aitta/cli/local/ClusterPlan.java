@@ -1,11 +1,14 @@
 package aitta.cli.local;
 
+import aitta.core.model.NodeId;
+import aitta.core.ring.ReplicationPlan;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.support.config.SecuritySettings;
 import aitta.server.support.config.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +28,7 @@ import java.util.stream.IntStream;
  * @param requiresTokens whether access control is enabled
  * @param firstRedisPort the Redis port of n1, or 0 if disabled
  * @param firstRedisClusterPort the Redis Cluster port of n1, or 0 if disabled
+ * @param regions the replication plan, which has one replica per node, or null without regions
  */
 public record ClusterPlan(
     int nodes,
@@ -34,7 +38,8 @@ public record ClusterPlan(
     Path authorities,
     boolean requiresTokens,
     int firstRedisPort,
-    int firstRedisClusterPort) {
+    int firstRedisClusterPort,
+    ReplicationPlan regions) {
   public static final int MAX_NODES = 9;
 
   /** The standard Redis port, where the search for free Redis ports starts. */
@@ -64,7 +69,21 @@ public record ClusterPlan(
 
   /** Creates a plan without TLS, access control or Redis ports. */
   public ClusterPlan(int nodes, int firstPeerPort, int firstHttpPort, Path data) {
-    this(nodes, firstPeerPort, firstHttpPort, data, null, false, 0, 0);
+    this(nodes, firstPeerPort, firstHttpPort, data, null, false, 0, 0, null);
+  }
+
+  /** Creates a plan with one node for each replica of {@code regions}. */
+  public static ClusterPlan inRegions(
+      ReplicationPlan regions, int firstPeerPort, int firstHttpPort, Path data) {
+    if (regions.replicas() > MAX_NODES
+        || regions.regions().stream().anyMatch(region -> !NodeId.isLegal(region.name()))) {
+      throw new IllegalArgumentException(
+          "--regions must name each region, as in eu=3,us=3, and have at most "
+              + MAX_NODES
+              + " nodes");
+    }
+    return new ClusterPlan(
+        regions.replicas(), firstPeerPort, firstHttpPort, data, null, false, 0, 0, regions);
   }
 
   private static void checkPorts(String flag, int first, int count) {
@@ -123,7 +142,18 @@ public record ClusterPlan(
     environment.put("AITTA_INITIAL_NODES", Integer.toString(nodes));
     environment.put("AITTA_DATA_DIR", node.data().toString());
     environment.put("AITTA_LOG_FILE", node.logFile().toString());
+    if (regions != null) {
+      environment.put("AITTA_ZONE", regionOf(node));
+    }
     return environment;
+  }
+
+  /** Returns the name of a node's region, which is also its zone. */
+  String regionOf(NodePlan node) {
+    return regions.regions().stream()
+        .flatMap(region -> Collections.nCopies(region.replicas(), region.name()).stream())
+        .toList()
+        .get(list().indexOf(node));
   }
 
   /** Returns the node's port in a block of consecutive ports that starts at {@code first}. */
@@ -155,7 +185,8 @@ public record ClusterPlan(
         security.tls().map(SecuritySettings.Tls::authorities).orElse(null),
         security.tokensFile().isPresent(),
         settings.redis().port(),
-        settings.redis().clusterPort());
+        settings.redis().clusterPort(),
+        regions);
   }
 
   /**
@@ -178,6 +209,14 @@ public record ClusterPlan(
 
   private ClusterPlan withRedis(int port, int clusterPort) {
     return new ClusterPlan(
-        nodes, firstPeerPort, firstHttpPort, data, authorities, requiresTokens, port, clusterPort);
+        nodes,
+        firstPeerPort,
+        firstHttpPort,
+        data,
+        authorities,
+        requiresTokens,
+        port,
+        clusterPort,
+        regions);
   }
 }

@@ -80,6 +80,18 @@ final class ClusterStatusPrinter {
     }
   }
 
+  /** Prints the nodes of each region, and the outcome of setting the replication plan. */
+  void regions(String outcome) {
+    plan.list().stream()
+        .collect(
+            Collectors.groupingBy(
+                plan::regionOf,
+                LinkedHashMap::new,
+                Collectors.mapping(NodePlan::id, Collectors.joining(", "))))
+        .forEach((region, nodes) -> print("Region " + region + " has " + nodes + "."));
+    print(outcome);
+  }
+
   /** Prints the addresses of the nodes and example commands to try. */
   void allReady(List<ChildNode> children) {
     double seconds = (System.nanoTime() - started) / 1e9;

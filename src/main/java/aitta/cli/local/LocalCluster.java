@@ -79,6 +79,9 @@ public final class LocalCluster {
       if (!awaitReady()) {
         return exitCode();
       }
+      if (plan.regions() != null) {
+        status.regions(new RegionSetup(plan).run());
+      }
       status.allReady(running());
       watch();
       return exitCode();
