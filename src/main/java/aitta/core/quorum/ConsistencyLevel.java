@@ -50,8 +50,15 @@ public record ConsistencyLevel(int number) {
    * owners.
    */
   public int of(int n) {
+    return of(n, n / 2 + 1);
+  }
+
+  /**
+   * Like {@link #of(int)}, for a request whose {@code quorum} need not be a majority of the owners.
+   */
+  public int of(int n, int quorum) {
     if (number == QUORUM.number) {
-      return n / 2 + 1;
+      return quorum;
     }
     return number == ALL.number ? n : Math.min(number, n);
   }

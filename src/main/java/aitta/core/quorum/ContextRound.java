@@ -9,6 +9,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Reads the causal context of a key from a quorum of owners, so that an overwrite can supersede all
@@ -84,13 +85,13 @@ public final class ContextRound {
   }
 
   /**
-   * Records that responses are overdue, and returns all remaining owners so that the coordinator
-   * can ask them too.
+   * Records that responses are overdue, and returns the remaining owners that {@code which}
+   * selects, so that the coordinator can ask them too.
    */
-  public List<NodeId> slow() {
-    List<NodeId> targets = new ArrayList<>(candidates);
-    waiting.addAll(candidates);
-    candidates.clear();
+  public List<NodeId> slow(Predicate<NodeId> which) {
+    List<NodeId> targets = candidates.stream().filter(which).toList();
+    waiting.addAll(targets);
+    candidates.removeAll(targets);
     return targets;
   }
 

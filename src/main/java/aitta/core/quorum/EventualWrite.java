@@ -172,7 +172,7 @@ public final class EventualWrite {
    * quorum.
    */
   WriteRound round() {
-    int caughtUp = request.latest() && isStrictQuorum() ? route.owners().size() / 2 + 1 : 0;
+    int caughtUp = request.latest() && isStrictQuorum() ? quorum() : 0;
     return new WriteRound(WriteRound.Plan.of(self, route, w(), request.strict(), caughtUp));
   }
 
@@ -227,8 +227,19 @@ public final class EventualWrite {
     return now - times.assignUntil() < 0;
   }
 
-  int w() {
-    return request.w().of(route.owners().size());
+  /** Returns the number of nodes that must store the write. */
+  public int w() {
+    return request.w().of(route.owners().size(), quorum());
+  }
+
+  /** Returns the number of owners whose versions an overwrite must supersede. */
+  public int quorum() {
+    return route.quorum(request.strict());
+  }
+
+  /** Returns whether the write relies on {@code owner} only if the local owners do not suffice. */
+  public boolean isReserve(NodeId owner) {
+    return !request.strict() && !route.isLocal(owner);
   }
 
   /**
@@ -236,7 +247,7 @@ public final class EventualWrite {
    * write supersedes every write that was acknowledged before it.
    */
   public boolean isStrictQuorum() {
-    return request.strict() && w() > route.owners().size() / 2;
+    return request.strict() && w() >= quorum();
   }
 
   /**
@@ -252,11 +263,11 @@ public final class EventualWrite {
    * Returns whether this is an overwrite in a last-write-wins bucket. Such a write replaces older
    * versions by having a higher timestamp, so it needs no causal context.
    *
-   * <p>A delete qualifies only if it waits for a majority of owners. Otherwise a slow clock could
+   * <p>A delete qualifies only if it waits for a quorum of owners. Otherwise a slow clock could
    * give the tombstone a lower timestamp than an acknowledged value.
    */
   boolean isReplacingByTime() {
-    boolean isUnconfirmedDelete = request.content() == null && w() <= route.owners().size() / 2;
+    boolean isUnconfirmedDelete = request.content() == null && w() < quorum();
     return request.replacesAll()
         && request.latest()
         && !isUnconfirmedDelete

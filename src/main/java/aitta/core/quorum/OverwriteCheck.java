@@ -27,15 +27,22 @@ final class OverwriteCheck {
 
   /**
    * Creates the check for a version that is assigned without asking other owners. The check fails
-   * immediately if the write does not wait for a majority of owners, or if the coordinator's
-   * replica has not caught up.
+   * immediately if the write does not wait for a quorum of owners, or if the coordinator's replica
+   * has not caught up.
+   *
+   * <p>A sloppy write listens only to local owners if enough of them are reachable. The region's
+   * earlier writes are on a quorum of those, but may not have reached another region yet.
    */
-  static OverwriteCheck of(NodeId self, Route route, int w, boolean isCaughtUp) {
-    int n = route.owners().size();
+  static OverwriteCheck of(EventualWrite write, boolean isCaughtUp) {
+    Route route = write.route;
+    int wanted = write.quorum() - 1;
     Set<NodeId> others = new HashSet<>(route.owners());
-    boolean isPossible = others.remove(self) && w > n / 2 && isCaughtUp;
+    boolean isPossible = others.remove(write.self) && write.w() > wanted && isCaughtUp;
     others.retainAll(route.reachable());
-    return new OverwriteCheck(isPossible ? n / 2 : n, others, true);
+    if (!route.remote().isEmpty() && others.stream().filter(route::isLocal).count() >= wanted) {
+      others.removeIf(write::isReserve);
+    }
+    return new OverwriteCheck(isPossible ? wanted : route.owners().size(), others, true);
   }
 
   /**

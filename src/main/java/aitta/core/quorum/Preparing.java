@@ -29,7 +29,7 @@ final class Preparing extends WritePhase {
     if (write.isReplacingByTime()) {
       check = OverwriteCheck.unlessSiblingReported();
     } else if (write.request.replacesAll()) {
-      check = OverwriteCheck.of(write.self, write.route, write.w(), isInformed);
+      check = OverwriteCheck.of(write, isInformed);
     }
     isReading = check.isFailed();
     if (isReading) {

@@ -5,6 +5,7 @@ import aitta.core.model.NodeId;
 import aitta.core.ring.Route;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
@@ -23,6 +24,10 @@ import java.util.Set;
  * slow, so D gets a hint for B, and then both acknowledge. D deletes its hint as soon as it has
  * delivered it, so B and D count as one copy. If the write still needs a copy, D is asked to hold a
  * hint for an owner that has neither the version nor a hint.
+ *
+ * <p>All owners receive the version at once, but a sloppy write counts owners in other regions only
+ * after the local owners have all responded or become overdue. Otherwise A1 and a quick B1 could
+ * complete a write that a read of A2 and A3 would miss.
  */
 public final class WriteRound {
   /** A message that the coordinator must send to a node. */
@@ -44,14 +49,26 @@ public final class WriteRound {
   }
 
   /**
+   * Asks the coordinator to keep a hint for remote owners if it has plenty of space. No quorum
+   * needs this hint, so the round expects no response. Without the hint, anti-entropy repairs those
+   * owners.
+   */
+  public record SendOptionalHint(NodeId to, Set<NodeId> targets) implements Send {
+    public SendOptionalHint {
+      targets = Set.copyOf(targets);
+    }
+  }
+
+  /**
    * The nodes that may receive a version, and the quorum that the write needs.
    *
    * @param self the coordinator, which is an owner or, if no owner responds, a fallback node
-   * @param owners all owners of the range
+   * @param owners all owners of the range, the local ones first
    * @param reachable the reachable nodes
    * @param fallbacks nodes other than {@code self} that may hold hints, in order of preference
    * @param w number of nodes that must store the version durably, 1 to the number of owners
    * @param caughtUp how many of those nodes must be caught-up owners, 0 to {@code w}
+   * @param remote the nodes in other regions
    */
   public record Plan(
       NodeId self,
@@ -60,11 +77,25 @@ public final class WriteRound {
       List<NodeId> fallbacks,
       int w,
       boolean strict,
-      int caughtUp) {
+      int caughtUp,
+      Set<NodeId> remote) {
+
     public static Plan of(NodeId self, Route route, int w, boolean strict, int caughtUp) {
       List<NodeId> fallbacks = new ArrayList<>(route.fallbacks());
       fallbacks.remove(self);
-      return new Plan(self, route.owners(), route.reachable(), fallbacks, w, strict, caughtUp);
+      return new Plan(
+          self,
+          route.localFirst(route.owners()),
+          route.reachable(),
+          fallbacks,
+          w,
+          strict,
+          caughtUp,
+          route.remote());
+    }
+
+    private int localAmong(Collection<NodeId> nodes) {
+      return (int) nodes.stream().filter(node -> !remote.contains(node)).count();
     }
   }
 
@@ -100,7 +131,7 @@ public final class WriteRound {
   private enum Delivery {
     SENT, // the version was sent to the owner
     HINTED, // a hint for the owner was sent but not yet acknowledged
-    DONE // the owner has the version, or a hint for the owner is stored
+    DONE // the owner has the version, or a hint for the owner is stored or optional
   }
 
   private final Plan plan;
@@ -301,6 +332,11 @@ public final class WriteRound {
   }
 
   private void hint(NodeId owner, List<Send> sends) {
+    if (plan.remote().contains(owner)
+        && (plan.strict() || plan.localAmong(plan.owners()) >= plan.w())) {
+      hintIfThereIsSpace(owner, sends);
+      return;
+    }
     deliveries.put(owner, Delivery.HINTED);
     if (!spread(owner, sends)
         && !owner.equals(plan.self())
@@ -309,6 +345,21 @@ public final class WriteRound {
           plan.self(),
           owner,
           sends); // no fallback node is left, so the coordinator stores the hint itself
+    }
+  }
+
+  /**
+   * Handles a remote owner whose hint the quorum can never need. During a long partition, such
+   * hints would fill the fallback nodes, which must keep their space for the hints that count
+   * towards w.
+   */
+  private void hintIfThereIsSpace(NodeId owner, List<Send> sends) {
+    deliveries.put(owner, Delivery.DONE);
+    int last = sends.size() - 1;
+    if (last >= 0 && sends.get(last) instanceof SendOptionalHint hint) {
+      sends.set(last, new SendOptionalHint(plan.self(), union(hint.targets(), Set.of(owner))));
+    } else {
+      sends.add(new SendOptionalHint(plan.self(), Set.of(owner)));
     }
   }
 
@@ -411,14 +462,21 @@ public final class WriteRound {
     if (lacksCaughtUp()) {
       return caughtUp.size();
     }
-    int count =
-        replicas.size() + (plan.strict() || storedHints.isEmpty() ? 0 : match(storedHints).size());
+    Set<NodeId> copies =
+        plan.strict() || storedHints.isEmpty()
+            ? replicas
+            : union(replicas, match(storedHints).keySet());
+    int count = waitsForLocalOwners() ? plan.localAmong(copies) : copies.size();
     Invariant.check(
         count <= plan.owners().size(),
         "%d copies would count for %d owners",
         count,
         plan.owners().size());
     return count;
+  }
+
+  private boolean waitsForLocalOwners() {
+    return !plan.remote().isEmpty() && !plan.strict() && !slow && plan.localAmong(storing) > 0;
   }
 
   private boolean lacksCaughtUp() {

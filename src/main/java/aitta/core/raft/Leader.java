@@ -305,8 +305,9 @@ record Leader(
     }
     if (!reads.isRoundOpen()) {
       PendingReads round = reads.begin(raft.self);
-      peers.keySet().stream()
-          .filter(id -> !raft.isUnreachable(id))
+      // Ties follow the order of the owners, which lists the preferred leader's region first.
+      raft.members.owners().stream()
+          .filter(id -> peers.containsKey(id) && !raft.isUnreachable(id))
           .sorted(Comparator.comparingInt(id -> progress(id).misses()))
           .limit(raft.members.owners().size() / 2)
           .forEach(id -> raft.send(id, new Confirm(round.round())));

@@ -78,6 +78,11 @@ public final class Owners {
     return replicaSet(range).isOwner(self);
   }
 
+  /** Returns the nodes of this node's region followed by the others, each in their given order. */
+  public List<NodeId> localFirst(List<NodeId> nodes) {
+    return Route.localFirst(nodes, ring().remoteFrom(self));
+  }
+
   /** Returns the owners of the range other than this node. */
   public List<NodeId> othersOf(int range) {
     return of(range).stream().filter(node -> !node.equals(self)).toList();

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -37,6 +38,8 @@ public final class Ring {
   private final SortedMap<NodeId, RingEntry> entries;
   private final Map<NodeId, RingMember> members;
   private final ReplicaSets replicaSets;
+  // The nodes outside each region, cached because the routes of all ranges share these sets.
+  private final Map<Optional<Region>, Set<NodeId>> outside = new ConcurrentHashMap<>();
   private @Nullable FallbackNodes fallbacks;
   private volatile @Nullable List<List<NodeId>> target;
 
@@ -144,10 +147,12 @@ public final class Ring {
     if (!plan().hasRegions()) {
       return Set.of();
     }
-    Optional<Region> region = regionOf(node);
-    return entries.keySet().stream()
-        .filter(other -> !regionOf(other).equals(region))
-        .collect(Collectors.toUnmodifiableSet());
+    return outside.computeIfAbsent(
+        regionOf(node),
+        region ->
+            entries.keySet().stream()
+                .filter(other -> !regionOf(other).equals(region))
+                .collect(Collectors.toUnmodifiableSet()));
   }
 
   /**

@@ -39,6 +39,9 @@
  *
  * With all nodes in one zone, the worst case stays below 1.25 if Q × N is at least 4 × S².
  *
+ * <p>A {@link aitta.core.ring.ReplicationPlan} with several regions is placed once per region, with
+ * that region's nodes and number of replicas.
+ *
  * <h2>Changing a replica set</h2>
  *
  * A majority of the owners in one epoch decides the owners of the next, with one Paxos instance per

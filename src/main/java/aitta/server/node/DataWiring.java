@@ -333,7 +333,7 @@ final class DataWiring {
             ring.id(),
             shared.self().value(),
             ring.ranges(),
-            ring.replicas()),
+            ring.initialReplicas()),
         new BackupSource(storage.store(), node.directory(), node.view(), replay::check),
         new SettingsClient(node.runtimeSettings(), node.settingsKeeper(), system.scheduler()),
         node.keeper(),

@@ -88,6 +88,7 @@ public final class EngineWiring {
             new PeerHealth(instrumentation.random(RandomUse.ROUTING, ofThread)),
             limits.hedgeAfter(),
             limits.fallbackAfter(),
+            () -> local.hintStatistics().bytes() < setup.limits().hints().maxBytes() / 2,
             new CoordinatorStatistics(),
             setup.limits().accounts()),
         new LeaderCache(shared.owners().ranges(), logs.states()::confirmation));

@@ -1,6 +1,7 @@
 package aitta.server.node;
 
 import aitta.core.model.NodeId;
+import aitta.core.ring.Ring;
 import aitta.server.cluster.NodeContext;
 import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.http.HttpServer;
@@ -61,7 +62,7 @@ public final class FrontEnds implements Part {
         new HttpServerSettings(
             settings.cluster().bind(),
             settings.http().port(),
-            settings.ring().replicas(),
+            () -> node.view().get().ring().map(Ring::replicas).orElse(settings.ring().replicas()),
             settings.limits().maxValueBytes(),
             settings.request().timeout(),
             settings.http().maxRequestsInFlight(),

@@ -85,7 +85,7 @@ class ContextRoundTest {
   void asksAllRemainingOwnersWhenResponsesAreSlow() {
     ContextRound round = new ContextRound(1, true, nodes("b", "c"));
     round.nextTargets();
-    assertThat(round.slow()).containsExactly(node("c"));
+    assertThat(round.slow(node -> true)).containsExactly(node("c"));
     round.replied(node("c"), WRITTEN.seen(), true);
     assertThat(round.isDone()).isTrue();
   }

@@ -29,7 +29,8 @@ class WriteRoundTest {
 
   private static WriteRound round(
       String self, Set<NodeId> reachable, List<NodeId> fallbacks, int w) {
-    return new WriteRound(new Plan(node(self), OWNERS, reachable, fallbacks, w, false, 0));
+    return new WriteRound(
+        new Plan(node(self), OWNERS, reachable, fallbacks, w, false, 0, Set.of()));
   }
 
   @Test
@@ -122,7 +123,8 @@ class WriteRoundTest {
   void fallbackNodesDoNotCountTowardsAStrictQuorum() {
     WriteRound round =
         new WriteRound(
-            new Plan(node("a"), OWNERS, Set.copyOf(nodes("a", "x")), nodes("x"), 2, true, 0));
+            new Plan(
+                node("a"), OWNERS, Set.copyOf(nodes("a", "x")), nodes("x"), 2, true, 0, Set.of()));
     round.start();
     round.replied(new Stored(node("a"), true, false, 0));
     round.replied(new HintStored(node("x"), Set.of(node("b"))));
@@ -134,7 +136,8 @@ class WriteRoundTest {
   private static WriteRound roundOfCaughtUp(int w, int caughtUp) {
     WriteRound round =
         new WriteRound(
-            new Plan(node("a"), OWNERS, Set.copyOf(OWNERS), List.of(), w, true, caughtUp));
+            new Plan(
+                node("a"), OWNERS, Set.copyOf(OWNERS), List.of(), w, true, caughtUp, Set.of()));
     round.start();
     return round;
   }
@@ -266,7 +269,7 @@ class WriteRoundTest {
       boolean strict = random.nextInt(3) == 0;
       int w = 1 + random.nextInt(3);
       WriteRound round =
-          new WriteRound(new Plan(node("a"), OWNERS, reachable, fallbacks, w, strict, 0));
+          new WriteRound(new Plan(node("a"), OWNERS, reachable, fallbacks, w, strict, 0, Set.of()));
       List<Send> open = new ArrayList<>(round.start());
       open.add(new SendStore(node("a")));
       Set<NodeId> replicas = new HashSet<>();

@@ -41,6 +41,16 @@ class RingFormatTest {
   }
 
   @Test
+  void theSampleFileWithAPlanIsReadable() throws IOException {
+    Ring planned = sample().withPlan(ReplicationPlan.parse("eu=3,*=1"));
+    try (var golden = RingFormatTest.class.getResourceAsStream("ring-with-plan.bin")) {
+      byte[] bytes = golden.readAllBytes();
+      assertThat(RingFormat.decode(bytes)).isEqualTo(planned).isNotEqualTo(sample());
+      assertThat(RingFormat.encode(planned)).isEqualTo(bytes);
+    }
+  }
+
+  @Test
   void theSampleFileOfFormat1IsReadable() throws IOException {
     try (var golden = RingFormatTest.class.getResourceAsStream("ring-v1.bin")) {
       byte[] bytes = golden.readAllBytes();

@@ -28,7 +28,7 @@ class RingMergeTest {
       int node = random.nextInt(8);
       int range = random.nextInt(16);
       now =
-          switch (random.nextInt(6)) {
+          switch (random.nextInt(7)) {
             case 0 -> now.withMember(node(node, 1 + random.nextInt(3)));
             case 1 -> now.withoutMember(new NodeId("n" + node));
             case 2 -> now.withLeaving(new NodeId("n" + node));
@@ -40,6 +40,7 @@ class RingMergeTest {
                             range,
                             now.replicaSetOf(range).epoch() + random.nextInt(3),
                             List.of(new NodeId("n" + node)))));
+            case 5 -> now.withPlan(ReplicationPlan.of(1 + node));
             default ->
                 now.withReplicaSets(
                     new ReplicaSet(

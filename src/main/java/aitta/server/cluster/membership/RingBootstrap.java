@@ -117,6 +117,8 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
   private Optional<RingState> ring = Optional.empty();
   private List<byte[]> secrets = List.of();
   private boolean ringExists;
+
+  private boolean hasWarnedOfZone;
   private Optional<RingVote> vote;
   private RingProposal proposal;
   private Set<HostPort> waitingForKept = new LinkedHashSet<>();
@@ -223,16 +225,31 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
    */
   private void keepOwnEntry() {
     Ring now = ring.orElseThrow().ring();
+    warnIfZoneIsIgnored(now);
     long present =
         members.present().stream().filter(peer -> now.members().containsKey(peer.node())).count();
     if (2 * present > now.members().size()
         && now.members().containsKey(self.node())
-        && !now.members().get(self.node()).equals(self.asRingMember())) {
+        && !now.withMember(self.asRingMember()).equals(now)) {
       keeper.tell(
           new RingKeeper.Change(
               new RingChange.UpdateMember(self.asRingMember()),
               getContext().getSystem().ignoreRef()));
     }
+  }
+
+  private void warnIfZoneIsIgnored(Ring now) {
+    boolean isIgnored = now.wouldLeaveRegion(self.asRingMember());
+    if (isIgnored && !hasWarnedOfZone) {
+      getContext()
+          .getLog()
+          .warn(
+              "Ignoring the configured zone {}, because it is outside this node's region {}. Correct"
+                  + " AITTA_ZONE. To move a node to another region, let it leave and join again",
+              self.asRingMember().zone(),
+              now.regionOf(self.node()).orElseThrow().name());
+    }
+    hasWarnedOfZone = isIgnored;
   }
 
   private void askForRing() {

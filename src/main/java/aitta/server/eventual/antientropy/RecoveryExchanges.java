@@ -1,6 +1,7 @@
 package aitta.server.eventual.antientropy;
 
 import aitta.core.model.NodeId;
+import aitta.core.ring.ReplicaSet;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -22,8 +23,8 @@ import java.util.function.Predicate;
  *
  * <ul>
  *   <li>If this node has replaced a former owner, an exchange with that predecessor is enough.
- *   <li>If an owner may just have left without a successor, an exchange with that node is required
- *       as well.
+ *   <li>If an owner has just left without a successor, exchanges with all previous owners are
+ *       required as well.
  *   <li>If the data directory is a copy and no data loss is known, exchanges with all other owners
  *       are enough, even if those owners have not caught up. This lets a cluster recover after all
  *       its directories were copied.
@@ -69,8 +70,8 @@ final class RecoveryExchanges {
    * The nodes from which one replica must catch up.
    *
    * @param owners the owners other than this node
-   * @param members further nodes with which an exchange must complete, whether or not they have
-   *     caught up
+   * @param members the nodes with which an exchange must complete, whether or not they have caught
+   *     up
    * @param predecessor the former owner that this node replaced, or null
    * @param whole whether the replica is in a copied data directory and has no known data loss
    */
@@ -110,7 +111,10 @@ final class RecoveryExchanges {
     }
 
     private boolean isDoneWith(NodeId node) {
-      return caughtUp.contains(node) || needs.members().contains(node) && completed.contains(node);
+      return caughtUp.contains(node)
+          || needs.members().contains(node)
+              && !needs.owners().contains(node)
+              && completed.contains(node);
     }
 
     private boolean isDone() {
@@ -149,11 +153,9 @@ final class RecoveryExchanges {
    * Returns whether the remaining owners may lack an acknowledged write after one owner left
    * without a successor and another lost its disk. The owner that left keeps its replica until the
    * others have all of its data.
-   *
-   * @param owners current number of owners, which is below the replication factor
    */
-  static boolean mayLackWritesOfFormerOwner(int owners) {
-    return owners == 1 || owners % 2 == 0;
+  static boolean mayLackWritesOfFormerOwner(ReplicaSet set) {
+    return set.hasShrunkToEven() || set.n() == 1 && set.before().size() > 1;
   }
 
   /**
@@ -176,14 +178,13 @@ final class RecoveryExchanges {
   }
 
   /**
-   * Adds a replica of an under-replicated range, where an owner that has just left may hold writes
+   * Adds a replica of a range that has shrunk, where an owner that has just left may hold writes
    * that the remaining owners lack.
    *
-   * @param members the other members of the ring, which include that former owner
+   * @param previous the other owners of the previous epoch that are still members of the ring
    */
-  void addUnderReplicated(int range, long incarnation, List<NodeId> others, List<NodeId> members) {
-    List<NodeId> more = members.stream().filter(node -> !others.contains(node)).toList();
-    add(range, new Needs(incarnation, others, more, null, false));
+  void addAfterShrinking(int range, long incarnation, List<NodeId> others, List<NodeId> previous) {
+    add(range, new Needs(incarnation, others, previous, null, false));
   }
 
   private void add(int range, Needs needs) {

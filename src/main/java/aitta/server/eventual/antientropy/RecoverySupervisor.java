@@ -2,6 +2,7 @@ package aitta.server.eventual.antientropy;
 
 import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
+import aitta.core.ring.ReplicaSet;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
@@ -285,13 +286,15 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
     exchanges.retain(catchingUp.keySet());
     catchingUp.forEach(
         (range, replica) -> {
-          List<NodeId> others = owners.othersOf(range);
+          List<NodeId> others = owners.localFirst(owners.othersOf(range));
+          ReplicaSet set = owners.replicaSet(range);
           boolean isNewcomer = replica.canVerifyPeer() || replica.predecessor() != null;
           if (replica.recovery() == RecoveryState.UNVERIFIED) {
             exchanges.addCopied(range, replica.incarnation(), others);
-          } else if (!isNewcomer && mayHaveLostAnOwner(range)) {
-            List<NodeId> members = owners.otherMembers();
-            exchanges.addUnderReplicated(range, replica.incarnation(), others, members);
+          } else if (!isNewcomer && RecoveryExchanges.mayLackWritesOfFormerOwner(set)) {
+            List<NodeId> previous =
+                set.before().stream().filter(owners.otherMembers()::contains).toList();
+            exchanges.addAfterShrinking(range, replica.incarnation(), others, previous);
           } else {
             exchanges.add(range, replica.incarnation(), others, replica.predecessor());
           }
@@ -310,11 +313,6 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
       attempts.put(task, attempt);
       setup.repairs().tell(new RepairScheduler.CatchUp(task, exchangeEnded));
     }
-  }
-
-  private boolean mayHaveLostAnOwner(int range) {
-    int n = owners.of(range).size();
-    return n < owners.ring().replicas() && RecoveryExchanges.mayLackWritesOfFormerOwner(n);
   }
 
   private Behavior<Command> onExchangeEnded(Ended ended) {

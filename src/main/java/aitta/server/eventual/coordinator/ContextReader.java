@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Reads the causal context that an overwrite must supersede, by sending the requests that a {@link
@@ -30,6 +31,7 @@ final class ContextReader {
   private final long latestNanos;
   private final Runnable slow;
   private final boolean owner; // True if this node coordinates as an owner of the key.
+  private final Predicate<NodeId> isReserve;
   private final ContextRound round;
   // The monotonic time at which each outstanding request was sent.
   private final Map<NodeId, Long> askedNanos = new HashMap<>();
@@ -64,16 +66,17 @@ final class ContextReader {
     this.latestNanos = latestNanos;
     this.slow = slow;
     this.owner = write.isOwner();
-    int half = route.owners().size() / 2;
+    this.isReserve = write::isReserve;
     List<NodeId> others =
         route.owners().stream()
             .filter(node -> node.equals(shared.self()) ? !owner : route.reachable().contains(node))
             .toList();
     this.round =
         new ContextRound(
-            owner ? half : half + 1,
+            owner ? write.quorum() - 1 : write.quorum(),
             isCaughtUp(),
-            shared.health().order(others, route.first(shared.self()), shared.clock().nanos()));
+            route.localFirst(
+                shared.health().order(others, route.first(shared.self()), shared.clock().nanos())));
     round.nextTargets().forEach(this::ask);
     long left = (running.deadlineNanos() - shared.clock().nanos()) / 2;
     wakeAfter(Math.min(left, Math.min(shared.fallbackAfter().toNanos(), hedgeNanos())));
@@ -145,7 +148,8 @@ final class ContextReader {
 
   /**
    * Handles overdue responses. Asks all remaining owners, and retries those that have not responded
-   * or were catching up.
+   * or were catching up. A sloppy write first gives the local owners one more interval, because
+   * remote owners may lack the latest writes of this region.
    *
    * <p>Once half of the write's remaining time has passed, the write continues without the
    * unresponsive owners. Versions that only those owners know then become siblings of the new
@@ -156,7 +160,8 @@ final class ContextReader {
    */
   void wake() {
     long now = shared.clock().nanos();
-    if (waitUntilNanos == 0) {
+    boolean isFirst = waitUntilNanos == 0;
+    if (isFirst) {
       waitUntilNanos = now + (latestNanos - now) / 2;
       slow.run();
     }
@@ -169,7 +174,7 @@ final class ContextReader {
     Set<NodeId> again = new HashSet<>(askedNanos.keySet());
     again.addAll(isStrict ? round.catchingUp() : Set.of());
     again.forEach(this::ask);
-    round.slow().forEach(this::ask);
+    round.slow(node -> !isFirst || !isReserve.test(node)).forEach(this::ask);
     round.setOwnCaughtUp(isCaughtUp());
     wakeAfter(Math.min(left, shared.fallbackAfter().toNanos()));
   }

@@ -8,6 +8,7 @@ import aitta.server.cluster.request.PeerHealth;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.memory.Accounts;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 
 /**
  * Dependencies shared by all coordinators of a node.
@@ -16,6 +17,7 @@ import java.time.Duration;
  *     more node
  * @param fallbackAfter time without a response from an owner before a write sends a hint to a
  *     fallback node
+ * @param hasSpaceForOptionalHints whether this node's hint store is less than half full
  * @param accounts the memory for the values of reads, and of writes that wait for a slow owner
  */
 public record CoordinatorContext(
@@ -27,5 +29,6 @@ public record CoordinatorContext(
     PeerHealth health,
     Duration hedgeAfterMin,
     Duration fallbackAfter,
+    BooleanSupplier hasSpaceForOptionalHints,
     CoordinatorStatistics statistics,
     Accounts accounts) {}

@@ -80,8 +80,9 @@ final class ReadCoordinator implements Coordinator {
     List<NodeId> unreachable = new ArrayList<>();
     route.owners().forEach(o -> (route.reachable().contains(o) ? reachable : unreachable).add(o));
     List<NodeId> order = shared.health().order(reachable, shared.self(), shared.clock().nanos());
-    int r = request.r().of(route.owners().size());
-    return new ReadRound.Plan(order, unreachable, fallbacks(), r, request.strict());
+    int r = request.r().of(route.owners().size(), route.quorum(request.strict()));
+    return new ReadRound.Plan(
+        route.localFirst(order), unreachable, fallbacks(), r, request.strict());
   }
 
   /**
@@ -221,6 +222,10 @@ final class ReadCoordinator implements Coordinator {
     }
     long least = shared.hedgeAfterMin().toNanos();
     long usual = TimeUnit.MICROSECONDS.toNanos(shared.health().usualMicros(askedNanos.keySet()));
+    if (!route.remote().isEmpty() && !askedNanos.keySet().stream().allMatch(route::isLocal)) {
+      // Remote nodes are asked too rarely for their usual latency to be known.
+      usual = Math.max(usual, shared.fallbackAfter().toNanos());
+    }
     long hedge = now + Math.max(least, Math.min(usual, (running.deadlineNanos() - now) / 2));
     running.wakeAt(hedge - running.deadlineNanos() < 0 ? hedge : running.deadlineNanos());
   }
@@ -268,6 +273,9 @@ final class ReadCoordinator implements Coordinator {
       shared.statistics().fallbackAsked();
     }
     askedNanos.put(ask.node(), shared.clock().nanos());
+    if (!route.isLocal(ask.node())) {
+      setTimer();
+    }
     int epoch = sealed.contains(ask.node()) ? PeerMessage.ReplicaRequest.ANY_EPOCH : route.epoch();
     running.send(
         ask.node(),

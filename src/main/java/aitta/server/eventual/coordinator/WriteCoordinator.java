@@ -440,6 +440,13 @@ class WriteCoordinator implements Coordinator {
           hint.to(),
           new PeerMessage.StoreHint(sent.hintId(), request.key(), hint.targets(), siblings),
           HINT_BUDGET_MILLIS);
+    } else if (send instanceof WriteRound.SendOptionalHint hint) {
+      if (shared.hasSpaceForOptionalHints().getAsBoolean()) {
+        running.send(
+            hint.to(),
+            new PeerMessage.StoreHint(0, request.key(), hint.targets(), siblings),
+            HINT_BUDGET_MILLIS);
+      }
     } else {
       running.send(
           send.to(),
@@ -526,7 +533,7 @@ class WriteCoordinator implements Coordinator {
       return onceContextIsRead(reader);
     }
     if (waitsForMinority() && !isLate) {
-      if (shared.accounts().requests().waiting() > 0) {
+      if (shared.accounts().requests().waiting() > 0 && sent().holders().size() < write.w()) {
         // The value occupies memory that other requests need, and they may not need the slow owner.
         running.answer(WriteOutcomes.gaveWay(write.route(), request, sent().holders().size()));
         return end();

@@ -120,7 +120,8 @@ final class WriteForwarder implements Coordinator {
   private List<NodeId> candidates() {
     List<NodeId> reachable = new ArrayList<>(route.owners());
     reachable.removeIf(node -> node.equals(shared.self()) || !route.reachable().contains(node));
-    return shared.health().order(reachable, route.first(shared.self()), shared.clock().nanos());
+    return route.localFirst(
+        shared.health().order(reachable, route.first(shared.self()), shared.clock().nanos()));
   }
 
   private Coordinator next() {

@@ -19,6 +19,10 @@ final class WriteOutcomes {
 
   private WriteOutcomes() {}
 
+  private static int required(Route route, Request.Write write) {
+    return write.w().of(route.owners().size(), route.quorum(write.strict()));
+  }
+
   static Outcome ofRejected(NextVersion outcome) {
     if (outcome instanceof NextVersion.TooMany many) {
       return new Outcome.TooManySiblings(many.count(), many.bytes());
@@ -44,7 +48,7 @@ final class WriteOutcomes {
    */
   static Outcome notMet(
       Route route, Request.Write write, int received, Collection<NodeId> catchingUp) {
-    int required = write.w().of(route.owners().size());
+    int required = required(route, write);
     return new Outcome.QuorumNotMet(
         required,
         received,
@@ -65,7 +69,7 @@ final class WriteOutcomes {
 
   /** Returns the outcome of a write that stopped waiting for a slow owner to free its memory. */
   static Outcome gaveWay(Route route, Request.Write write, int received) {
-    int required = write.w().of(route.owners().size());
+    int required = required(route, write);
     return new Outcome.QuorumNotMet(
         required,
         received,
@@ -83,7 +87,7 @@ final class WriteOutcomes {
    */
   static Outcome unanswered(Route route, Request.Write write, @Nullable NodeId last) {
     return new Outcome.QuorumNotMet(
-        write.w().of(route.owners().size()),
+        required(route, write),
         0,
         "a write to range "
             + route.range()
@@ -105,7 +109,7 @@ final class WriteOutcomes {
    */
   static Outcome refused(Route route, Request.Write write, Map<NodeId, PeerMessage.Reason> why) {
     return Outcome.QuorumNotMet.withoutEffect(
-        write.w().of(route.owners().size()),
+        required(route, write),
         String.format(
             "every owner of range %s refused the write; check the owners' logs and retry later."
                 + " Reasons: %s",

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * Schedules the anti-entropy exchanges of a replica whose node does not own the range, and decides
@@ -52,6 +53,7 @@ final class NonOwnerReplica {
   private static final long UNPLACED_MILLIS = 10_000;
 
   private final boolean pending;
+  private final UnaryOperator<List<NodeId>> localFirst;
   private final Set<NodeId> running = new HashSet<>();
   private final Map<NodeId, Long> notBefore = new HashMap<>();
   // The owners with which this replica has completed an exchange since it was last emptied.
@@ -69,8 +71,14 @@ final class NonOwnerReplica {
    * Starts to track a replica.
    *
    * @param pending true if this node is a future owner, false if the replica is retiring
+   * @param localFirst moves the nodes of this node's region to the front of a list
    */
-  NonOwnerReplica(ReplicaSet replicaSet, boolean pending, long nowMillis) {
+  NonOwnerReplica(
+      ReplicaSet replicaSet,
+      boolean pending,
+      UnaryOperator<List<NodeId>> localFirst,
+      long nowMillis) {
+    this.localFirst = localFirst;
     this.replicaSet = replicaSet;
     this.pending = pending;
     this.wantedMillis = nowMillis;
@@ -124,7 +132,7 @@ final class NonOwnerReplica {
   /** Returns the owners with which an exchange is due now, and marks those exchanges as running. */
   List<NodeId> begin(long nowMillis, Predicate<NodeId> reachable) {
     List<NodeId> peers = new ArrayList<>();
-    for (NodeId owner : rotatedOwners()) {
+    for (NodeId owner : localFirst.apply(rotatedOwners())) {
       boolean due =
           nowMillis >= notBefore.getOrDefault(owner, Long.MIN_VALUE) && !isDoneWith(owner);
       boolean one = isOneEnough() && !running.isEmpty();

@@ -225,7 +225,8 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
       int taken = replica.get().table().taken() / TableId.TABLES_PER_EPOCH;
       add(
           replicaSet.range(),
-          new NonOwnerReplica(replicaSet, taken > replicaSet.epoch(), millis()));
+          new NonOwnerReplica(
+              replicaSet, taken > replicaSet.epoch(), owners::localFirst, millis()));
     } else if (nonOwner != null) {
       nonOwner.learn(replicaSet);
     } else {
@@ -281,7 +282,7 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
               range,
               fill.bytes(),
               replicaSet);
-      nonOwner = new NonOwnerReplica(replicaSet, true, millis());
+      nonOwner = new NonOwnerReplica(replicaSet, true, owners::localFirst, millis());
       add(range, nonOwner);
       progress.put(range, new Progress(fill.giver(), millis()));
       begin(range, newTable(range, replicaSet.epoch() + 1));

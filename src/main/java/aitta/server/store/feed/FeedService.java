@@ -103,9 +103,10 @@ public final class FeedService {
   }
 
   /**
-   * Returns the owners from which to read the changes of eventual buckets. The owner that is
-   * missing the fewest versions comes first, and this node wins a tie. An owner that has been stale
-   * for a long time is omitted if there are others, because it would deliver changes late.
+   * Returns the owners from which to read the changes of eventual buckets. Local owners precede
+   * remote ones. Within a region, the owner that is missing the fewest versions comes first, and
+   * this node wins a tie. An owner that has been stale for a long time is omitted if there are
+   * others, because it would deliver changes late.
    */
   private List<NodeId> eventualOwners(int range) {
     Map<NodeId, Long> lacking = lacks;
@@ -116,7 +117,7 @@ public final class FeedService {
                     .thenComparing(owner -> !owner.equals(shared.self())))
             .toList();
     List<NodeId> timely = all.stream().filter(owner -> !isLate(owner)).toList();
-    return timely.isEmpty() ? all : timely;
+    return routes.of(range).localFirst(timely.isEmpty() ? all : timely);
   }
 
   private boolean isLate(NodeId node) {

@@ -156,8 +156,8 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
   }
 
   /**
-   * Returns the owners of each range for an eventual bucket, least stale first, with ties going to
-   * this node.
+   * Returns the owners of each range for an eventual bucket, local owners first. Within a region,
+   * the least stale owner comes first, with ties going to this node.
    */
   private List<ListingRound.RangeOwners> owners(ConsistencyLevel r) {
     Map<NodeId, Long> lacks = lacking.get();
@@ -165,7 +165,13 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
         Comparator.comparing((NodeId owner) -> lacks.getOrDefault(owner, 0L))
             .thenComparing(owner -> !owner.equals(shared.self()));
     return routes.get().stream()
-        .map(route -> ListingRound.RangeOwners.of(route, order, r.of(route.owners().size())))
+        .map(
+            route ->
+                ListingRound.RangeOwners.of(
+                    route,
+                    Comparator.<NodeId, Boolean>comparing(route.remote()::contains)
+                        .thenComparing(order),
+                    r.of(route.owners().size())))
         .toList();
   }
 }

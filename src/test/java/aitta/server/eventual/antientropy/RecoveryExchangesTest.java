@@ -3,6 +3,7 @@ package aitta.server.eventual.antientropy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.NodeId;
+import aitta.core.ring.ReplicaSet;
 import aitta.server.eventual.antientropy.RecoveryExchanges.Attempt;
 import aitta.server.eventual.antientropy.RecoveryExchanges.Gain;
 import java.util.List;
@@ -69,13 +70,28 @@ class RecoveryExchangesTest {
     int quorumBefore = (n + 1) / 2 + 1;
     int othersThatHaveIt = quorumBefore - 2;
     int othersThatDoNot = n - 1 - othersThatHaveIt;
-    assertThat(RecoveryExchanges.mayLackWritesOfFormerOwner(n))
+    List<NodeId> before = IntStream.rangeClosed(0, n).mapToObj(i -> new NodeId("n" + i)).toList();
+    ReplicaSet shrunk = new ReplicaSet(7, 2, before.subList(0, n), before);
+    assertThat(RecoveryExchanges.mayLackWritesOfFormerOwner(shrunk))
         .isEqualTo(othersThatDoNot >= RecoveryExchanges.needed(n));
   }
 
   @Test
-  void replicaOfAnUnderReplicatedRangeMustSyncWithBothFormerAndCurrentOwners() {
-    exchanges.addUnderReplicated(7, 70, List.of(N2), List.of(N2, N3));
+  void replicaOfAShrunkRangeAsksAllOwnersEvenIfTheFormerOwnerWasRemoved() {
+    NodeId onlyHolder = new NodeId("n9");
+    List<NodeId> others = List.of(N2, N3, onlyHolder);
+    exchanges.addAfterShrinking(7, 70, others, others);
+    exchanges.begin(0, ALL);
+    exchanges.ended(new Attempt(7, 70, N2), Gain.ALL_OF_CAUGHT_UP, 0);
+    exchanges.ended(new Attempt(7, 70, N3), Gain.ALL_OF_CAUGHT_UP, 0);
+    assertThat(exchanges.hasCaughtUp(7)).isFalse();
+    exchanges.ended(new Attempt(7, 70, onlyHolder), Gain.ALL_OF_CAUGHT_UP, 0);
+    assertThat(exchanges.hasCaughtUp(7)).isTrue();
+  }
+
+  @Test
+  void replicaOfAShrunkRangeMustSyncWithBothFormerAndCurrentOwners() {
+    exchanges.addAfterShrinking(7, 70, List.of(N2), List.of(N2, N3));
     assertThat(exchanges.begin(0, ALL))
         .containsExactly(new Attempt(7, 70, N2), new Attempt(7, 70, N3));
     exchanges.ended(new Attempt(7, 70, N3), Gain.ALL, 0);
@@ -84,7 +100,7 @@ class RecoveryExchangesTest {
     assertThat(exchanges.begin(1_000, ALL)).containsExactly(new Attempt(7, 70, N2));
     exchanges.ended(new Attempt(7, 70, N2), Gain.ALL_OF_CAUGHT_UP, 0);
     assertThat(exchanges.hasCaughtUp(7)).isTrue();
-    exchanges.addUnderReplicated(7, 71, List.of(N2), List.of(N2, N3));
+    exchanges.addAfterShrinking(7, 71, List.of(N2), List.of(N2, N3));
     exchanges.begin(0, ALL);
     exchanges.ended(new Attempt(7, 71, N2), Gain.ALL_OF_CAUGHT_UP, 0);
     assertThat(exchanges.hasCaughtUp(7)).as("the former owner has not responded").isFalse();

@@ -82,6 +82,8 @@ final class FakeReplicas implements AutoCloseable {
     final Set<NodeId> unreachable = ConcurrentHashMap.newKeySet();
     volatile ReplicaSet replicaSet; // The newest replica set that this node knows.
     volatile boolean sealed;
+    volatile String region = "";
+    volatile boolean hasSpaceForOptionalHints = true;
     // False while a bucket is switching between eventual and strong consistency.
     volatile boolean isOpen = true;
     private int healths;
@@ -165,6 +167,7 @@ final class FakeReplicas implements AutoCloseable {
               health,
               Duration.ofMillis(20),
               fallbackAfter,
+              () -> hasSpaceForOptionalHints,
               new CoordinatorStatistics(),
               accounts);
       leaders = new LeaderCache(1, range -> null);
@@ -184,7 +187,9 @@ final class FakeReplicas implements AutoCloseable {
       ReplicaSet now = replicaSet;
       List<NodeId> fallbacks =
           new TreeSet<>(reachable).stream().filter(node -> !now.isOwner(node)).toList();
-      return new Route(0, now.owners(), now.epoch(), Set.copyOf(reachable), fallbacks);
+      Set<NodeId> remote = new HashSet<>(nodes.keySet());
+      remote.removeIf(node -> nodes.get(node).region.equals(region));
+      return new Route(0, now.owners(), now.epoch(), Set.copyOf(reachable), fallbacks, remote);
     }
 
     /**

@@ -17,8 +17,8 @@ class NonOwnerReplicaTest {
   private static final Predicate<NodeId> ALL = node -> true;
   private static final long INCARNATION = 70;
 
-  private final NonOwnerReplica pending = new NonOwnerReplica(OWNERS, true, 0);
-  private final NonOwnerReplica retiring = new NonOwnerReplica(OWNERS, false, 0);
+  private final NonOwnerReplica pending = new NonOwnerReplica(OWNERS, true, nodes -> nodes, 0);
+  private final NonOwnerReplica retiring = new NonOwnerReplica(OWNERS, false, nodes -> nodes, 0);
 
   @Test
   void incomingReplicaIsDroppedSoonAfterItsRangeIsReassignedToAnotherNode() {
@@ -69,14 +69,16 @@ class NonOwnerReplicaTest {
 
   @Test
   void differentRangesAreTransferredFromDifferentOwners() {
-    NonOwnerReplica next = new NonOwnerReplica(new ReplicaSet(7, 3, List.of(A, B, C)), true, 0);
+    NonOwnerReplica next =
+        new NonOwnerReplica(new ReplicaSet(7, 3, List.of(A, B, C)), true, nodes -> nodes, 0);
     next.setIncarnation(INCARNATION);
     assertThat(next.begin(0, ALL)).containsExactly(B);
   }
 
   @Test
   void rangeWithASingleOwnerIsTransferredInOneAntiEntropyExchange() {
-    NonOwnerReplica replica = new NonOwnerReplica(new ReplicaSet(7, 1, List.of(A)), true, 0);
+    NonOwnerReplica replica =
+        new NonOwnerReplica(new ReplicaSet(7, 1, List.of(A)), true, nodes -> nodes, 0);
     replica.setIncarnation(INCARNATION);
     replica.begin(0, ALL);
     replica.ended(A, INCARNATION, 1, true, 1);
@@ -229,5 +231,11 @@ class NonOwnerReplicaTest {
     assertThat(retiring.canBeDropped(1, ALL)).isTrue();
     pending.tooOld();
     assertThat(pending.canBeDropped(1, ALL)).as("a pending replica is rebuilt instead").isFalse();
+  }
+
+  @Test
+  void emptyReplicaIsFilledFromItsOwnRegion() {
+    NonOwnerReplica replica = new NonOwnerReplica(OWNERS, true, nodes -> List.of(C, A, B), 0);
+    assertThat(replica.begin(0, ALL)).containsExactly(C);
   }
 }

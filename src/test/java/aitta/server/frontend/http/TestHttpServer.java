@@ -180,7 +180,7 @@ public final class TestHttpServer
     return new HttpServerSettings(
         "127.0.0.1",
         port,
-        3,
+        () -> 3,
         maxValueBytes,
         Duration.ofSeconds(2),
         maxRequests,

@@ -96,11 +96,7 @@ public final class RouteTable implements Route.Routes {
     Route route = table.routes().get(range);
     ReplicaSet replicaSet = owners.replicaSet(range);
     if (route == null || route.epoch() < replicaSet.epoch()) {
-      Set<NodeId> down = new HashSet<>(table.ring().members().keySet());
-      down.removeAll(table.reachable());
-      List<NodeId> fallbacks = table.ring().fallbacks(replicaSet, down);
-      route =
-          new Route(range, replicaSet.owners(), replicaSet.epoch(), table.reachable(), fallbacks);
+      route = Route.of(table.ring(), replicaSet, owners.self(), table.reachable());
       table.routes().set(range, route);
     }
     return route;

@@ -2,14 +2,15 @@ package aitta.server.frontend.http.settings;
 
 import java.time.Duration;
 import java.util.Set;
+import java.util.function.IntSupplier;
 
 /**
  * The validated settings of the HTTP server.
  *
  * @param host the address to listen on
  * @param port the port to listen on, or 0 for any free port
- * @param replicas the replication factor N, 1 to 16, which is the largest {@code r} or {@code w}
- *     that a client may request
+ * @param replicationFactor supplies the current replication factor N, 1 to 16, which is the largest
+ *     {@code r} or {@code w} that a client may request
  * @param maxValueBytes the maximum value size, 1 B to 16 MiB
  * @param defaultTimeout the timeout of a request that specifies none, 1 ms to 60 s
  * @param maxRequests the maximum number of requests in progress on all client ports. If it is too
@@ -32,7 +33,7 @@ import java.util.Set;
 public record HttpServerSettings(
     String host,
     int port,
-    int replicas,
+    IntSupplier replicationFactor,
     int maxValueBytes,
     Duration defaultTimeout,
     int maxRequests,
@@ -48,4 +49,9 @@ public record HttpServerSettings(
     Set<String> allowedOrigins) {
   public static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
   public static final Duration MAX_TIMEOUT = Duration.ofSeconds(60);
+
+  /** Returns the largest {@code r} or {@code w} that a client may request now. */
+  public int replicas() {
+    return replicationFactor.getAsInt();
+  }
 }

@@ -33,6 +33,7 @@ import java.util.stream.Stream;
  * @param cluster the name of the cluster
  * @param ring the id of the ring
  * @param node the node that wrote the share
+ * @param replicas the replication factor with which the cluster was created
  * @param started the start time of the backup, in RFC 3339 format
  * @param members the members of the ring
  * @param missing the members that were known to have written no files when this node finished
