@@ -4,6 +4,8 @@ import aitta.core.model.Spread;
 import aitta.core.ring.ReplicaSet;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.node.Topology;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -66,5 +68,11 @@ final class SimulatedTopology implements Topology {
   @Override
   public Spread spreadOf(String bucket) {
     return SimulatedCluster.spreadOf(bucket);
+  }
+
+  /** Reports no backup, so that replicas forget deletions before some backups have saved them. */
+  @Override
+  public Optional<Duration> backupInterval() {
+    return Optional.empty();
   }
 }

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 public final class ChangeIndex {
   /**
    * Maximum number of deletions that a range retains, about 20 MB. Beyond it, the oldest are
-   * dropped even within the grace period.
+   * dropped even within the grace period, unless a backup may still need them.
    */
   static final int MAX_DELETED = 100_000;
 
@@ -41,6 +41,19 @@ public final class ChangeIndex {
    * @param entry null if the object was deleted
    */
   public record Changed(long number, Key key, ListEntry entry) {}
+
+  /**
+   * How long the index keeps a deletion.
+   *
+   * @param minMillis the time that applies to any number of deletions
+   * @param graceMillis the time that applies to the newest {@link #MAX_DELETED} deletions, if it is
+   *     longer
+   */
+  public record Keep(long minMillis, long graceMillis) {
+    private long millisOfOldest(long deletions) {
+      return deletions > MAX_DELETED ? minMillis : Math.max(minMillis, graceMillis);
+    }
+  }
 
   private ChangeIndex() {}
 
@@ -98,19 +111,17 @@ public final class ChangeIndex {
   /**
    * Removes old deletions from the index.
    *
-   * @param graceMillis the time for which a deletion is retained, unless there are more than {@link
-   *     #MAX_DELETED}
    * @param max the maximum number of deletions to remove
    * @return whether more deletions may be due for removal
    */
-  public static boolean forget(Transaction rows, long graceMillis, int max) {
+  public static boolean forget(Transaction rows, Keep keep, int max) {
     KnownFeedPositions places = places(rows);
     long count = deleted(rows);
     int left = max;
     for (Row row : count == 0 ? List.<Row>of() : Scan.of(rows, Layout.DELETED_LAST)) {
       Input in = new Input(row.value());
-      boolean isOld = in.getVarint() + graceMillis <= rows.millis();
-      if (left == 0 || rows.isHalfFull() || !isOld && count <= MAX_DELETED) {
+      boolean isOld = in.getVarint() + keep.millisOfOldest(count) <= rows.millis();
+      if (left == 0 || rows.isHalfFull() || !isOld) {
         break;
       }
       long change = Layout.numberOf(row.name());
@@ -128,12 +139,14 @@ public final class ChangeIndex {
   }
 
   /**
-   * Returns the time at which the grace period of the oldest deletion is over, or {@link
-   * ObjectStore#NEVER} if there is no deletion.
+   * Returns the time at which the oldest deletion is due for removal, or {@link ObjectStore#NEVER}
+   * if there is no deletion.
    */
-  public static long nextCleanupMillis(Rows rows, long graceMillis) {
+  public static long nextCleanupMillis(Rows rows, Keep keep) {
     Row first = rows.first(Layout.DELETED_LAST);
-    return first != null ? new Input(first.value()).getVarint() + graceMillis : ObjectStore.NEVER;
+    return first != null
+        ? new Input(first.value()).getVarint() + keep.millisOfOldest(deleted(rows))
+        : ObjectStore.NEVER;
   }
 
   /**

@@ -1,6 +1,8 @@
 package aitta.server.node;
 
+import aitta.core.codec.FeatureLevel;
 import aitta.core.strong.request.RequestExecutor;
+import aitta.server.cluster.engine.Retention;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.support.concurrent.Supervision;
 import java.util.function.UnaryOperator;
@@ -44,5 +46,12 @@ public record EngineSetup(
 
   SharedContext shared(Instrumentation.RandomUse use) {
     return new SharedContext(shared.clock(), random(use), shared.peers(), shared.owners());
+  }
+
+  Retention retention() {
+    return new Retention(
+        limits.replicas().tombstones().grace(),
+        topology::backupInterval,
+        () -> topology.view().level().number() >= FeatureLevel.SECOND.number());
   }
 }

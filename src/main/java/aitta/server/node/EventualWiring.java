@@ -86,7 +86,7 @@ public final class EventualWiring {
         shared.clock(),
         setup.random(RandomUse.REPLICAS),
         limits.siblings(),
-        limits.tombstones().grace(),
+        setup.retention(),
         new ReplicaSetup.Ownership(
             shared.owners(), mayVote, range -> RepairScheduler.compareNow(shared, range)),
         new ReplicaSetup.Published(router.statistics(), router.peerPositions(), rowCache, signals),

@@ -1,11 +1,14 @@
 package aitta.server.node;
 
+import aitta.api.BackupSchedule;
 import aitta.core.model.Spread;
 import aitta.core.ring.ReplicaSet;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.membership.Membership;
 import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.membership.view.ClusterView;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -67,5 +70,10 @@ public record MembershipTopology(
   @Override
   public Spread spreadOf(String bucket) {
     return node.buckets().propertiesOf(bucket).spread();
+  }
+
+  @Override
+  public Optional<Duration> backupInterval() {
+    return Optional.ofNullable(node.runtimeSettings().backupSchedule()).map(BackupSchedule::every);
   }
 }

@@ -48,7 +48,7 @@ final class StrongWiring {
                     setup.limits().accounts().storing(),
                     limits.minBatchBytes(),
                     limits.maxBatchBytes()),
-                setup.limits().replicas().tombstones().grace(),
+                setup.retention(),
                 new LogStarts(shared.self(), Dot.drawWriter(setup.random(RandomUse.RAFT_FEEDS))),
                 statistics,
                 signals),

@@ -3,6 +3,8 @@ package aitta.server.node;
 import aitta.core.model.Spread;
 import aitta.core.ring.ReplicaSet;
 import aitta.server.cluster.membership.view.ClusterView;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -32,4 +34,7 @@ public interface Topology {
   boolean isClosed(String bucket);
 
   Spread spreadOf(String bucket);
+
+  /** Returns the interval of the continuous backup, if one is scheduled. */
+  Optional<Duration> backupInterval();
 }

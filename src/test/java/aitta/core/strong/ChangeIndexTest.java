@@ -60,16 +60,34 @@ class ChangeIndexTest {
     decided.run(objects -> objects.delete(RYE));
     assertThat(changes(0)).containsExactly("oats", "rye deleted");
     decided.millis += GRACE - 1;
-    decided.run(objects -> new Cleaner(objects).forget(GRACE, 10));
+    decided.run(objects -> new Cleaner(objects).forget(new ChangeIndex.Keep(0, GRACE), 10));
     assertThat(floor()).isZero();
     decided.millis++;
     decided.run(
         objects -> {
-          assertThat(new Cleaner(objects).nextCleanupMillis(GRACE)).isEqualTo(decided.millis);
-          new Cleaner(objects).forget(GRACE, 10);
+          assertThat(new Cleaner(objects).nextCleanupMillis(new ChangeIndex.Keep(0, GRACE)))
+              .isEqualTo(decided.millis);
+          new Cleaner(objects).forget(new ChangeIndex.Keep(0, GRACE), 10);
         });
     assertThat(changes(0)).containsExactly("oats");
     assertThat(floor()).isBetween(3L << 20, 4L << 20);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {GRACE / 2, 2 * GRACE})
+  void anyNumberOfDeletionsIsKeptUntilABackupHasHadTimeToSaveThem(long forBackup) {
+    ChangeIndex.Keep keep = new ChangeIndex.Keep(forBackup, GRACE);
+    for (int i = 0; i <= ChangeIndex.MAX_DELETED; i++) {
+      Key key = Key.of("barn", "k" + i);
+      decided.run(objects -> ChangeIndex.note(objects.rows(), key, null, null));
+    }
+    decided.millis += forBackup - 1;
+    decided.run(objects -> new Cleaner(objects).forget(keep, 10));
+    assertThat(ChangeIndex.isCompleteSince(decided, 0)).isTrue();
+
+    assertThat(ChangeIndex.nextCleanupMillis(decided, keep)).isEqualTo(++decided.millis);
+    decided.run(objects -> new Cleaner(objects).forget(keep, 10));
+    assertThat(ChangeIndex.isCompleteSince(decided, 0)).isFalse();
   }
 
   private long floor() {
@@ -147,7 +165,7 @@ class ChangeIndexTest {
               objects.setValue(key, bytes("1"), decided.millis + 1 + random.nextInt(3_000));
             }
             new Cleaner(objects).expire(3);
-            new Cleaner(objects).forget(GRACE, 3);
+            new Cleaner(objects).forget(new ChangeIndex.Keep(0, GRACE), 3);
           });
       if (random.nextInt(10) == 0) {
         List<String> there = new ArrayList<>();

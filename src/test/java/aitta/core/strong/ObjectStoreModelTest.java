@@ -64,7 +64,7 @@ class ObjectStoreModelTest {
           store.bucket("b").delete(new byte[0], 100);
           Cleaner cleaner = new Cleaner(store);
           assertThat(cleaner.clear(1_000_000)).isFalse();
-          assertThat(cleaner.forget(0, 1_000_000)).isFalse();
+          assertThat(cleaner.forget(new ChangeIndex.Keep(0, 0), 1_000_000)).isFalse();
         });
     assertThat(decided.rows).hasSize(1); // Only the row that validates change feed cursors remains.
   }

@@ -103,7 +103,7 @@ class ObjectStoreTest {
     decided.run(objects -> objects.setValue(KEY, bytes("1"), decided.millis + 10));
     decided.run(
         objects ->
-            assertThat(new Cleaner(objects).nextCleanupMillis(GRACE))
+            assertThat(new Cleaner(objects).nextCleanupMillis(new ChangeIndex.Keep(0, GRACE)))
                 .isEqualTo(decided.millis + 10));
     decided.millis += 10;
     decided.run(
@@ -224,7 +224,7 @@ class ObjectStoreTest {
     decided.run(
         objects -> {
           objects.setValue(KEY, new byte[Transaction.MAX_BYTES - 10_000], ObjectStore.NEVER);
-          assertThat(new Cleaner(objects).forget(0, 1000))
+          assertThat(new Cleaner(objects).forget(new ChangeIndex.Keep(0, 0), 1000))
               .as("cleanup continues in a later log entry")
               .isTrue();
         });

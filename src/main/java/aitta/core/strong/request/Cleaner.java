@@ -75,24 +75,21 @@ public final class Cleaner {
   /**
    * Removes old deletions from the change index.
    *
-   * @param graceMillis the time for which change feeds must still report a deletion
    * @param max the maximum number of deletions to remove
    * @return whether more deletions may be due for removal
    */
-  public boolean forget(long graceMillis, int max) {
-    return ChangeIndex.forget(rows, graceMillis, max);
+  public boolean forget(ChangeIndex.Keep keep, int max) {
+    return ChangeIndex.forget(rows, keep, max);
   }
 
   /**
    * Returns the next time at which cleanup is due, in log time, or {@link ObjectStore#NEVER}.
    * Cleanup is due when an object, a stored reply or a deletion's grace period expires.
-   *
-   * @param graceMillis see {@link #forget}
    */
-  public long nextCleanupMillis(long graceMillis) {
+  public long nextCleanupMillis(ChangeIndex.Keep keep) {
     Row first = rows.first(Layout.TIMES);
     long ends = first != null ? Layout.numberOf(first.name()) : ObjectStore.NEVER;
-    long forgets = ChangeIndex.nextCleanupMillis(rows, graceMillis);
+    long forgets = ChangeIndex.nextCleanupMillis(rows, keep);
     return ends == ObjectStore.NEVER || forgets != ObjectStore.NEVER && forgets < ends
         ? forgets
         : ends;

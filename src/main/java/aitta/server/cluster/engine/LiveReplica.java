@@ -21,8 +21,11 @@ public interface LiveReplica extends AutoCloseable {
    */
   SavedPosition position();
 
-  /** Returns the keys that the replica's last tombstone garbage collection deleted. */
-  List<DeadKey> collectedKeys();
+  /**
+   * Returns the keys that a round of tombstone garbage collection deleted, or an empty list if the
+   * replica has not kept that round.
+   */
+  List<DeadKey> collectedKeys(long round);
 
   /**
    * Returns the sorted row keys of all keys that have changed since the backup reached {@code

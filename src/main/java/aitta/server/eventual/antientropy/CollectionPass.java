@@ -3,6 +3,7 @@ package aitta.server.eventual.antientropy;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.eventual.antientropy.CollectionRound.End;
 import aitta.server.eventual.antientropy.CollectionRound.ListPage;
+import aitta.server.eventual.antientropy.CollectionRound.Pause;
 import aitta.server.eventual.antientropy.CollectionRound.Settle;
 import aitta.server.eventual.antientropy.CollectionRound.Step;
 import aitta.server.eventual.replica.table.KeyIndex;
@@ -12,7 +13,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.BiFunction;
-import java.util.function.IntPredicate;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,14 +22,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The pass first gets the owners' approval for page after page. Of each page after the first, it
  * remembers only a hash of each approved key with its versions. After the settle time, it lists
- * each page again, and finishes one round for the keys whose hashes it knows.
+ * each page again, and finishes one round for the keys whose hashes it knows. If such a round
+ * fails, for example because an owner's backup must catch up first, the pass pauses and repeats it.
  */
 final class CollectionPass {
   /** A page that the owners have approved, with its hashes in ascending order. */
   private record Page(byte[] from, long[] hashes) {}
 
+  private static final int MAX_PAUSES_PER_ROUND = 12;
+
   private final BiFunction<Long, List<DeadKey>, CollectionRound> rounds;
-  private final IntPredicate mayAddPage;
+  private final BooleanSupplier mayAddPage;
   private final CollectionRound first;
   private final Deque<Page> pages = new ArrayDeque<>();
   private CollectionRound round;
@@ -36,7 +40,7 @@ final class CollectionPass {
   private byte[] from = {}; // The position of the page that was requested last.
   private byte @Nullable [] next;
   private boolean isSettled;
-  private boolean isCutShort;
+  private int pauses;
   private int collected;
 
   /**
@@ -46,14 +50,14 @@ final class CollectionPass {
    * @param keys the first page
    * @param next the position of the second page, or null if there is none
    * @param rounds creates a round from its number and its keys
-   * @param mayAddPage tests whether a pass that remembers this many pages may add another
+   * @param mayAddPage whether there is memory for another page
    */
   CollectionPass(
       long number,
       List<DeadKey> keys,
       byte @Nullable [] next,
       BiFunction<Long, List<DeadKey>, CollectionRound> rounds,
-      IntPredicate mayAddPage) {
+      BooleanSupplier mayAddPage) {
     this.number = number;
     this.next = next;
     this.rounds = rounds;
@@ -76,11 +80,6 @@ final class CollectionPass {
     return pages.size();
   }
 
-  /** Returns whether a failure has ended the pass before its last page. */
-  boolean isCutShort() {
-    return isCutShort;
-  }
-
   /** Turns a step of the current round into the next step of the pass. */
   Step after(Step step) {
     if (step == Settle.INSTANCE) {
@@ -94,11 +93,12 @@ final class CollectionPass {
     }
     collected += end.keys();
     number += end.why() == null ? 1 : 0;
-    isCutShort = end.why() != null && !round.keys().isEmpty();
-    if (isCutShort || pages.isEmpty()) {
+    boolean hasFailed = end.why() != null && !round.keys().isEmpty();
+    pauses = hasFailed ? pauses + 1 : 0;
+    if (pages.isEmpty() || pauses > MAX_PAUSES_PER_ROUND) {
       return collected > 0 ? new End(collected, null) : end;
     }
-    return new ListPage(pages.element().from());
+    return hasFailed ? Pause.INSTANCE : new ListPage(pages.element().from());
   }
 
   private Step approved() {
@@ -106,7 +106,7 @@ final class CollectionPass {
       long[] hashes = round.keys().stream().mapToLong(CollectionPass::hash).sorted().toArray();
       pages.add(new Page(from, hashes));
     }
-    if (next == null || !mayAddPage.test(pages.size())) {
+    if (next == null || !mayAddPage.getAsBoolean()) {
       return Settle.INSTANCE;
     }
     from = next;
@@ -135,8 +135,12 @@ final class CollectionPass {
     return after(round.startSettled());
   }
 
-  /** Handles the end of the settle time. */
+  /** Handles the end of the settle time or of a pause. */
   Step settled() {
+    if (isSettled) {
+      round = rounds.apply(number, round.keys());
+      return after(round.startSettled());
+    }
     isSettled = true;
     round = first;
     return after(first.settled());

@@ -34,6 +34,11 @@ final class CollectionRound {
     INSTANCE
   }
 
+  /** Waits briefly before a {@link CollectionPass} repeats a round that has failed. */
+  enum Pause implements Step {
+    INSTANCE
+  }
+
   /** Asks every member of the ring whether it holds hints for any of these keys. */
   record AskHints(List<DeadKey> keys) implements Step {}
 

@@ -175,11 +175,11 @@ public final class ExchangeRound {
       requests.end(new ExchangeStep.Failed("one of the replicas was replaced during the exchange"));
       return;
     }
-    long ahead = theirs.theirs().collections() - own.collections();
-    if (Math.abs(ahead) > 1) {
-      requests.end(oldReplica(ahead > 0 ? ExchangeSide.OWN : ExchangeSide.PEER));
-    } else if (ahead != 0) {
-      sendCollection(ahead > 0 ? ExchangeSide.PEER : ExchangeSide.OWN);
+    ReplicaStatus other = theirs.theirs();
+    if (other.collections() > own.collections()) {
+      catchUp(ExchangeSide.OWN, own.collections(), other);
+    } else if (other.collections() < own.collections()) {
+      catchUp(ExchangeSide.PEER, other.collections(), own);
     } else if (theirs.branches().length == 0) {
       complete(true, theirs.at(), ownAt);
     } else if (walked) {
@@ -221,18 +221,30 @@ public final class ExchangeRound {
   }
 
   /**
-   * Fetches the last round of tombstone garbage collection from one replica, and applies it to the
-   * other replica.
+   * Applies the rounds of tombstone garbage collection that one replica lacks, in order.
+   *
+   * @param applied the last round that this replica has
+   * @param ahead the status of the other replica
    */
-  private void sendCollection(ExchangeSide from) {
+  private void catchUp(ExchangeSide behind, long applied, ReplicaStatus ahead) {
+    if (!ahead.hasRoundsAfter(applied)) {
+      requests.end(oldReplica(behind));
+      return;
+    }
     requests.request(
-        from,
-        id -> new RangeMessage.FetchCollection(id, range),
+        behind.other(),
+        id -> new RangeMessage.FetchCollection(id, range, applied + 1),
         RangeMessage.LastCollection.class,
-        last -> applyCollection(from.other(), last));
+        round -> {
+          boolean hasMore = applied < round.number() && round.number() < ahead.collections();
+          applyCollection(
+              behind,
+              round,
+              hasMore ? () -> catchUp(behind, round.number(), ahead) : this::compare);
+        });
   }
 
-  private void applyCollection(ExchangeSide to, RangeMessage.LastCollection last) {
+  private void applyCollection(ExchangeSide to, RangeMessage.LastCollection last, Runnable next) {
     requests.requestAny(
         to,
         id ->
@@ -240,7 +252,7 @@ public final class ExchangeRound {
                 id, range, last.number(), last.proposal(), last.keys()),
         reply -> {
           if (reply instanceof PeerMessage.Stored) {
-            compare();
+            next.run();
           } else if (ExchangeRequests.hasOtherCollections(reply)) {
             requests.end(oldReplica(to));
           } else {

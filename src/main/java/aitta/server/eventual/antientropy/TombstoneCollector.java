@@ -104,6 +104,7 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
   private static final int MAX_ROUNDS = 64;
 
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration PAUSE = Duration.ofSeconds(5);
   private static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
   private static final Duration MAX_INTERVAL = Duration.ofSeconds(60);
 
@@ -124,8 +125,6 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
   // The ranges that are working through further pages, and those that wait to list a page.
   private final Set<Integer> paging = new HashSet<>();
   private final Map<Integer, CollectionRound.ListPage> waiting = new LinkedHashMap<>();
-  // The ranges whose last pass was cut short, as happens each time during a continuous backup.
-  private final Set<Integer> cutShort = new HashSet<>();
 
   private TombstoneCollector(
       ActorContext<Command> context,
@@ -265,15 +264,14 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
             page.next(),
             (number, keys) ->
                 new CollectionRound(number, shared.random()::nextLong, approvers, members, keys),
-            pages -> mayAddPage(range, pages));
+            this::mayAddPage);
     running.put(range, new Running(pass, owners.replicaSet(range).epoch(), members));
     follow(range, pass.start());
   }
 
-  /** After a pass was cut short, the next one tests with a single page whether more would work. */
-  private boolean mayAddPage(int range, int pages) {
+  private boolean mayAddPage() {
     int remembered = running.values().stream().mapToInt(one -> one.pass.rememberedPages()).sum();
-    return remembered < backlog.pages().getAsInt() && (pages == 0 || !cutShort.contains(range));
+    return remembered < backlog.pages().getAsInt();
   }
 
   private void follow(int range, CollectionRound.Step step) {
@@ -310,7 +308,8 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
     } else if (step instanceof CollectionRound.End end) {
       ended(range, end);
     } else {
-      timers.startSingleTimer(new Settled(range), new Settled(range), settings.settleTime());
+      Duration wait = step == CollectionRound.Pause.INSTANCE ? PAUSE : settings.settleTime();
+      timers.startSingleTimer(new Settled(range), new Settled(range), wait);
       stopPaging(range);
     }
   }
@@ -345,11 +344,7 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
   }
 
   private void ended(int range, CollectionRound.End end) {
-    if (running.remove(range).pass.isCutShort()) {
-      cutShort.add(range);
-    } else {
-      cutShort.remove(range);
-    }
+    running.remove(range);
     timers.cancel(new Late(range));
     stopPaging(range);
     if (end.why() == null) {

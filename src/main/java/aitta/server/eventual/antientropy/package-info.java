@@ -23,9 +23,10 @@
  *       already has in full.
  *   <li>Comparing replicas that are in sync costs one small message and no disk read.
  *   <li>Before anything is merged, both replicas must have applied the same rounds of garbage
- *       collection. A replica that missed one round applies it first. A replica that missed more is
- *       dropped and rebuilt. A replica refuses siblings that were fetched before its last round, so
- *       a slow transfer cannot resurrect a key.
+ *       collection. A replica that missed rounds applies them first. It is dropped and rebuilt if
+ *       it lacks one of their tombstones, or if the other replica has not kept them. A replica
+ *       refuses siblings that were fetched before its last round, so a slow transfer cannot
+ *       resurrect a key.
  *   <li>A replica has caught up after exchanges with n − w + 1 other caught-up owners. They
  *       intersect every quorum, so together they hold every acknowledged write. If a disk was lost
  *       and the range is under-replicated, all members of the ring are asked as well, because an

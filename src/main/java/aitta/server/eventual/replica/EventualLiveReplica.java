@@ -63,9 +63,8 @@ public final class EventualLiveReplica implements LiveReplica {
   }
 
   @Override
-  public List<DeadKey> collectedKeys() {
-    byte[] row = store.get(table, SavedReplicas.collectionRow());
-    return SavedReplicas.collection(row, position.collections());
+  public List<DeadKey> collectedKeys(long round) {
+    return SavedReplicas.collection(scan::get, round);
   }
 
   @Override

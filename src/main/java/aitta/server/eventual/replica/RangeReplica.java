@@ -256,7 +256,8 @@ public final class RangeReplica
 
   /**
    * Discards the values of one page of keys whose versions have all expired by {@code millis}, in
-   * ms since 1970. The keys stay as tombstones.
+   * ms since 1970. The keys stay as tombstones. The replica also drops its expired {@link
+   * KeptRounds}.
    */
   public record DiscardExpired(int range, long millis, ActorRef<ExpiredDiscarded> replyTo)
       implements Refusable {
@@ -385,6 +386,12 @@ public final class RangeReplica
    */
   public record CollectionsSkipped(long number) implements Event {}
 
+  /**
+   * The replica keeps the rounds of tombstone garbage collection from number {@code from} on, and
+   * has dropped the earlier ones. This event needs feature level 2.
+   */
+  public record CollectionsKept(long from) implements Event {}
+
   /** The replica promised to ignore lower proposals for the next replica set (Paxos phase 1). */
   public record ReplicaSetPromised(Acceptor acceptor) implements Event {}
 
@@ -424,14 +431,16 @@ public final class RangeReplica
    *     restart, or 0 if there is none
    * @param collections the number of the last round of tombstone garbage collection that was
    *     applied
+   * @param keptFrom see {@link KeptRounds#oldest}
    */
   public record State(
       RangeStatistics statistics,
       long incarnation,
       long unverifiedSeqNr,
       long collections,
-      Map<NodeId, PeerPosition> peerPositions) {
-    static final State EMPTY = new State(RangeStatistics.NONE, 0, 0, 0, Map.of());
+      Map<NodeId, PeerPosition> peerPositions,
+      long keptFrom) {
+    static final State EMPTY = new State(RangeStatistics.NONE, 0, 0, 0, Map.of(), 0);
 
     public State {
       peerPositions = Map.copyOf(peerPositions);
@@ -443,20 +452,36 @@ public final class RangeReplica
 
     State grownBy(RangeStatistics growth) {
       return new State(
-          statistics.plus(growth), incarnation, unverifiedSeqNr, collections, peerPositions);
+          statistics.plus(growth),
+          incarnation,
+          unverifiedSeqNr,
+          collections,
+          peerPositions,
+          keptFrom);
     }
 
     State withRecovery(long newIncarnation, long newUnverifiedSeqNr) {
-      return new State(statistics, newIncarnation, newUnverifiedSeqNr, collections, peerPositions);
+      return new State(
+          statistics, newIncarnation, newUnverifiedSeqNr, collections, peerPositions, keptFrom);
     }
 
     State withCollectionsUpTo(long number) {
       return new State(
-          statistics, incarnation, unverifiedSeqNr, Math.max(collections, number), peerPositions);
+          statistics,
+          incarnation,
+          unverifiedSeqNr,
+          Math.max(collections, number),
+          peerPositions,
+          keptFrom);
     }
 
     State withPeerPositions(Map<NodeId, PeerPosition> positions) {
-      return new State(statistics, incarnation, unverifiedSeqNr, collections, positions);
+      return new State(statistics, incarnation, unverifiedSeqNr, collections, positions, keptFrom);
+    }
+
+    State withKeptFrom(long number) {
+      return new State(
+          statistics, incarnation, unverifiedSeqNr, collections, peerPositions, number);
     }
   }
 
@@ -574,10 +599,24 @@ public final class RangeReplica
                     .withPeerPositions(event.peerPositions()))
         .onEvent(
             TombstonesCollected.class,
-            (state, event) ->
-                state
-                    .grownBy(table.collectTombstones(event.collection()))
-                    .withCollectionsUpTo(event.collection().number()))
+            (state, event) -> {
+              TombstoneCollection round = event.collection();
+              if (state.keptFrom() != 0 && state.keptFrom() <= round.number()) {
+                table.keepCollection(round);
+              }
+              return state
+                  .grownBy(table.collectTombstones(round))
+                  .withCollectionsUpTo(round.number());
+            })
+        .onEvent(
+            CollectionsKept.class,
+            (state, event) -> {
+              if (state.keptFrom() != 0) {
+                table.dropCollections(
+                    state.keptFrom(), Math.min(event.from() - 1, state.collections()));
+              }
+              return state.withKeptFrom(event.from());
+            })
         .onEvent(
             CollectionsSkipped.class, (state, event) -> state.withCollectionsUpTo(event.number()))
         .onEvent(
@@ -636,7 +675,8 @@ public final class RangeReplica
     feed = new ChangeFeed(setup, table, pending, epoch, state.isEmpty() ? origin : null);
     long collections = state.isEmpty() ? origin.collections() : state.collections();
     rangeRequests =
-        new RangeRequests(setup, table, pending, epoch, tracker, feed, collections, parent);
+        new RangeRequests(
+            setup, table, pending, epoch, tracker, feed, collections, state.keptFrom(), parent);
     state.peerPositions().forEach((peer, known) -> peerPositions().restore(range, peer, known));
     onSaveIncarnations(state);
     isStarting = true;
@@ -815,6 +855,9 @@ public final class RangeReplica
   }
 
   private void onDiscard(DiscardExpired command) {
+    if (tracker.isCaughtUp()) {
+      rangeRequests.dropExpiredRounds();
+    }
     boolean hasMore =
         tracker.isCaughtUp()
             && table.visitExpired(
@@ -900,6 +943,9 @@ public final class RangeReplica
   private List<Event> takeEvents(State state) {
     List<Event> events = new ArrayList<>();
     tracker.takeChange().ifPresent(events::add);
+    if (rangeRequests.keptFrom() != state.keptFrom()) {
+      events.add(new CollectionsKept(rangeRequests.keptFrom()));
+    }
     if (rangeRequests.skippedCollections() > state.collections()) {
       events.add(new CollectionsSkipped(rangeRequests.skippedCollections()));
     }

@@ -12,6 +12,7 @@ import aitta.core.version.SiblingsFormat;
 import aitta.server.cluster.peer.ColdFormat;
 import aitta.server.cluster.peer.message.RangeMessage.KeySiblings;
 import aitta.server.eventual.replica.PeerPositions.PeerPosition;
+import aitta.server.eventual.replica.RangeReplica.CollectionsKept;
 import aitta.server.eventual.replica.RangeReplica.CollectionsSkipped;
 import aitta.server.eventual.replica.RangeReplica.FeedPositionsRecorded;
 import aitta.server.eventual.replica.RangeReplica.PeerPositionsRecorded;
@@ -61,6 +62,11 @@ public final class RangeReplicaSerializer extends ManifestSerializer implements 
                 CollectionsSkipped.class,
                 event -> output(16).putVarint(event.number()).toBytes(),
                 bytes -> new CollectionsSkipped(input(bytes).getVarint())),
+            new Format<>(
+                "collections-kept",
+                CollectionsKept.class,
+                event -> output(16).putVarint(event.from()).toBytes(),
+                bytes -> new CollectionsKept(input(bytes).getVarint())),
             new Format<>(
                 "replica-set-promised",
                 ReplicaSetPromised.class,
@@ -159,7 +165,8 @@ public final class RangeReplicaSerializer extends ManifestSerializer implements 
     Output out = output(64 + 32L * state.peerPositions().size());
     out.putVarint(state.statistics().keys()).putVarint(state.statistics().bytes());
     out.putLong(state.incarnation()).putVarint(state.unverifiedSeqNr());
-    return writePositions(state.peerPositions(), out.putVarint(state.collections())).toBytes();
+    writePositions(state.peerPositions(), out.putVarint(state.collections()));
+    return (state.keptFrom() == 0 ? out : out.putVarint(state.keptFrom())).toBytes();
   }
 
   /**
@@ -176,7 +183,12 @@ public final class RangeReplicaSerializer extends ManifestSerializer implements 
     RangeStatistics statistics = new RangeStatistics(in.getVarint(), in.getVarint());
     long incarnation = in.getLong();
     return new State(
-        statistics, incarnation, in.optional().getVarint(), in.getVarint(), readPositions(in));
+        statistics,
+        incarnation,
+        in.optional().getVarint(),
+        in.getVarint(),
+        readPositions(in),
+        in.optional().getVarint());
   }
 
   private static Output writePositions(Map<NodeId, PeerPosition> positions, Output out) {

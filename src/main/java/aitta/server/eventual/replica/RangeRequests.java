@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The owners of a range number their rounds of garbage collection and apply them in order. If A
  * and B have applied round 7, and C only round 5, then C may still have values whose tombstones are
- * gone everywhere else. C is outdated, and its table is replaced.
+ * gone everywhere else. C first applies rounds 6 and 7, which A and B keep for a while. If they no
+ * longer have them, or if C lacks one of their tombstones, C is outdated and its table is replaced.
  */
 final class RangeRequests {
   /** A node serves no larger pieces than it would fetch, even to a node with a larger heap. */
@@ -40,6 +41,7 @@ final class RangeRequests {
   private final ActorRef<RangeReplica.Report> parent;
   private final RangeReads reads;
   private final MisdatedTombstones misdated;
+  private final KeptRounds kept;
   private long collections;
   private long skippedCollections;
   private boolean hasRefusedCollection; // Whether the next round has proved inapplicable.
@@ -49,6 +51,7 @@ final class RangeRequests {
    *
    * @param collections the number of the last round of tombstone garbage collection that the
    *     replica has applied
+   * @param keptFrom see {@link KeptRounds#oldest}
    */
   RangeRequests(
       ReplicaSetup setup,
@@ -58,6 +61,7 @@ final class RangeRequests {
       RecoveryTracker tracker,
       ChangeFeed feed,
       long collections,
+      long keptFrom,
       ActorRef<RangeReplica.Report> parent) {
     this.setup = setup;
     this.table = table;
@@ -67,7 +71,8 @@ final class RangeRequests {
     this.feed = feed;
     this.parent = parent;
     this.reads = new RangeReads(table.id(), setup.store(), table.tree());
-    this.misdated = new MisdatedTombstones(reads, setup.clock(), setup.grace());
+    this.misdated = new MisdatedTombstones(reads, setup.clock(), setup.retention().grace());
+    this.kept = new KeptRounds(setup.retention(), keptFrom, collections, setup.clock().nanos());
     this.collections = collections;
     this.skippedCollections = collections;
   }
@@ -90,7 +95,8 @@ final class RangeRequests {
         collections,
         tracker.isCaughtUp(),
         epoch.replicaSet().epoch(),
-        epoch.acceptor().state());
+        epoch.acceptor().state(),
+        kept.oldest());
   }
 
   void handle(RangeRequest command, RangeStatistics statistics) {
@@ -109,7 +115,7 @@ final class RangeRequests {
     } else if (request instanceof RangeMessage.ApplyCollection apply) {
       applyCollection(command.from(), apply, replyTo);
     } else if (request instanceof RangeMessage.FetchCollection fetch) {
-      TombstoneCollection last = table.lastCollection();
+      TombstoneCollection last = table.collectionOrLast(fetch.number());
       replyTo.tell(
           new RangeMessage.LastCollection(fetch.id(), last.number(), last.proposal(), last.keys()));
     } else if (request instanceof RangeMessage.FetchChanges fetch) {
@@ -127,9 +133,7 @@ final class RangeRequests {
     ReplicaStatus status = status(tracker.incarnationForPeers());
     RangeMessage.Compared compared = reads.compare(compare, status, statistics.keys(), feed.end());
     long theirs = compare.mine().collections();
-    // A replica that has missed only one round of garbage collection can still fetch that round
-    // from the peer.
-    if (theirs > collections + 1) {
+    if (!compare.mine().hasRoundsAfter(collections)) {
       missedCollections(theirs);
       replyTo.tell(compared);
       return;
@@ -201,7 +205,8 @@ final class RangeRequests {
 
   private RangeReads.DeadDates deadDates() {
     return new RangeReads.DeadDates(
-        setup.clock().millis() - setup.grace().toMillis(), setup.clock().horizonMillis());
+        setup.clock().millis() - setup.retention().grace().toMillis(),
+        setup.clock().horizonMillis());
   }
 
   private PeerResponse approve(RangeMessage.ApproveCollection approve) {
@@ -267,6 +272,7 @@ final class RangeRequests {
       feed.missedDeletes();
     }
     collections = apply.number();
+    kept.applied(collections);
     hasRefusedCollection = false;
     pending.collect(new TombstoneCollection(collections, apply.proposal(), apply.keys()), deleted);
     return true;
@@ -294,6 +300,7 @@ final class RangeRequests {
       hasRefusedCollection = false;
       collections = Math.max(collections, theirs);
       skippedCollections = Math.max(skippedCollections, theirs);
+      kept.dropUpTo(theirs);
       feed.missedDeletes();
       pending.markChanged();
     } else {
@@ -307,6 +314,17 @@ final class RangeRequests {
    */
   long skippedCollections() {
     return skippedCollections;
+  }
+
+  /** See {@link KeptRounds#oldest}. */
+  long keptFrom() {
+    return kept.oldest();
+  }
+
+  void dropExpiredRounds() {
+    if (kept.dropExpired(collections, setup.clock().nanos())) {
+      pending.markChanged();
+    }
   }
 
   private PeerResponse otherCollections(long id) {

@@ -5,10 +5,10 @@ import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
 import aitta.server.cluster.changes.ChangeSignals;
 import aitta.server.cluster.changes.LogStarts;
+import aitta.server.cluster.engine.Retention;
 import aitta.server.eventual.replica.table.RowCache;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.support.clock.NodeClock;
-import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
@@ -19,7 +19,6 @@ import java.util.random.RandomGenerator;
 /**
  * Settings and dependencies that all replicas of a node share.
  *
- * @param grace the minimum time to keep a deleted or expired key before it is garbage-collected
  * @param starts generates a new id each time a replica starts; change feed cursors contain this id
  */
 public record ReplicaSetup(
@@ -28,7 +27,7 @@ public record ReplicaSetup(
     NodeClock clock,
     RandomGenerator random,
     SiblingLimits limits,
-    Duration grace,
+    Retention retention,
     Ownership ownership,
     Published published,
     LogStarts starts) {

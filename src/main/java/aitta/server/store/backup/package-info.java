@@ -27,11 +27,10 @@
  *       node's second checkpoint. A node deletes its first checkpoint if no data can have left the
  *       node.
  *   <li>No tombstones are garbage-collected during a one-time backup, so the saved replicas differ
- *       by at most one collection. During a continuous backup, a range starts its next collection
- *       only after all owners have backed up the previous one. The list of collected keys is backed
- *       up too, and removes those keys from a replica that missed the collection. A restore skips a
- *       replica that missed two collections. A collection never removes what a replica stored after
- *       it.
+ *       by at most one collection. During a continuous backup, a range runs only a limited number
+ *       of collections ahead of any owner's backup. The lists of collected keys are backed up too,
+ *       and remove those keys from a replica that was saved earlier. A restore skips a replica that
+ *       is further behind. A collection never removes what a replica stored after it.
  *   <li>A restore merges all nodes' replicas of a range before it sends any key, so a tombstone on
  *       one node supersedes the value on another.
  *   <li>A file counts only once it is complete, which its trailer shows. A failure of the storage

@@ -1,8 +1,10 @@
 package aitta.server.strong.execution;
 
+import aitta.core.strong.ChangeIndex;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.request.Cleaner;
 import aitta.core.strong.row.EntryEffects;
+import aitta.server.cluster.engine.Retention;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +31,7 @@ public final class CleanupScheduler {
 
   private static final long MAX_SLEEP_MILLIS = 86_400_000;
 
-  private final long graceMillis;
+  private final Retention retention;
   private final LongConsumer startTimer;
   private long nextMillis = ObjectStore.NEVER; // when work is due, according to the last check
   private boolean isDue;
@@ -38,12 +40,11 @@ public final class CleanupScheduler {
   /**
    * Creates the schedule for one range.
    *
-   * @param graceMillis how long delete records are kept for change feeds
    * @param startTimer schedules a call of {@link #wake} after the given milliseconds, replacing any
    *     earlier timer
    */
-  public CleanupScheduler(long graceMillis, LongConsumer startTimer) {
-    this.graceMillis = graceMillis;
+  public CleanupScheduler(Retention retention, LongConsumer startTimer) {
+    this.retention = retention;
     this.startTimer = startTimer;
   }
 
@@ -81,8 +82,10 @@ public final class CleanupScheduler {
     Cleaner cleaner = new Cleaner(objects);
     boolean hasMore = cleaner.expire(MAX_ROWS);
     hasMore |= cleaner.clear(MAX_ROWS);
-    hasMore |= cleaner.forget(graceMillis, MAX_ROWS);
-    nextMillis = cleaner.nextCleanupMillis(graceMillis);
+    ChangeIndex.Keep keep =
+        new ChangeIndex.Keep(retention.forBackupMillis(), retention.grace().toMillis());
+    hasMore |= cleaner.forget(keep, MAX_ROWS);
+    nextMillis = cleaner.nextCleanupMillis(keep);
     if (hasMore) {
       isSoon = true;
       startTimer.accept(PAUSE_MILLIS);

@@ -185,8 +185,7 @@ final class ActiveRaftReplica {
     voters = members.all();
     pending = new PendingResponses(setup.executor(), () -> owners, setup.clock());
     CleanupScheduler cleaning =
-        new CleanupScheduler(
-            setup.grace().toMillis(), millis -> startTimer(Timeout.CLEANUP, millis));
+        new CleanupScheduler(setup.retention(), millis -> startTimer(Timeout.CLEANUP, millis));
     execution =
         new LeaderExecution(
             setup.self(),

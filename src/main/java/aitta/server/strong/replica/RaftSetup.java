@@ -7,12 +7,12 @@ import aitta.core.ring.ReplicaSet;
 import aitta.core.strong.request.RequestExecutor;
 import aitta.server.cluster.changes.ChangeSignals;
 import aitta.server.cluster.changes.LogStarts;
+import aitta.server.cluster.engine.Retention;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.strong.execution.ExecutionResources;
 import aitta.server.strong.table.LostRaftLogs;
 import aitta.server.support.clock.NodeClock;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.IntFunction;
@@ -28,7 +28,6 @@ import java.util.random.RandomGenerator;
  * @param states where each replica publishes its status
  * @param diskBudget the disk space for Raft logs, and whether the disk is full
  * @param transfers the memory and the links for loading entries and transferring snapshots
- * @param grace how long deleted objects are remembered for change feeds
  * @param starts issues an id for each term in which this node leads a range, for the cursors of
  *     change feeds
  * @param signals notified of each committed change
@@ -46,7 +45,7 @@ public record RaftSetup(
     RaftStates states,
     RaftDiskBudget diskBudget,
     RaftTransfers transfers,
-    Duration grace,
+    Retention retention,
     LogStarts starts,
     RaftStatistics statistics,
     ChangeSignals signals) {

@@ -43,7 +43,7 @@ public final class StrongLiveReplica implements LiveReplica {
   }
 
   @Override
-  public List<DeadKey> collectedKeys() {
+  public List<DeadKey> collectedKeys(long round) {
     return List.of();
   }
 

@@ -272,7 +272,7 @@ final class MessageSamples {
     all.put("fetch-piece", new RangeMessage.FetchPiece(23, 17, after, 65_536));
     all.put("piece", new RangeMessage.Piece(23, 5, 700, sets));
     all.put("store-sets", new RangeMessage.StoreSiblings(24, 17, status, sets));
-    all.put("fetch-reclaim", new RangeMessage.FetchCollection(25, 17));
+    all.put("fetch-reclaim", new RangeMessage.FetchCollection(25, 17, 0));
     all.put("last-reclaim", new RangeMessage.LastCollection(25, 5, -6, dead));
     all.put("approve-reclaim", new RangeMessage.ApproveCollection(26, 17, 6, -6, dead));
     all.put("approved", new RangeMessage.Approved(26, new int[] {0}));

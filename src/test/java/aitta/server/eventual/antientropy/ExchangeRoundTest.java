@@ -227,11 +227,25 @@ class ExchangeRoundTest {
     assertThat(old.collections).isZero();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void replicaFromAnOlderSnapshotAppliesAllKeptRoundsAndKeepsItsWrites(boolean ownIsOld) {
+    fillAlike(KEYS);
+    SimulatedReplica old = ownIsOld ? own : peer;
+    SimulatedReplica other = ownIsOld ? peer : own;
+    old.join(key(KEYS), Writes.set(8, 1, "only here"));
+    other.keptFrom = 1;
+    IntStream.range(0, 20).forEach(i -> other.collection(List.of(key(i))));
+    assertThat(driver().run()).isInstanceOfSatisfying(ExchangeStep.Completed.class, this::isInSync);
+    assertThat(other.contents).hasSize(KEYS - 20 + 1).containsKey(key(KEYS));
+  }
+
   @Test
   void replicaIsReportedAsOutdatedAfterMissingTwoRoundsOfTombstoneGarbageCollection() {
     fillAlike(KEYS);
     peer.collections = 5;
     own.collections = 3;
+    peer.keptFrom = 5;
     assertThat(driver().run()).isEqualTo(new ExchangeStep.OldReplica(ExchangeSide.OWN, 1, 5));
     own.collections = 8;
     assertThat(driver().run()).isEqualTo(new ExchangeStep.OldReplica(ExchangeSide.PEER, 1, 8));

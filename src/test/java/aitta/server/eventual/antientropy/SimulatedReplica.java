@@ -39,6 +39,7 @@ final class SimulatedReplica {
   final Map<Long, List<RangeMessage.DeadKey>> collected = new TreeMap<>();
   long incarnation = 1;
   long collections;
+  long keptFrom;
   boolean caughtUp = true;
   boolean servesPieces = true;
   int keysPerPiece = KEYS_PER_PAGE;
@@ -124,9 +125,10 @@ final class SimulatedReplica {
       store.siblings().forEach(set -> stored.add(set.key()));
       return new PeerMessage.Stored(id, 0);
     }
-    if (request instanceof RangeMessage.FetchCollection) {
+    if (request instanceof RangeMessage.FetchCollection fetch) {
+      long round = collected.containsKey(fetch.number()) ? fetch.number() : collections;
       return new RangeMessage.LastCollection(
-          id, collections, 7, collected.getOrDefault(collections, List.of()));
+          id, round, 7, collected.getOrDefault(round, List.of()));
     }
     return apply(id, (RangeMessage.ApplyCollection) request);
   }
@@ -188,7 +190,7 @@ final class SimulatedReplica {
 
   private ReplicaStatus status() {
     return new ReplicaStatus(
-        incarnation, 1, collections, caughtUp, ExchangingNode.FIRST_EPOCH, state);
+        incarnation, 1, collections, caughtUp, ExchangingNode.FIRST_EPOCH, state, keptFrom);
   }
 
   private RangeMessage.Piece piece(RangeMessage.FetchPiece fetch) {

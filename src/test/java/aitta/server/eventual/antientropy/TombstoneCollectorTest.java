@@ -164,6 +164,22 @@ class TombstoneCollectorTest {
   }
 
   @Test
+  void passRepeatsAFailedRoundWithoutApprovingItsPagesAgain() {
+    holdMany(5000);
+    collectForOneSettleTime(5, () -> cluster.node("n3").silent = true);
+    await().until(() -> asked(RangeMessage.FindHints.class) == 3);
+    cluster.settle();
+    cluster.node("n3").silent = false;
+    backlogPages = 0; // A new pass would collect only one page.
+    pass(10);
+    cluster.settle();
+
+    pass(5);
+
+    awaitKeysLeft(0);
+  }
+
+  @Test
   void passRemembersNoMorePagesThanItsLimit() {
     backlogPages = 0;
     holdMany(5000);

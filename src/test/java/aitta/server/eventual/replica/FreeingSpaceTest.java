@@ -19,7 +19,9 @@ import aitta.server.eventual.replica.table.RangeStatistics;
 import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.eventual.replica.table.StoredSiblings;
 import aitta.testing.DirectRef;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -178,5 +180,52 @@ class FreeingSpaceTest extends ReplicaFixture {
     assertThat(compare().theirs().incarnation()).isEqualTo(incarnation);
     assertThat(compare().theirs().collections()).isEqualTo(1);
     assertThat(Writes.values(replica.fetch(KEY))).containsExactly("kept");
+  }
+
+  private void applyRounds(int first, int last) {
+    for (int number = first; number <= last; number++) {
+      get(replica.ask(new RangeMessage.ApplyCollection(4, RANGE, number, 5, List.of())));
+    }
+  }
+
+  private long fetchRound(long number) {
+    return ((RangeMessage.LastCollection)
+            get(replica.ask(new RangeMessage.FetchCollection(5, RANGE, number))))
+        .number();
+  }
+
+  @Test
+  void replicaIsNotRebuiltWhileAPeerKeepsTheRoundsThatItMissed() {
+    get(replica.store(KEY, Writes.set(PEER, 1, "kept")));
+    ReplicaStatus ahead = new ReplicaStatus(77, 9, 5, true, 1, AcceptorState.NONE, 1);
+    get(replica.ask(new RangeMessage.Compare(2, RANGE, ahead, 1)));
+    applyRounds(1, 5);
+    assertThat(Writes.values(replica.fetch(KEY))).containsExactly("kept");
+  }
+
+  @Test
+  void keptRoundsSurviveARestartAndAreDroppedWithoutFurtherWrites() {
+    applyRounds(1, 3);
+    restart();
+    applyRounds(4, 5);
+    replica.backupInterval = Optional.of(Duration.ofDays(1));
+    discardExpired(0);
+    assertThat(compare().theirs().keptFrom()).isEqualTo(1);
+    assertThat(fetchRound(1)).isEqualTo(1);
+
+    replica.backupInterval = Optional.empty();
+    discardExpired(0);
+    assertThat(List.of(fetchRound(1), fetchRound(3), fetchRound(4))).containsExactly(5L, 5L, 4L);
+    discardExpired(0);
+    assertThat(fetchRound(4)).isEqualTo(5);
+    assertThat(compare().theirs().hasRoundsAfter(3)).isFalse();
+  }
+
+  @Test
+  void onlyTheLastRoundIsKeptAtTheFirstFeatureLevel() {
+    replica.keepsRounds = false;
+    applyRounds(1, 3);
+    assertThat(compare().theirs().keptFrom()).isZero();
+    assertThat(fetchRound(2)).isEqualTo(3);
   }
 }

@@ -10,6 +10,7 @@ import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.changes.ChangeSignals;
 import aitta.server.cluster.changes.LogStarts;
+import aitta.server.cluster.engine.Retention;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
@@ -41,6 +42,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.persistence.testkit.javadsl.EventSourcedBehaviorTestKit;
 import org.junit.jupiter.api.AfterEach;
@@ -86,7 +88,7 @@ class RangeReplicaEventsTest {
             clock,
             new SecureRandom(),
             SiblingLimits.NONE,
-            Duration.ZERO,
+            new Retention(Duration.ZERO, Optional::empty, () -> false),
             new ReplicaSetup.Ownership(
                 SELF,
                 128,

@@ -46,6 +46,7 @@ class RangeReplicaSerializerTest {
             new RangeReplica.TombstonesCollected(
                 new TombstoneCollection(300, -7, List.of(new DeadKey(key, siblings.digest())))),
             new RangeReplica.CollectionsSkipped(57),
+            new RangeReplica.CollectionsKept(57),
             new RangeReplica.ReplicaSetPromised(promised),
             new RangeReplica.ReplicaSetAccepted(
                 promised.accept(proposal, new ReplicaSet(3, 8, List.of(B))).state()),
@@ -58,7 +59,7 @@ class RangeReplicaSerializerTest {
   @Test
   void stateSurvivesEncodingAndDecoding() {
     RangeReplica.State state =
-        new RangeReplica.State(new RangeStatistics(3, 1 << 20), -5, 17, 4, POSITIONS);
+        new RangeReplica.State(new RangeStatistics(3, 1 << 20), -5, 17, 4, POSITIONS, 3);
 
     assertThat(RangeReplicaSerializer.decodeState(RangeReplicaSerializer.encodeState(state)))
         .isEqualTo(state);

@@ -10,6 +10,7 @@ import aitta.core.version.ClientContext;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.changes.ChangeSignals;
 import aitta.server.cluster.changes.LogStarts;
+import aitta.server.cluster.engine.Retention;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.replica.table.RecoveryState;
@@ -24,6 +25,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -56,6 +58,8 @@ public final class ReplicaUnderTest {
   // The ranges for which the replica has requested anti-entropy.
   final Queue<Integer> compared = new ConcurrentLinkedQueue<>();
   final Permit budget;
+  volatile boolean keepsRounds = true;
+  volatile Optional<Duration> backupInterval = Optional.empty();
   public final CountedRows rows;
   public final ActorRef<ReplicaGuardian.Command> actor;
   private final Behavior<ReplicaGuardian.Command> behavior;
@@ -101,7 +105,7 @@ public final class ReplicaUnderTest {
             clock,
             new SecureRandom(),
             limits,
-            Duration.ZERO,
+            new Retention(Duration.ZERO, () -> backupInterval, () -> keepsRounds),
             new ReplicaSetup.Ownership(
                 SELF,
                 128,
@@ -234,7 +238,7 @@ public final class ReplicaUnderTest {
    * behind them. A key read would bypass the queue.
    */
   private void awaitHandled() {
-    get(ask(new RangeMessage.FetchCollection(ids.incrementAndGet(), TABLE.range())));
+    get(ask(new RangeMessage.FetchCollection(ids.incrementAndGet(), TABLE.range(), 0)));
   }
 
   /** Waits until the replica is caught up and has persisted that state. */

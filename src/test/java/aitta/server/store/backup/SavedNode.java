@@ -10,7 +10,6 @@ import aitta.core.version.SiblingsFormat;
 import aitta.server.cluster.peer.ColdFormat;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.eventual.replica.table.RowNames;
-import aitta.server.eventual.replica.table.SavedReplicas;
 import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.table.RowChange;
@@ -44,6 +43,7 @@ public final class SavedNode implements ContinuousBackup.Source, NodeBackup.Sour
   private final StateStore store;
   private final String name;
   public volatile boolean diskFull;
+  public volatile FeatureLevel level = FeatureLevel.SECOND;
 
   /** Runs before each check of the disk, which a backup also makes while it writes its file. */
   volatile Runnable onDiskCheck = () -> {};
@@ -106,7 +106,7 @@ public final class SavedNode implements ContinuousBackup.Source, NodeBackup.Sour
     byte[] row = ColdFormat.RECORDS.encode(new Collection(number, 7, forgotten), Collection.class);
     List<RowChange> changes = new ArrayList<>();
     forgotten.forEach(dead -> changes.add(new RowChange(RowNames.of(dead.key()), null)));
-    changes.add(new RowChange(SavedReplicas.collectionRow(), row));
+    changes.add(new RowChange(RowNames.COLLECTION, row));
     collections.put(table, number);
     apply(table, number, changes.toArray(RowChange[]::new));
   }
@@ -153,7 +153,7 @@ public final class SavedNode implements ContinuousBackup.Source, NodeBackup.Sour
 
   @Override
   public FeatureLevel level() {
-    return FeatureLevel.FIRST;
+    return level;
   }
 
   @Override

@@ -15,6 +15,7 @@ import aitta.core.strong.row.Meter;
 import aitta.core.version.Dot;
 import aitta.server.cluster.changes.ChangeSignals;
 import aitta.server.cluster.changes.LogStarts;
+import aitta.server.cluster.engine.Retention;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.replica.TestSystem;
@@ -37,6 +38,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
@@ -191,7 +193,7 @@ public final class RaftReplicaUnderTest {
             states,
             room,
             new RaftTransfers(storing, 16 << 10, 1 << 20),
-            Duration.ofDays(1),
+            new Retention(Duration.ofDays(1), Optional::empty, () -> true),
             new LogStarts(SELF, Dot.drawWriter(new Random())),
             statistics,
             new ChangeSignals());

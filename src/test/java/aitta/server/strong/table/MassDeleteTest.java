@@ -3,6 +3,7 @@ package aitta.server.strong.table;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.Key;
+import aitta.core.strong.ChangeIndex;
 import aitta.core.strong.Fields;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.ObjectType;
@@ -94,8 +95,8 @@ class MassDeleteTest {
               objects -> {
                 Cleaner cleaner = new Cleaner(objects);
                 cleaner.expire(1_000);
-                cleaner.forget(10, 1_000);
-                cleaner.nextCleanupMillis(10);
+                cleaner.forget(new ChangeIndex.Keep(0, 10), 1_000);
+                cleaner.nextCleanupMillis(new ChangeIndex.Keep(0, 10));
                 assertThat(objects.bucket("b").objects()).isEmpty();
               });
 

@@ -184,8 +184,12 @@ public final class RangeMessage {
     }
   }
 
-  /** Requests the last round of tombstone garbage collection that the replica has applied. */
-  public record FetchCollection(long id, int range) implements RangeMaintenanceRequest {}
+  /**
+   * Requests round {@code number} of tombstone garbage collection. A replica that has not kept that
+   * round responds with its last one.
+   */
+  public record FetchCollection(long id, int range, long number)
+      implements RangeMaintenanceRequest {}
 
   /**
    * A key that has only tombstones and expired versions, together with the digest of those
@@ -196,8 +200,8 @@ public final class RangeMessage {
   /**
    * The response to {@link FetchCollection}.
    *
-   * @param number the sequence number of the last round of tombstone garbage collection, or 0 if
-   *     there has been none
+   * @param number the sequence number of the round of tombstone garbage collection, or 0 if there
+   *     has been none
    * @param keys the keys that this round deleted
    */
   public record LastCollection(long id, long number, long proposal, List<DeadKey> keys)

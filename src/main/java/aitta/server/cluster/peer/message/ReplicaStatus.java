@@ -15,6 +15,8 @@ import aitta.core.ring.AcceptorState;
  * @param epoch the newest replica set epoch that the replica knows, or 0
  * @param acceptorState the replica's Paxos state for the next replica set. The other owners copy
  *     this state, so that it can be recovered if the replica is lost.
+ * @param keptFrom the number from which the replica keeps its rounds of tombstone garbage
+ *     collection, or 0. It keeps the last round in any case.
  */
 public record ReplicaStatus(
     long incarnation,
@@ -22,7 +24,24 @@ public record ReplicaStatus(
     long collections,
     boolean caughtUp,
     int epoch,
-    AcceptorState acceptorState) {
+    AcceptorState acceptorState,
+    long keptFrom) {
   /** The status that a node reports if it has no replica of the range. */
   public static final ReplicaStatus NONE = new ReplicaStatus(0, 0, 0, false, 0, AcceptorState.NONE);
+
+  /** Creates the status of a replica that keeps only its last round of garbage collection. */
+  public ReplicaStatus(
+      long incarnation,
+      long seqNr,
+      long collections,
+      boolean caughtUp,
+      int epoch,
+      AcceptorState acceptorState) {
+    this(incarnation, seqNr, collections, caughtUp, epoch, acceptorState, 0);
+  }
+
+  /** Returns whether this replica can supply all its rounds that follow round {@code number}. */
+  public boolean hasRoundsAfter(long number) {
+    return collections <= number + 1 || (keptFrom != 0 && keptFrom <= number + 1);
+  }
 }

@@ -141,6 +141,16 @@ public final class ReplicaTable {
     return stage(List.copyOf(changes.values()));
   }
 
+  public void keepCollection(TombstoneCollection collection) {
+    rows.stage(RowChange.put(RowNames.collection(collection.number()), collection.encode()));
+  }
+
+  public void dropCollections(long first, long last) {
+    for (long number = first; number <= last; number++) {
+      rows.stage(RowChange.delete(RowNames.collection(number)));
+    }
+  }
+
   public void storeAcceptor(Acceptor acceptor) {
     rows.stage(
         RowChange.put(RowNames.ACCEPTOR, ColdFormat.RECORDS.encode(acceptor, Acceptor.class)));
@@ -319,8 +329,9 @@ public final class ReplicaTable {
     return RecoverySources.decode(rows.get(RowNames.RECOVERY_SOURCES), directoryId);
   }
 
-  public TombstoneCollection lastCollection() {
-    return TombstoneCollection.decode(rows.get(RowNames.COLLECTION));
+  /** Returns a kept round of tombstone garbage collection, or otherwise the last round. */
+  public TombstoneCollection collectionOrLast(long number) {
+    return TombstoneCollection.read(rows::get, number);
   }
 
   public TableId id() {

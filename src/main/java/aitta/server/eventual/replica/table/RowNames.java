@@ -29,7 +29,8 @@ import java.util.Arrays;
  *       bucket, a zero byte and the number of the key's newest change.
  *   <li>{@code o} holds the Paxos acceptor state for the next replica set.
  *   <li>{@code p} holds the positions at which change feed cursors can resume.
- *   <li>{@code r} holds the last applied round of tombstone garbage collection.
+ *   <li>{@code r} holds the last applied round of tombstone garbage collection. With a round's
+ *       number as the suffix, it holds that recent round.
  *   <li>{@code s} lists a key that has several siblings. The suffix is the key's row name.
  *   <li>{@code w} holds the {@link RecoverySources}.
  *   <li>{@code x} is present if a journal replay found damage and could not update the indexes.
@@ -123,6 +124,10 @@ public final class RowNames {
   /** Extracts the change number from the name of a change index row. */
   public static long numberOf(byte[] change) {
     return new Input(change, change.length - Long.BYTES, Long.BYTES).getLong();
+  }
+
+  static byte[] collection(long number) {
+    return joined(COLLECTION, new Output(Long.BYTES).putLong(number).toBytes());
   }
 
   static byte[] conflict(byte[] keyRow) {

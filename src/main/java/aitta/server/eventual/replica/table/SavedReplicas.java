@@ -13,28 +13,21 @@ import aitta.server.persistence.state.table.TableMark;
 import aitta.server.persistence.state.table.TableRows;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** Reads a replica's table directly, without its actor. Backups use this class. */
 public final class SavedReplicas {
   private SavedReplicas() {}
 
   /**
-   * Returns the name of the row that holds the last round of tombstone garbage collection; see
-   * {@link #collection}.
-   */
-  public static byte[] collectionRow() {
-    return RowNames.COLLECTION.clone();
-  }
-
-  /**
    * Returns the keys that round {@code number} of tombstone garbage collection removed, or an empty
-   * list if that is not the last round applied to the table.
+   * list if the table has not kept that round.
    *
-   * @param row the value of the row named by {@link #collectionRow}
+   * @param rows returns the value of a row of the table, or null
    */
-  public static List<DeadKey> collection(byte[] row, long number) {
-    TombstoneCollection last = TombstoneCollection.decode(row);
-    return last.number() == number ? last.keys() : List.of();
+  public static List<DeadKey> collection(UnaryOperator<byte[]> rows, long number) {
+    TombstoneCollection round = TombstoneCollection.read(rows, number);
+    return round.number() == number ? round.keys() : List.of();
   }
 
   /**

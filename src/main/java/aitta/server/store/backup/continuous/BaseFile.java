@@ -75,7 +75,8 @@ public final class BaseFile {
   }
 
   private void writeHints(int range) throws IOException {
-    writer.begin(new Section(SavedPosition.part(range, false), false, 0, List.of(), true));
+    writer.begin(
+        new Section(SavedPosition.part(range, false), false, 0, List.of(), Section.Kind.HINTS));
     data.hints(range, (key, siblings) -> write(RowNames.of(key), siblings));
     writer.end();
   }

@@ -11,6 +11,7 @@ import aitta.server.persistence.state.table.TableMark;
 import aitta.server.store.backup.format.BackupDamagedException;
 import aitta.server.store.backup.format.NodeData;
 import aitta.server.store.backup.format.NodeIdentity;
+import aitta.server.store.backup.format.SavedRounds;
 import aitta.server.store.backup.storage.BackupStorage;
 import aitta.server.support.concurrent.Daemons;
 import java.io.IOException;
@@ -104,6 +105,9 @@ public final class ContinuousBackup implements AutoCloseable {
    */
   private volatile String loss;
 
+  // Whether tombstone garbage collection has asked for a backup ahead of the schedule.
+  private volatile boolean isAwaited;
+
   private String compactedName; // The name of the backup that was compacted last.
   // The backup's sequence number at the last compaction. Only the compaction thread uses it.
   private long compacted;
@@ -168,7 +172,8 @@ public final class ContinuousBackup implements AutoCloseable {
       loss = null;
       due = now;
     }
-    if (now.isBefore(due) && !due.isAfter(now.plus(schedule.every()))) {
+    boolean isEarly = isAwaited && progress.failure() == null;
+    if (!isEarly && now.isBefore(due) && !due.isAfter(now.plus(schedule.every()))) {
       return;
     }
     due = now.plus(schedule.every());
@@ -196,6 +201,7 @@ public final class ContinuousBackup implements AutoCloseable {
                 saver.bytes(),
                 saver.places(),
                 failure);
+    isAwaited = false;
   }
 
   private void save(BackupSchedule schedule) throws IOException {
@@ -260,9 +266,10 @@ public final class ContinuousBackup implements AutoCloseable {
   }
 
   /**
-   * Returns whether a replica may start another round of tombstone garbage collection. It may once
-   * the previous round has been backed up, because a restore can compensate for one missed round
-   * but not for two. It also may if backups have been failing for a day. Never blocks.
+   * Returns whether a replica may start another round of tombstone garbage collection. It may run
+   * ahead of its backup by as many rounds as a restore can compensate for; see {@link SavedRounds}.
+   * When it reaches that limit, the next backup starts early. It also may collect if backups have
+   * been failing for a day. Never blocks.
    *
    * @param collection the sequence number that the new round would have
    */
@@ -273,7 +280,10 @@ public final class ContinuousBackup implements AutoCloseable {
     Progress now = progress;
     Instant last = now == null ? started : now.unsavedFrom();
     SavedPosition saved = now == null ? null : now.places().get(SavedPosition.part(range, false));
-    return saved != null && saved.collections() >= collection - 1
+    if (saved != null && collection - saved.collections() >= SavedRounds.MAX) {
+      isAwaited = true;
+    }
+    return saved != null && collection - saved.collections() <= SavedRounds.maxAt(source.level())
         || clock.instant().isAfter(last.plus(MAX_COLLECTION_DELAY));
   }
 

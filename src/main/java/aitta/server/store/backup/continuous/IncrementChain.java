@@ -3,12 +3,12 @@ package aitta.server.store.backup.continuous;
 import aitta.core.strong.SavedObjects;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.engine.SavedPosition;
-import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.store.backup.continuous.IncrementHeader.Section;
 import aitta.server.store.backup.format.Manifest;
 import aitta.server.store.backup.format.MemoryRows;
 import aitta.server.store.backup.format.MergedRows;
 import aitta.server.store.backup.format.SavedReplica;
+import aitta.server.store.backup.format.SavedRounds;
 import aitta.server.store.backup.format.SavedRows;
 import aitta.server.store.backup.storage.BackupStorage;
 import aitta.server.strong.table.StrongRowNames;
@@ -28,15 +28,11 @@ final class IncrementChain implements AutoCloseable {
   private final List<IncrementReader> readers = new ArrayList<>(); // Newest file first.
 
   /** The merged state of one replica across all files of the chain, as of the newest file. */
-  record Replica(BackupStorage folder, Section section, SavedRows rows) implements SavedReplica {
+  record Replica(BackupStorage folder, Section section, SavedRounds rounds, SavedRows rows)
+      implements SavedReplica {
     @Override
     public long collections() {
       return section.collections();
-    }
-
-    @Override
-    public List<DeadKey> forgotten() {
-      return section.forgotten();
     }
 
     @Override
@@ -99,35 +95,54 @@ final class IncrementChain implements AutoCloseable {
   Replica replica(int part) throws IOException {
     List<IncrementReader> found = new ArrayList<>();
     boolean isWhole = false;
+    SavedRounds rounds = null;
     for (IncrementReader reader : readers) {
-      while (reader.section() != null
-          && (reader.section().part() < part
-              || reader.section().part() == part && reader.section().isHints())) {
-        reader.nextSection();
+      List<Section> sections = advanceTo(part, reader);
+      if (sections.isEmpty()) {
+        continue;
       }
-      if (!isWhole && reader.section() != null && reader.section().part() == part) {
+      if (rounds == null) {
+        rounds = new SavedRounds(reader.section().collections());
+      }
+      for (Section section : sections) {
+        rounds.add(section.collections(), section.forgotten());
+      }
+      if (!isWhole) {
         found.add(reader);
         isWhole = reader.section().isWhole();
       }
     }
-    if (found.isEmpty()) {
+    if (rounds == null) {
       return null;
     }
     long collections = found.get(0).section().collections();
-    Section last =
-        found.stream()
-            .map(IncrementReader::section)
-            .filter(one -> one.collections() == collections && !one.forgotten().isEmpty())
-            .findFirst()
-            .orElse(found.get(0).section());
     SavedRows rows =
         new MergedRows(
             found.stream().map(IncrementReader::rows).toList(),
             SavedPosition.isStrong(part) ? SavedObjects::newer : MergedRows::newestFirst);
     return new Replica(
         folder,
-        new Section(part, isWhole, collections, last.forgotten()),
+        new Section(part, isWhole, collections, rounds.keysOf(collections)),
+        rounds,
         isWhole && SavedPosition.isStrong(part) ? new StrongRows(rows) : rows);
+  }
+
+  /**
+   * Advances a file to the section of a replica. Returns the headers of all sections of that part,
+   * or an empty list if the file lacks the replica.
+   */
+  private static List<Section> advanceTo(int part, IncrementReader reader) throws IOException {
+    List<Section> sections = new ArrayList<>();
+    while (reader.section() != null && reader.section().part() <= part) {
+      if (reader.section().part() == part) {
+        sections.add(reader.section());
+        if (reader.section().kind() == Section.Kind.REPLICA) {
+          return sections;
+        }
+      }
+      reader.nextSection();
+    }
+    return List.of();
   }
 
   /**
@@ -141,7 +156,7 @@ final class IncrementChain implements AutoCloseable {
       reader.nextSection();
     }
     Section found = reader.section();
-    boolean hasHints = found != null && found.part() == part && found.isHints();
+    boolean hasHints = found != null && found.part() == part && found.kind() == Section.Kind.HINTS;
     return hasHints ? reader.rows() : new MemoryRows();
   }
 

@@ -112,7 +112,7 @@ record IncrementCompaction(IncrementFolder folder, int ranges, Duration keep, in
   private static void write(Replica replica, IncrementWriter writer) throws IOException {
     boolean hasNothingBefore =
         replica.section().isWhole() && !SavedPosition.isStrong(replica.section().part());
-    writer.begin(replica.section());
+    writer.begin(replica.section(), replica.rounds());
     SavedRows rows = replica.rows();
     for (byte[] row = rows.next(); row != null; row = rows.next()) {
       Siblings siblings = rows.siblings();

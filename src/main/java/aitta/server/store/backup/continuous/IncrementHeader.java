@@ -5,6 +5,7 @@ import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.store.backup.format.ClusterSecrets;
 import aitta.server.store.backup.format.LogEnd;
 import aitta.server.store.backup.format.Manifest;
+import aitta.server.store.backup.format.SavedRounds;
 import java.util.List;
 
 /**
@@ -40,18 +41,26 @@ record IncrementHeader(Manifest manifest, ClusterSecrets secrets, Contents conte
    *     applied. A Raft replica has no such rounds, and stores the id of its next change here
    *     instead, or 0 in a one-time backup
    * @param forgotten the keys that the last round removed; empty if an earlier file lists them
-   * @param isHints whether the section holds the node's hints for the range, in no particular
-   *     order. Only a one-time backup has such a section, which precedes that of the replica
    */
-  record Section(
-      int part, boolean isWhole, long collections, List<DeadKey> forgotten, boolean isHints) {
+  record Section(int part, boolean isWhole, long collections, List<DeadKey> forgotten, Kind kind) {
+    /** What a section holds. The section of a replica is the last one of its part. */
+    enum Kind {
+      REPLICA,
+      /**
+       * The node's hints for the range, in no particular order. Only a one-time backup has them.
+       */
+      HINTS,
+      /** One of the {@link SavedRounds} before the last, without rows. It needs feature level 2. */
+      ROUND
+    }
+
     Section {
       forgotten = List.copyOf(forgotten);
     }
 
     /** Creates the header of a replica's section. */
     Section(int part, boolean isWhole, long collections, List<DeadKey> forgotten) {
-      this(part, isWhole, collections, forgotten, false);
+      this(part, isWhole, collections, forgotten, Kind.REPLICA);
     }
   }
 

@@ -1,5 +1,6 @@
 package aitta.server.store.backup.continuous;
 
+import aitta.core.version.Siblings;
 import aitta.server.cluster.engine.LiveReplica;
 import aitta.server.cluster.engine.SavedPosition;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
@@ -9,12 +10,16 @@ import aitta.server.store.backup.format.BackupDamagedException;
 import aitta.server.store.backup.format.BackupFormatException;
 import aitta.server.store.backup.format.ClusterSecrets;
 import aitta.server.store.backup.format.Manifest;
+import aitta.server.store.backup.format.MergedRows;
+import aitta.server.store.backup.format.SavedRounds;
+import aitta.server.store.backup.format.SavedRows;
 import aitta.server.store.backup.storage.BackupStorage;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -72,8 +77,10 @@ final class IncrementSaver {
    * The changes of a replica that have not been backed up yet.
    *
    * @param saved how far the replica has already been backed up, or null to write all its keys
+   * @param savedRound the last round of tombstone garbage collection that earlier files record
    */
-  private record Change(LiveReplica replica, Section section, SavedPosition saved) {}
+  private record Change(
+      LiveReplica replica, Section section, SavedPosition saved, long savedRound) {}
 
   private final IncrementFolder folder;
   private final Source source;
@@ -323,17 +330,32 @@ final class IncrementSaver {
    */
   private static Change change(LiveReplica replica, SavedPosition saved) {
     SavedPosition now = replica.position();
-    boolean isNew = saved == null || saved.taken() != now.taken();
-    long missed = isNew ? 0 : now.collections() - saved.collections();
-    List<DeadKey> forgotten = isNew || missed != 0 ? replica.collectedKeys() : List.of();
-    boolean isWhole = isNew || missed != 0 && (missed != 1 || forgotten.isEmpty());
+    boolean isNew =
+        saved == null || saved.taken() != now.taken() || saved.collections() > now.collections();
+    long savedRound = isNew ? 0 : saved.collections();
+    SavedRounds rounds = roundsAfter(savedRound, replica);
+    List<DeadKey> forgotten = rounds.keysOf(now.collections());
+    boolean isWhole = isNew || !rounds.hasAllAfter(savedRound);
     Iterable<byte[]> names = isWhole ? null : replica.changedSince(saved);
     if (names != null && !names.iterator().hasNext() && forgotten.isEmpty()) {
       return null;
     }
     long state = SavedPosition.isStrong(now.part()) ? now.next() : now.collections();
     Section section = new Section(now.part(), names == null, state, forgotten);
-    return new Change(replica, section, names == null ? null : saved);
+    return new Change(replica, section, names == null ? null : saved, savedRound);
+  }
+
+  private static SavedRounds roundsAfter(long savedRound, LiveReplica replica) {
+    long last = replica.position().collections();
+    SavedRounds rounds = new SavedRounds(last);
+    for (long number = last; number > Math.max(savedRound, last - SavedRounds.MAX); number--) {
+      List<DeadKey> keys = replica.collectedKeys(number);
+      if (keys.isEmpty()) {
+        break;
+      }
+      rounds.add(number, keys);
+    }
+    return rounds;
   }
 
   private void write(List<Change> changes, Map<Integer, SavedPosition> next, Instant now)
@@ -351,15 +373,7 @@ final class IncrementSaver {
             new Contents(List.copyOf(next.values()), false, List.of()));
     try (IncrementWriter writer = new IncrementWriter(folder.storage(), header)) {
       for (Change change : changes) {
-        writer.begin(change.section());
-        // Look up the changed keys again instead of keeping the earlier result, because the changed
-        // keys of all replicas together might not fit in memory.
-        change
-            .replica()
-            .visit(
-                change.saved() == null ? null : change.replica().changedSince(change.saved()),
-                writer::write);
-        writer.end();
+        write(change, writer);
       }
       bytes = writer.finish();
     }
@@ -368,5 +382,55 @@ final class IncrementSaver {
       chain.clear();
     }
     chain.add(file);
+  }
+
+  /** Looks up the changes again, because those of all replicas together might not fit in memory. */
+  private static void write(Change change, IncrementWriter writer) throws IOException {
+    LiveReplica replica = change.replica();
+    SavedRounds rounds = roundsAfter(change.savedRound(), replica);
+    writer.begin(change.section(), rounds);
+    if (change.saved() == null) {
+      replica.visit(null, writer::write);
+    } else {
+      CollectedKeysWriter merged =
+          new CollectedKeysWriter(writer, rounds.rowsAfter(change.savedRound()));
+      replica.visit(replica.changedSince(change.saved()), merged::write);
+      merged.writeCollectedBefore(null);
+    }
+    writer.end();
+  }
+
+  /**
+   * Writes the garbage-collected keys among the changed keys, in row order. A reader can then apply
+   * the rounds of many files without holding them in memory.
+   */
+  private static final class CollectedKeysWriter {
+    private final IncrementWriter writer;
+    private final SavedRows collected;
+    private byte[] next; // Null after the last collected key.
+
+    CollectedKeysWriter(IncrementWriter writer, SavedRows collected) throws IOException {
+      this.writer = writer;
+      this.collected = collected;
+      this.next = collected.next();
+    }
+
+    void write(byte[] row, Siblings siblings) throws IOException {
+      writeCollectedBefore(row);
+      if (Arrays.equals(row, next)) {
+        writer.write(row, MergedRows.newestFirst(siblings, collected.siblings()));
+        next = collected.next();
+      } else {
+        writer.write(row, siblings);
+      }
+    }
+
+    /** Writes the collected keys that precede a row, or all remaining ones if the row is null. */
+    void writeCollectedBefore(byte[] row) throws IOException {
+      while (next != null && (row == null || Arrays.compareUnsigned(next, row) < 0)) {
+        writer.write(next, collected.siblings());
+        next = collected.next();
+      }
+    }
   }
 }

@@ -6,6 +6,7 @@ import aitta.core.version.SiblingsFormat;
 import aitta.server.cluster.peer.ColdFormat;
 import aitta.server.store.backup.continuous.IncrementHeader.Contents;
 import aitta.server.store.backup.continuous.IncrementHeader.Section;
+import aitta.server.store.backup.format.SavedRounds;
 import aitta.server.store.backup.storage.BackupStorage;
 import aitta.server.support.io.NativeLibrary;
 import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
@@ -39,12 +40,14 @@ final class IncrementWriter implements AutoCloseable {
   private final BackupStorage.NewFile file;
   private final ZstdOutputStreamNoFinalizer packed;
   private final DataOutputStream out;
+  private final int maxRounds;
   private long length; // The number of compressed bytes in the file.
   private boolean isClosed;
 
   /** Creates the file that the header names, and writes the header. */
   IncrementWriter(BackupStorage folder, IncrementHeader header) throws IOException {
     NativeLibrary.ZSTD.load();
+    maxRounds = SavedRounds.maxAt(header.manifest().level());
     file = folder.create(header.fileName());
     try {
       packed = new ZstdOutputStreamNoFinalizer(new Compressed());
@@ -75,6 +78,20 @@ final class IncrementWriter implements AutoCloseable {
    */
   void begin(Section section) throws IOException {
     write(ColdFormat.RECORDS.encode(section, Section.class));
+  }
+
+  /** Like {@link #begin(Section)}, but first writes the rounds before the replica's last one. */
+  void begin(Section section, SavedRounds rounds) throws IOException {
+    for (long number = section.collections() - maxRounds + 1;
+        number < section.collections();
+        number++) {
+      if (!rounds.keysOf(number).isEmpty()) {
+        begin(
+            new Section(section.part(), false, number, rounds.keysOf(number), Section.Kind.ROUND));
+        end();
+      }
+    }
+    begin(section);
   }
 
   /** Appends a key with its siblings to the current section. */

@@ -11,17 +11,18 @@ import java.util.function.Consumer;
  * Merges all saved replicas of one range, so that each key appears once with the siblings of all
  * replicas.
  *
- * <p>The keys that the last round of tombstone garbage collection removed are also removed from the
- * hints, and from the replicas that had not applied that round. The round says nothing about the
- * other replicas: whatever they hold was stored after it or has survived it.
+ * <p>The keys that a round of tombstone garbage collection removed are also removed from the
+ * replicas that had not applied that round. Hints count as one round behind. The round says nothing
+ * about the other replicas: whatever they hold was stored after it or has survived it.
  *
- * <p>A replica that has missed more than one round of tombstone garbage collection is skipped,
- * because it could resurrect deleted values. The other replicas hold all acknowledged writes.
+ * <p>A replica that has missed more than one round of tombstone garbage collection is skipped
+ * unless the backup has those rounds, because it could resurrect deleted values. The other replicas
+ * hold all acknowledged writes.
  */
 public final class SavedRange {
   private final long newest;
-  private final List<SavedReplica> current = new ArrayList<>();
-  private final List<SavedReplica> oneRoundBehind = new ArrayList<>();
+  private final SavedRounds rounds;
+  private final List<SavedReplica> usable = new ArrayList<>();
 
   /**
    * Selects the replicas that are recent enough to be merged.
@@ -31,11 +32,11 @@ public final class SavedRange {
    */
   public SavedRange(List<? extends SavedReplica> all, Consumer<String> warnings) {
     newest = all.stream().mapToLong(SavedReplica::collections).max().orElse(0);
+    rounds = new SavedRounds(newest);
+    all.forEach(replica -> rounds.addAll(replica.rounds()));
     for (SavedReplica replica : all) {
-      if (replica.collections() == newest) {
-        current.add(replica);
-      } else if (replica.collections() == newest - 1) {
-        oneRoundBehind.add(replica);
+      if (replica.collections() >= newest - 1 || rounds.hasAllAfter(replica.collections())) {
+        usable.add(replica);
       } else {
         warnings.accept(
             replica
@@ -51,7 +52,7 @@ public final class SavedRange {
 
   /** Returns the keys that the last of these rounds removed. */
   public List<DeadKey> forgotten() {
-    return current.stream().flatMap(one -> one.forgotten().stream()).toList();
+    return rounds.keysOf(newest);
   }
 
   /** Like {@link #rows(SavedRows)}, but without hints. */
@@ -66,23 +67,20 @@ public final class SavedRange {
    * @param hints the hints for the keys of the range, which are merged like another replica
    */
   public SavedRows rows(SavedRows hints) throws IOException {
-    List<SavedRows> sources = new ArrayList<>(List.of(hints));
+    List<SavedRows> sources = new ArrayList<>(List.of(withoutCollected(hints, newest - 1)));
     try {
-      for (SavedReplica replica : oneRoundBehind) {
-        sources.add(replica.rows());
-      }
-      SavedRows behind = new MergedRows(sources, SavedRange::joinVersions);
-      SavedRows forgotten = MemoryRows.forgotten(forgotten());
-      sources.clear();
-      sources.add(new MergedRows(List.of(behind, forgotten)));
-      for (SavedReplica replica : current) {
-        sources.add(replica.rows());
+      for (SavedReplica replica : usable) {
+        sources.add(withoutCollected(replica.rows(), replica.collections()));
       }
       return new MergedRows(sources, SavedRange::joinVersions);
     } catch (IOException | RuntimeException e) {
       sources.forEach(SavedRows::close);
       throw e;
     }
+  }
+
+  private SavedRows withoutCollected(SavedRows rows, long applied) {
+    return applied == newest ? rows : new MergedRows(List.of(rows, rounds.rowsAfter(applied)));
   }
 
   /** Joins the states of two replicas, unless the second only records that it collected the key. */

@@ -5,7 +5,6 @@ import aitta.core.strong.SavedObjects;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 import aitta.server.cluster.engine.SavedPosition;
-import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.eventual.hint.SavedHints;
 import aitta.server.eventual.replica.RangeReplicaSerializer;
 import aitta.server.eventual.replica.table.RowNames;
@@ -45,11 +44,7 @@ public final class SavedShare implements NodeShare {
 
   /** The replica of one range in a checkpoint. */
   record Replica(
-      SavedShare share,
-      CheckpointReader state,
-      TableId table,
-      long collections,
-      List<DeadKey> forgotten)
+      SavedShare share, CheckpointReader state, TableId table, long collections, SavedRounds rounds)
       implements SavedReplica {
     @Override
     public SavedRows rows() throws IOException {
@@ -169,9 +164,11 @@ public final class SavedShare implements NodeShare {
   }
 
   private Replica replicaIn(CheckpointReader state, TableId table, TableMark mark) {
-    byte[] row = state.get(table, SavedReplicas.collectionRow());
+
     long collections = RangeReplicaSerializer.decodeState(mark.note()).collections();
-    return new Replica(this, state, table, collections, SavedReplicas.collection(row, collections));
+    SavedRounds rounds = new SavedRounds(collections);
+    rounds.add(collections, SavedReplicas.collection(row -> state.get(table, row), collections));
+    return new Replica(this, state, table, collections, rounds);
   }
 
   @Override

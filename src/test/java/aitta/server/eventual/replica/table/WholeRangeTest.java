@@ -239,7 +239,8 @@ class WholeRangeTest extends ReplicaFixture {
         .isEqualTo(1);
     assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
     RangeMessage.LastCollection last =
-        (RangeMessage.LastCollection) get(replica.ask(new RangeMessage.FetchCollection(8, RANGE)));
+        (RangeMessage.LastCollection)
+            get(replica.ask(new RangeMessage.FetchCollection(8, RANGE, 0)));
     assertThat(last.number()).isEqualTo(1);
     assertThat(last.keys()).isEqualTo(dead);
     // Applying the same round of garbage collection again succeeds.

@@ -9,6 +9,7 @@ import aitta.core.version.Version;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.store.backup.SavedNode;
 import aitta.server.store.backup.format.MergedRows;
+import aitta.server.store.backup.format.SavedRounds;
 import aitta.server.store.backup.restore.SavedCluster;
 import aitta.server.store.backup.storage.Directories;
 import aitta.server.store.backup.storage.DirectoryStorage;
@@ -20,6 +21,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,7 +63,10 @@ class CollectedKeysTest {
    * of the steps, so the steps are divided among the files in many ways.
    */
   @ParameterizedTest
-  @ValueSource(ints = {0b1111111, 0b1001111, 0b1101101, 0b1001001, 0b1001110, 0b1011011})
+  @ValueSource(
+      ints = {
+        0b1111111, 0b1001111, 0b1101101, 0b1001001, 0b1001110, 0b1011011, 0b1000001, 0b0100001
+      })
   void continuousBackupHoldsWhatTheReplicaHolds(int pattern) throws IOException {
     Siblings other = value(-6, 200, false);
     List<Runnable> steps =
@@ -97,17 +102,67 @@ class CollectedKeysTest {
     assertThat(MergedRows.newestFirst(later, VALUE)).isEqualTo(later.join(VALUE));
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 4, SavedRounds.MAX})
+  void restoreAppliesManyRoundsToAReplicaThatWasSavedBeforeThem(int roundsPerFile)
+      throws IOException {
+    SavedOwner late = new SavedOwner("n1");
+    List<Key> keys =
+        IntStream.range(0, SavedRounds.MAX).mapToObj(i -> Key.of("barn", "k" + i)).toList();
+    for (Key key : keys) {
+      owner.join(key, VALUE);
+      late.join(key, VALUE);
+    }
+    Siblings onlyThere = value(-6, 200, false);
+    late.join(KEY, onlyThere);
+    save(late);
+    save(owner);
+
+    for (Key key : keys) {
+      owner.join(key, deleted(VALUE));
+      owner.collect(List.of(new DeadKey(key, owner.get(key).digest())));
+      if (owner.collections() % roundsPerFile == 0) {
+        save(owner);
+        compact();
+      }
+    }
+
+    assertThat(owner.wholeSaves).isEqualTo(1);
+    assertThat(restored(home.resolve("n0"), SavedOwner.RANGE)).isEmpty();
+    assertThat(restored(home, SavedOwner.RANGE)).isEqualTo(onlyThere.versions());
+  }
+
+  @Test
+  void wholeRangeIsSavedIfTheReplicaHasDroppedAnUnsavedRound() throws IOException {
+    owner.join(KEY, VALUE);
+    saveAndCompare();
+    owner.join(KEY, deleted(VALUE));
+    collect();
+    owner.join(KEY, deleted(value(-6, 200, false)));
+    collect();
+    owner.rounds.remove(1L);
+    saveAndCompare();
+  }
+
+  private void save(SavedOwner one) throws IOException {
+    now = now.plusSeconds(60);
+    one.saver(home, Clock.fixed(now, ZoneOffset.UTC)).save();
+  }
+
+  private void compact() throws IOException {
+    IncrementFolder folder = new IncrementFolder(new DirectoryStorage(home.resolve("n0")));
+    new IncrementCompaction(folder, SavedNode.RANGES, Duration.ofMinutes(4), 2).run(++saves);
+  }
+
   private void collect() {
     owner.collect(List.of(new DeadKey(KEY, owner.get(KEY).digest())));
   }
 
   /** Compares the backup with the replica, both before and after a compaction. */
   private void saveAndCompare() throws IOException {
-    now = now.plusSeconds(60);
-    owner.saver(home, Clock.fixed(now, ZoneOffset.UTC)).save();
+    save(owner);
     assertThat(restored(home, SavedOwner.RANGE)).isEqualTo(owner.get(KEY).versions());
-    IncrementFolder folder = new IncrementFolder(new DirectoryStorage(home.resolve("n0")));
-    new IncrementCompaction(folder, SavedNode.RANGES, Duration.ofMinutes(4), 2).run(++saves);
+    compact();
     assertThat(restored(home, SavedOwner.RANGE)).isEqualTo(owner.get(KEY).versions());
   }
 

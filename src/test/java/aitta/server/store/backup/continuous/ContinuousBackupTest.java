@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import aitta.api.BackupReport;
 import aitta.api.BackupReport.State;
 import aitta.api.BackupSchedule;
+import aitta.core.codec.FeatureLevel;
 import aitta.core.feed.FeedPosition;
 import aitta.core.model.Key;
 import aitta.core.version.Dot;
@@ -14,6 +15,7 @@ import aitta.core.version.Version;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.store.backup.SavedNode;
 import aitta.server.store.backup.format.NodeIdentity;
+import aitta.server.store.backup.format.SavedRounds;
 import aitta.server.store.backup.format.TimeSpan;
 import aitta.server.store.backup.restore.SavedCluster;
 import aitta.server.store.backup.storage.BackupStorage;
@@ -410,6 +412,7 @@ class ContinuousBackupTest {
 
   @Test
   void tombstoneGcIsDelayedForAtMostADayWhileTheBackupLagsBehind() {
+    node.level = FeatureLevel.FIRST;
     TableId table = SavedNode.table(KEY);
     assertThat(backup.mayCollect(table.range(), 2)).isTrue();
     schedule = BackupSchedule.parse("shop every 1m keep 7d");
@@ -423,5 +426,23 @@ class ContinuousBackupTest {
     assertThat(backup.mayCollect(table.range(), 3)).isFalse();
     passes(Duration.ofMinutes(1));
     assertThat(backup.mayCollect(table.range(), 3)).isTrue();
+  }
+
+  @Test
+  void backupStartsEarlyWhenTombstoneGcHasRunAsFarAheadAsItMay() {
+    TableId table = SavedNode.table(KEY);
+    schedule = BackupSchedule.parse("shop every 1h keep 7d");
+    node.put(KEY, siblings(1));
+    passes(Duration.ZERO);
+    assertThat(backup.mayCollect(table.range(), SavedRounds.MAX - 1)).isTrue();
+    passes(Duration.ofSeconds(2));
+    assertThat(backup.age()).isEqualTo(Duration.ofSeconds(2));
+
+    node.collected(table, SavedRounds.MAX, List.of());
+    assertThat(backup.mayCollect(table.range(), SavedRounds.MAX + 1)).isFalse();
+    passes(Duration.ofSeconds(2));
+    assertThat(backup.mayCollect(table.range(), SavedRounds.MAX + 1)).isTrue();
+    passes(Duration.ofSeconds(2));
+    assertThat(backup.age()).isEqualTo(Duration.ofSeconds(2));
   }
 }

@@ -25,6 +25,7 @@ import java.util.TreeMap;
 public final class SavedOwner implements IncrementSaver.Source {
   Runnable whileOpening = () -> {};
   int format = Manifest.FORMAT;
+  int wholeSaves;
 
   private record Row(Siblings siblings, long change) {}
 
@@ -33,7 +34,7 @@ public final class SavedOwner implements IncrementSaver.Source {
   private final String node;
   private final Map<byte[], Row> rows = new TreeMap<>(Arrays::compareUnsigned);
   private final Map<Key, Siblings> collectedContexts = new TreeMap<>();
-  private List<DeadKey> forgotten = List.of();
+  final Map<Long, List<DeadKey>> rounds = new TreeMap<>();
   private int taken;
   private long start = 1;
   private long next;
@@ -67,8 +68,7 @@ public final class SavedOwner implements IncrementSaver.Source {
           one.key(), new Siblings(held.context(), List.of(), held.newest()), Siblings::join);
       rows.remove(RowNames.of(one.key()));
     }
-    forgotten = dead;
-    collections++;
+    rounds.put(++collections, dead);
     next++;
   }
 
@@ -80,7 +80,7 @@ public final class SavedOwner implements IncrementSaver.Source {
     rows.clear();
     by.rows.forEach((row, held) -> rows.put(row, new Row(held.siblings(), next++)));
     collections = by.collections;
-    forgotten = List.of();
+    rounds.clear();
   }
 
   long collections() {
@@ -105,8 +105,8 @@ public final class SavedOwner implements IncrementSaver.Source {
     }
 
     @Override
-    public List<DeadKey> collectedKeys() {
-      return forgotten;
+    public List<DeadKey> collectedKeys(long round) {
+      return rounds.getOrDefault(round, List.of());
     }
 
     @Override
@@ -122,6 +122,7 @@ public final class SavedOwner implements IncrementSaver.Source {
 
     @Override
     public void visit(Iterable<byte[]> names, Visitor visitor) throws IOException {
+      wholeSaves += names == null ? 1 : 0;
       for (byte[] name : names == null ? rows.keySet() : names) {
         visitor.visit(name, rows.get(name).siblings());
       }
@@ -155,6 +156,6 @@ public final class SavedOwner implements IncrementSaver.Source {
         List.of("n0", "n1", "n2"),
         List.of(),
         List.of(new Manifest.SavedFile(fileName, 0)),
-        FeatureLevel.FIRST);
+        FeatureLevel.SECOND);
   }
 }
