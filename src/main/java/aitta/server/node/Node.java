@@ -152,7 +152,8 @@ public final class Node extends AbstractBehavior<Node.Command> {
             Membership.NAME);
     ActorRef<RingKeeper.Command> keeper =
         context.spawn(
-            RingKeeper.create(self.node(), directory, gossip.replicator(), membership),
+            RingKeeper.create(
+                self.node(), directory, wiring.clock(), gossip.replicator(), membership),
             "ring-keeper",
             DispatcherSelector.blocking());
     ActorRef<RingBootstrap.Command> bootstrap =

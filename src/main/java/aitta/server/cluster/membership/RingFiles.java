@@ -5,6 +5,7 @@ import aitta.core.ring.Ring;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.directory.DirectoryClaims;
 import aitta.server.cluster.membership.view.RingState;
+import aitta.server.support.clock.NodeClock;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,11 +25,13 @@ final class RingFiles {
 
   private final NodeId self;
   private final DataDirectory directory;
+  private final NodeClock clock;
   private List<byte[]> secrets;
 
-  RingFiles(NodeId self, DataDirectory directory) throws IOException {
+  RingFiles(NodeId self, DataDirectory directory, NodeClock clock) throws IOException {
     this.self = self;
     this.directory = directory;
+    this.clock = clock;
     this.secrets = directory.secrets();
   }
 
@@ -52,7 +55,7 @@ final class RingFiles {
     if (directory.hasClaimed()) {
       return directory.claims().join(known);
     }
-    DirectoryClaims more = known.claimedBy(self, directory.id());
+    DirectoryClaims more = known.claimedBy(self, directory.id(), clock.ownMillis());
     directory.keepClaims(more);
     return more;
   }

@@ -10,6 +10,7 @@ import aitta.server.cluster.membership.directory.KnownPeer;
 import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.cluster.membership.view.RingRegistry;
 import aitta.server.cluster.membership.view.RingState;
+import aitta.server.support.clock.NodeClock;
 import aitta.server.support.concurrent.ReplicatorClient;
 import java.io.IOException;
 import java.time.Duration;
@@ -169,13 +170,15 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
   public static Behavior<Command> create(
       NodeId self,
       DataDirectory directory,
+      NodeClock clock,
       ActorRef<Replicator.Command> replicator,
       ActorRef<Membership.Command> membership) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
-                    new RingKeeper(context, timers, self, directory, replicator, membership)));
+                    new RingKeeper(
+                        context, timers, self, directory, clock, replicator, membership)));
   }
 
   private RingKeeper(
@@ -183,6 +186,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
       TimerScheduler<Command> timers,
       NodeId self,
       DataDirectory directory,
+      NodeClock clock,
       ActorRef<Replicator.Command> distributedData,
       ActorRef<Membership.Command> membership)
       throws IOException {
@@ -192,7 +196,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
     this.directory = directory;
     this.membership = membership;
     this.timers = timers;
-    this.files = new RingFiles(self, directory);
+    this.files = new RingFiles(self, directory, clock);
     this.replicator = new ReplicatorClient<>(context, distributedData, REPLICATOR_TIMEOUT);
     replicator.subscribe(RingRegistry.KEY, Gossiped::new);
     this.state = files.read().orElse(null);

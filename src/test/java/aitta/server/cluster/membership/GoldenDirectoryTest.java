@@ -121,7 +121,7 @@ class GoldenDirectoryTest {
     Path target = Path.of(args[0]);
     try (DataDirectory directory = DataDirectory.open(target, id(1), "test")) {
       directory.keepRing(RING);
-      directory.keepClaims(DirectoryClaims.NONE.claimedBy(id(1), "dir1"));
+      directory.keepClaims(DirectoryClaims.NONE.claimedBy(id(1), "dir1", 0));
       directory.keepSecrets(List.of(new byte[] {1, 2}, new byte[] {3}));
       directory.keepPeers(List.of(PEER));
       directory.keepVote(VOTE);

@@ -36,7 +36,8 @@ class MembershipSerializerTest {
           2);
 
   private static final RingState STATE =
-      new RingState(RING, DirectoryClaims.NONE.claimedBy(id(1), "dir1").claimedBy(id(2), "dir2"));
+      new RingState(
+          RING, DirectoryClaims.NONE.claimedBy(id(1), "dir1", 0).claimedBy(id(2), "dir2", 0));
 
   private final MembershipSerializer serializer = new MembershipSerializer();
 

@@ -20,7 +20,7 @@ public record DirectoryClaims(SortedMap<NodeId, Claim> byNode) {
   /**
    * One data directory's claim to a node id.
    *
-   * @param number the sequence number of the claim, starting at 1
+   * @param number orders the claims to one id; see {@link #claimedBy}
    * @param directory the id of the data directory
    */
   public record Claim(long number, String directory) {
@@ -43,11 +43,17 @@ public record DirectoryClaims(SortedMap<NodeId, Claim> byNode) {
   /**
    * Returns these claims with a new claim of {@code directory} to the id {@code node}. The new
    * claim outranks all known claims to that id.
+   *
+   * <p>A node can lose its disk before its claim has reached the peer from which it then gets the
+   * ring. A claim's number is therefore at least the current time, so that it outranks such an
+   * unknown claim too.
+   *
+   * @param nowMillis the time in ms since 1970
    */
-  public DirectoryClaims claimedBy(NodeId node, String directory) {
+  public DirectoryClaims claimedBy(NodeId node, String directory, long nowMillis) {
     Claim held = byNode.get(node);
     SortedMap<NodeId, Claim> more = new TreeMap<>(byNode);
-    more.put(node, new Claim(held == null ? 1 : held.number() + 1, directory));
+    more.put(node, new Claim(Math.max(nowMillis, held == null ? 1 : held.number() + 1), directory));
     return new DirectoryClaims(more);
   }
 

@@ -244,7 +244,7 @@ class DataDirectoryTest {
     try (DataDirectory directory = open()) {
       assertThat(directory.hasClaimed()).isFalse();
       original = directory.id();
-      directory.keepClaims(DirectoryClaims.NONE.claimedBy(id(1), original));
+      directory.keepClaims(DirectoryClaims.NONE.claimedBy(id(1), original, 0));
       assertThat(directory.hasClaimed()).isTrue();
     }
     Path copy = home.resolve("copy");

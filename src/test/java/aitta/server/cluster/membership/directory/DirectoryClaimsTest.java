@@ -7,11 +7,11 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class DirectoryClaimsTest {
-  private static final DirectoryClaims FIRST = DirectoryClaims.NONE.claimedBy(id(1), "a");
+  private static final DirectoryClaims FIRST = DirectoryClaims.NONE.claimedBy(id(1), "a", 0);
 
   @Test
   void mergeKeepsTheLaterClaimWhenTwoDataDirectoriesClaimOneNodeId() {
-    DirectoryClaims later = FIRST.claimedBy(id(1), "b");
+    DirectoryClaims later = FIRST.claimedBy(id(1), "b", 0);
     assertThat(FIRST.join(later)).isEqualTo(later);
     assertThat(later.join(FIRST)).isEqualTo(later);
     assertThat(later.isHeldBy(id(1), "b")).isTrue();
@@ -19,12 +19,20 @@ class DirectoryClaimsTest {
   }
 
   @Test
+  void newDirectoryOutranksAnUnknownEarlierClaimAndAKnownClaimFromTheFuture() {
+    DirectoryClaims lost = DirectoryClaims.NONE.claimedBy(id(1), "z", 1_000);
+    DirectoryClaims unaware = DirectoryClaims.NONE.claimedBy(id(1), "a", 2_000);
+    assertThat(unaware.isOvertakenIn(lost, id(1), "a")).isFalse();
+    assertThat(lost.claimedBy(id(1), "a", 500).isOvertakenIn(lost, id(1), "a")).isFalse();
+  }
+
+  @Test
   void newerClaimToANodeIdSupersedesOnlyTheDataDirectoryThatHeldThatId() {
-    DirectoryClaims later = FIRST.claimedBy(id(1), "b");
+    DirectoryClaims later = FIRST.claimedBy(id(1), "b", 0);
     assertThat(FIRST.isOvertakenIn(later, id(1), "a")).isTrue();
     assertThat(FIRST.isOvertakenIn(later, id(1), "c")).isFalse();
     assertThat(later.isOvertakenIn(FIRST, id(1), "b")).isFalse();
-    assertThat(FIRST.isOvertakenIn(FIRST.claimedBy(id(2), "b"), id(1), "a")).isFalse();
+    assertThat(FIRST.isOvertakenIn(FIRST.claimedBy(id(2), "b", 0), id(1), "a")).isFalse();
   }
 
   @Test
@@ -43,7 +51,7 @@ class DirectoryClaimsTest {
   private static DirectoryClaims random(Random random) {
     DirectoryClaims claims = DirectoryClaims.NONE;
     for (int i = random.nextInt(6); i > 0; i--) {
-      claims = claims.claimedBy(id(1 + random.nextInt(2)), "d" + random.nextInt(3));
+      claims = claims.claimedBy(id(1 + random.nextInt(2)), "d" + random.nextInt(3), 0);
     }
     return claims;
   }

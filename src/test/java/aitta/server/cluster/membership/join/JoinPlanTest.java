@@ -50,7 +50,7 @@ class JoinPlanTest {
   }
 
   private static JoinPlan withRing(int number) {
-    return withRing(number, DirectoryClaims.NONE.claimedBy(id(number), "dir" + number));
+    return withRing(number, DirectoryClaims.NONE.claimedBy(id(number), "dir" + number, 0));
   }
 
   private static JoinPlan withRing(int number, DirectoryClaims claims) {
@@ -257,9 +257,9 @@ class JoinPlanTest {
 
   @Test
   void nodeExitsIfAReplacementWithANewerDataDirectoryHasTakenItsId() {
-    DirectoryClaims known = DirectoryClaims.NONE.claimedBy(id(1), "dir1");
+    DirectoryClaims known = DirectoryClaims.NONE.claimedBy(id(1), "dir1", 0);
     NodeStatus peer = joined(2, "r", up(2));
-    DirectoryClaims newer = known.claimedBy(id(1), "elsewhere");
+    DirectoryClaims newer = known.claimedBy(id(1), "elsewhere", 0);
     NodeStatus withNewer =
         new NodeStatus(
             peer.compat(),
