@@ -1,8 +1,10 @@
 package aitta.server.support.memory;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -14,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Permits that wait are granted in order of arrival. Other permits may overtake them, but only
  * with a quarter of the account in total. Small requests are therefore served while large ones take
- * turns, and cannot starve them.
+ * turns, and cannot starve them. Nor can forced charges: the oldest waiting permit waits only for
+ * those that were made before it became the oldest.
  *
  * <p>A claim that exceeds the capacity is granted once it has the account almost to itself. This
  * lets a node store whatever a node with a larger heap has accepted. Code that takes sizes from
@@ -53,6 +56,9 @@ public final class Account {
   private @Nullable Permit turn;
   private final AtomicLong used = new AtomicLong(); // also read without the monitor
   private long overtaken;
+  // The forced charges that have passed the oldest waiting permit and are still held.
+  private final Map<Permit, Long> forced = new HashMap<>();
+  private long allForced;
   private long shortages;
   private long served;
 
@@ -143,7 +149,15 @@ public final class Account {
     requireSize(more);
     if (!permit.isReleased) {
       add(permit, more);
+      if (!waiting.isEmpty()) {
+        setForced(permit, forced.getOrDefault(permit, 0L) + more);
+      }
     }
+  }
+
+  private void setForced(Permit permit, long bytes) {
+    Long before = bytes == 0 ? forced.remove(permit) : forced.put(permit, bytes);
+    allForced += bytes - (before == null ? 0 : before);
   }
 
   synchronized boolean tryAcquire(Permit permit, long bytes) {
@@ -241,6 +255,9 @@ public final class Account {
     permit.overtaken -= freedOvertaken;
     overtaken -= freedOvertaken;
     add(permit, -freed);
+    if (allForced > 0) { // A permit frees its older charges first.
+      setForced(permit, Math.min(forced.getOrDefault(permit, 0L), permit.bytes - permit.overtaken));
+    }
     if (permit.bytes == 0 && turn == permit) {
       turn = null;
     }
@@ -258,7 +275,7 @@ public final class Account {
     }
     while (!waiting.isEmpty()) {
       Permit oldest = waiting.iterator().next();
-      if (oldest.wanted <= capacity - used() || mayExceed(oldest.wanted)) {
+      if (oldest.wanted <= capacity - used() + allForced || mayExceed(oldest.wanted)) {
         add(oldest, oldest.wanted);
         granted.add(oldest.onGranted);
         stopWaiting(oldest);
@@ -277,7 +294,7 @@ public final class Account {
 
   /** Under steady load, an account is never quite empty, so a huge claim tolerates some use. */
   private boolean mayExceed(long claim) {
-    return claim > largestClaim() && used() - overtaken <= capacity / 8;
+    return claim > largestClaim() && used() - overtaken - allForced <= capacity / 8;
   }
 
   private boolean tryOvertake(Permit permit, long more) {
@@ -299,6 +316,10 @@ public final class Account {
   }
 
   private void stopWaiting(Permit permit) {
+    if (allForced > 0 && waiting.iterator().next() == permit) {
+      forced.clear();
+      allForced = 0;
+    }
     waiting.remove(permit);
     waitingToOvertake.remove(permit);
     waitingForTurn.remove(permit);

@@ -108,6 +108,27 @@ class AccountTest {
   }
 
   @Test
+  void steadyForcedChargesLetWaitingClaimsInOneAtATime() {
+    Permit writes = account.newPermit();
+    writes.forceGrow(50);
+    Permit large = claim("large", 70);
+    claim("huge", 500);
+    Runnable keepWriting =
+        () -> {
+          for (int i = 0; i < 20; i++) {
+            writes.adjust(10);
+            writes.adjust(-10);
+          }
+        };
+
+    keepWriting.run();
+    assertThat(granted).containsExactly("large");
+    large.release();
+    keepWriting.run();
+    assertThat(granted).containsExactly("large", "huge");
+  }
+
+  @Test
   void growingWorkTakesTurnsOnceAThirdOfTheAccountIsInUse() {
     Permit first = account.newPermit();
     Permit second = account.newPermit();
