@@ -14,6 +14,7 @@ import aitta.core.raft.Promise;
 import aitta.core.strong.ChangeIndex;
 import aitta.core.strong.row.EntryEffects;
 import aitta.core.strong.row.Rows.Row;
+import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
@@ -24,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,12 +98,14 @@ public final class RaftTable {
   /**
    * Reads a stored entry.
    *
-   * @throws MalformedException if the entry is missing or cannot be decoded
+   * @throws CorruptionException if the entry is missing
+   * @throws MalformedException if the entry cannot be decoded
    */
   public Entry entry(long index) {
     byte[] row = store.get(table, row(index));
     if (row == null) {
-      throw new MalformedException("entry " + index + " is missing from the Raft log in " + table);
+      String message = "entry " + index + " is missing from the Raft log in " + table;
+      throw new CorruptionException(message, null, Set.of(table), null);
     }
     return RaftFormat.readEntry(new Input(row));
   }

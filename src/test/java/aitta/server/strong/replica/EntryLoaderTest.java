@@ -25,6 +25,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class EntryLoaderTest {
   private static final NodeId B = new NodeId("b");
@@ -36,6 +38,7 @@ class EntryLoaderTest {
   private long nanos;
   private long applied;
   private boolean isDamaged;
+  private boolean isMissing;
   private final List<Integer> woken = new ArrayList<>();
   private final List<CorruptionException> damage = new ArrayList<>();
   private final Account memory = new Account("storing", 1 << 20);
@@ -57,6 +60,8 @@ class EntryLoaderTest {
     public byte[] get(TableId table, byte[] row) {
       if (isDamaged) {
         throw Corruptions.of(table);
+      } else if (isMissing) {
+        return null;
       }
       Position at = new Position(1, 1, ByteBuffer.wrap(row).getLong(row.length - Long.BYTES));
       return RaftTable.putEntry(new Entry(at, new Change(new byte[ENTRY_BYTES]))).value();
@@ -159,9 +164,11 @@ class EntryLoaderTest {
     assertThat(ranges.get(0).inTransitUpTo(B, 1)).isZero();
   }
 
-  @Test
-  void damagedEntriesAreReportedInsteadOfStoppingTheLeader() {
-    isDamaged = true;
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void damagedOrMissingEntriesAreReportedInsteadOfStoppingTheLeader(boolean missing) {
+    isMissing = missing;
+    isDamaged = !missing;
     applied = 99;
     assertThat(send(0, B, 100)).isZero();
     assertThat(damage).hasSize(1);
