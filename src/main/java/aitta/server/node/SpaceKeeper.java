@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Gives disk space back without waiting for further writes. It runs the {@link SpaceReclaimer}, and
- * shrinks the event journal while the node is quiet. It has its own thread, because a compaction
- * blocks for seconds.
+ * shrinks the event journal when {@link JournalShrinking} says so. It has its own thread, because a
+ * compaction blocks for seconds.
  */
 final class SpaceKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(SpaceKeeper.class);
@@ -32,7 +32,9 @@ final class SpaceKeeper {
 
   private static final int QUIET_RUNS = 7;
 
+  private final StateStore store;
   private final SpaceReclaimer reclaimer;
+  private final JournalShrinking shrinking = new JournalShrinking();
   private final JournalMonitor journal;
   private final Checkpointer checkpointer;
   private final long shrunkJournalBytes;
@@ -54,6 +56,7 @@ final class SpaceKeeper {
       long segmentBytes,
       Supplier<Map<TableId, Long>> liveBytes) {
     this.reclaimer = new SpaceReclaimer(store, System::nanoTime);
+    this.store = store;
     this.journal = journal;
     this.checkpointer = checkpointer;
     // A shrunk journal has the reserved file and a short segment.
@@ -77,11 +80,15 @@ final class SpaceKeeper {
     written.add(statistics.recordBytes());
     boolean isQuiet =
         written.size() > QUIET_RUNS && statistics.recordBytes() - written.remove() < QUIET_BYTES;
-    if (isQuiet && statistics.bytesOnDisk() > shrunkJournalBytes) {
+    Map<TableId, Long> live = liveBytes.get();
+    long allLive = live.values().stream().mapToLong(Long::longValue).sum();
+    if (statistics.bytesOnDisk() <= shrunkJournalBytes) {
+      shrinking.shrunk();
+    } else if (shrinking.isDue(INTERVAL, isQuiet, allLive, store.diskSpace().full())) {
       checkpointer.shrinkJournal();
       written.clear(); // If the journal cannot shrink, the next attempt waits.
     }
-    reclaimer.run(liveBytes.get(), isQuiet);
+    reclaimer.run(live, isQuiet);
   }
 
   /** Starts no further work. Closing the store cancels a running compaction. */
