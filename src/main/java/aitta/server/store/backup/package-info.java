@@ -17,7 +17,8 @@
  *
  * <p>Both kinds write the same file format to a {@link
  * aitta.server.store.backup.storage.BackupStorage}, which is a directory or a bucket. Release 1.0.0
- * stored the checkpoints themselves, and a restore still reads those.
+ * stored the checkpoints themselves, and so does a node that writes to a directory at feature level
+ * 1.
  *
  * <p>Invariants:
  *

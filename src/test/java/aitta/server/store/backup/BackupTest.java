@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.api.BackupReport.State;
 import aitta.api.Json;
+import aitta.core.codec.FeatureLevel;
 import aitta.core.codec.Output;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
@@ -25,6 +26,7 @@ import aitta.server.store.backup.full.BackupSteps;
 import aitta.server.store.backup.full.BackupThreads;
 import aitta.server.store.backup.restore.SavedCluster;
 import aitta.server.store.backup.storage.Directories;
+import aitta.server.store.backup.storage.DirectoryStorage;
 import aitta.server.store.backup.storage.UnreliableStorage;
 import aitta.server.strong.table.WrittenRaftLog;
 import java.io.IOException;
@@ -113,6 +115,33 @@ class BackupTest {
       assertThat(cluster.secrets()).containsExactly(SavedNode.SECRET);
       return found;
     }
+  }
+
+  @Test
+  void backupAtTheFirstFeatureLevelHasTheFormatOfTheFirstRelease() throws IOException {
+    n1.level = FeatureLevel.FIRST;
+    n1.put(KEY, siblings(ONE));
+    Path share = backups.resolve("monday/n1");
+    Files.createDirectories(share.resolve("state"));
+    Files.writeString(share.resolve("state/CURRENT"), "left by a crash");
+    save("monday");
+    Manifest manifest = Manifest.read(new DirectoryStorage(share));
+    assertThat(manifest.level()).isEqualTo(FeatureLevel.FIRST);
+    assertThat(manifest.files())
+        .extracting(Manifest.SavedFile::path)
+        .contains("cluster", "state/CURRENT");
+    assertThat(n1.backup.report("monday").bytes()).isEqualTo(manifest.bytes());
+    assertThat(read("monday")).containsOnlyKeys(KEY);
+  }
+
+  @Test
+  void failedBackupAtTheFirstFeatureLevelLeavesNoFiles() {
+    n1.level = FeatureLevel.FIRST;
+    n1.put(KEY, siblings(ONE));
+    Path share = backups.resolve("monday/n1");
+    n1.onDiskCheck = () -> n1.diskFull = Files.exists(share.resolve("state"));
+    assertThatThrownBy(() -> n1.save("monday", "n1")).hasMessageContaining("the disk is full");
+    assertThat(share).isEmptyDirectory();
   }
 
   @Test

@@ -94,6 +94,11 @@ public record Manifest(
         level);
   }
 
+  public Manifest withFiles(List<SavedFile> all) {
+    return new Manifest(
+        format, name, cluster, ring, node, ranges, replicas, started, members, missing, all, level);
+  }
+
   public long bytes() {
     return files.stream().mapToLong(SavedFile::bytes).sum();
   }

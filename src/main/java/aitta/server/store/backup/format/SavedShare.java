@@ -35,7 +35,7 @@ import java.util.stream.Collectors;
  */
 public final class SavedShare implements NodeShare {
   /** The directories of the checkpoints in a backup of release 1.0.0, newest first. */
-  private static final List<String> CHECKPOINTS = List.of("state", "first");
+  public static final List<String> CHECKPOINTS = List.of("state", "first");
 
   /** A read operation that may run into a damaged file. */
   private interface Reading<T> {

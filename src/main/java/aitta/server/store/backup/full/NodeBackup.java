@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes this node's <em>share</em> of a one-time backup in three steps: prepare, first checkpoint
  * and second checkpoint. The last step also writes the data of the checkpoints to the storage, as
- * one {@link BaseFile}. Only one backup runs at a time. This class is thread-safe.
+ * one {@link BaseFile} or, while the cluster can still be rolled back to release 1.0.0, as a {@link
+ * CheckpointCopy}. Only one backup runs at a time. This class is thread-safe.
  *
  * <p>The storage may hang forever. No thread therefore accesses it while holding this object's
  * monitor. A backup that hangs can be aborted; only the thread that runs it stays blocked.
@@ -220,12 +221,19 @@ public final class NodeBackup {
                   members,
                   missing,
                   BaseFile.name(mine.started),
-                  source.level().join(FeatureLevel.SECOND));
+                  levelIn(mine.folder));
           long bytes = write(mine, manifest);
           deleteCheckpoints(mine, 0);
           finish(mine, done(mine.folder, manifest, bytes));
         });
     LOG.info("backup '{}': this node's share is in {}", name, mine.folder);
+  }
+
+  /** Release 1.0.0 has no backups in buckets, and checkpoints cannot be read from there. */
+  private FeatureLevel levelIn(BackupStorage folder) {
+    return folder.directory().isPresent()
+        ? source.level()
+        : source.level().join(FeatureLevel.SECOND);
   }
 
   private long write(Running mine, Manifest manifest) throws IOException {
@@ -236,13 +244,15 @@ public final class NodeBackup {
     before.discardUnfinished();
     Path state = mine.checkpoints.get(0).getParent();
     try (SavedShare data = SavedShare.open(state, mine.checkpoints, manifest, source.secrets())) {
-      return BaseFile.write(
-          data,
-          mine.folder,
+      BaseFile.Progress progress =
           () -> {
             extend(mine);
             checkDisk();
-          });
+          };
+      return manifest.level().number() < FeatureLevel.SECOND.number()
+          ? CheckpointCopy.write(
+              data, mine.checkpoints, mine.folder.directory().orElseThrow(), progress)
+          : BaseFile.write(data, mine.folder, progress);
     }
   }
 
