@@ -2,6 +2,9 @@ package aitta.core.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.core.model.NodeId;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,5 +40,17 @@ class ConfirmationTest {
     assertThat(confirmation.isRequestedBy(new Message(2, 5, request))).isTrue();
     assertThat(confirmation.isRequestedBy(new Message(2, 4, request))).isFalse();
     assertThat(confirmation.isRequestedBy(new Message(1, 5, request))).isFalse();
+  }
+
+  /** The owners that follow the leader in the list are those of its own region. */
+  @Test
+  void leaderAsksTheMostPreferredOwnersToConfirmARead() {
+    RaftProtocol leader = InitialStates.leader(5, Flaw.NONE).logs[A];
+    List<NodeId> owners = IntStream.of(A, 4, 3, 2, B).mapToObj(RaftModel::name).toList();
+    leader.members = new Members(leader.epoch(), owners, List.of());
+
+    assertThat(leader.on(new Fact.Read(1), 0).messages())
+        .extracting(Effects.OutgoingMessage::to)
+        .isEqualTo(owners.subList(1, 3));
   }
 }
