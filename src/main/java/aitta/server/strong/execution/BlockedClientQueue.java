@@ -83,6 +83,7 @@ final class BlockedClientQueue {
   private final Set<Key> changed = new LinkedHashSet<>();
   private long bytes;
   private @Nullable Long probedClient; // the client whose command the probed node must resend
+  private @Nullable NodeId confirmed; // the node that has passed a check since the last serve
 
   /**
    * Creates an empty queue.
@@ -133,6 +134,9 @@ final class BlockedClientQueue {
   void heard(LeaderRequest request) {
     heardNanos.put(request.from(), clock.nanos());
     unreachable.remove(request.from());
+    if (probed.contains(request.from())) {
+      confirmed = request.from();
+    }
     if (probedClient == null) {
       probed.remove(request.from());
     }
@@ -313,6 +317,13 @@ final class BlockedClientQueue {
    * @throws EntryFullException if the remaining clients have to be served in a later entry
    */
   void serve(ObjectStore objects, BiConsumer<LeaderRequest, Outcome> answer) {
+    if (confirmed != null) {
+      // The response may have waited for a commit. If that wait counted, no check could succeed on
+      // a
+      // busy range whose commits are slow.
+      heardNanos.put(confirmed, clock.nanos());
+      confirmed = null;
+    }
     note(objects);
     while (isReady()) {
       Key key = changed.iterator().next();
@@ -404,6 +415,7 @@ final class BlockedClientQueue {
     changed.clear();
     endLivenessCheck();
     heardNanos.clear();
+    confirmed = null;
     bytes = 0;
     all.forEach(blocked -> blocked.request().redirect(leader));
   }

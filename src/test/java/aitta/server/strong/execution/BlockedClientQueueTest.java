@@ -6,22 +6,28 @@ import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
+import aitta.core.strong.DecidedRows;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.frontend.redis.command.CommandRequest;
+import aitta.server.frontend.redis.execution.RedisCommandExecutor;
+import aitta.server.frontend.redis.script.LuaScripts;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.replica.RaftReplica;
 import aitta.server.strong.replica.RaftReplicaUnderTest;
+import aitta.server.support.clock.NodeClock;
 import aitta.testing.DirectRef;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -305,5 +311,36 @@ class BlockedClientQueueTest {
     assertThat(next()).isEqualTo("2 :1 ");
     ask(3, SELF, command(null, "LLEN", "jobs"));
     assertThat(next()).isEqualTo("3 :1 ");
+  }
+
+  @Test
+  void responseToALivenessCheckStillCountsAfterItHasWaitedForASlowCommit()
+      throws InterruptedException {
+    AtomicLong nanos = new AtomicLong();
+    DecidedRows rows = new DecidedRows();
+    RedisCommandExecutor commands = new RedisCommandExecutor(new Random(1), new LuaScripts());
+    BlockedClientQueue queue =
+        new BlockedClientQueue(
+            SELF,
+            (request, objects) -> commands.run((Request.RunCommands) request, objects),
+            new AllOrNothing(() -> 1, () -> false, damage -> {}),
+            new NodeClock(() -> rows.millis, nanos::get, Duration.ofDays(1)),
+            timeout -> {});
+    Request.RunCommands pop = command(waiter(5, 11), "BLPOP", "jobs", "0");
+    LeaderRequest request =
+        new LeaderRequest(1, OTHER, pop, Long.MAX_VALUE / 2, DirectRef.of(replies::add));
+    rows.run(
+        objects -> {
+          queue.run(request, pop, objects);
+          commands.run(command(null, "RPUSH", "jobs", "a"), objects);
+          queue.serve(objects, LeaderRequest::respond);
+        });
+    assertThat(next()).isEqualTo("11 ask again");
+
+    queue.heard(request);
+    nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(150));
+    rows.run(objects -> queue.serve(objects, LeaderRequest::respond));
+
+    assertThat(next()).isEqualTo("11 *2 $4 jobs $1 a ");
   }
 }
