@@ -129,11 +129,16 @@ public final class RedisPorts {
   }
 
   private static Sentinel.View sentinelView(ClusterView view, Cluster cluster) {
-    return new Sentinel.View(
-        view.self(),
+    List<Sentinel.Endpoint> endpoints =
         endpoints(view, cluster, PLAIN_ROLE).entrySet().stream()
             .map(entry -> new Sentinel.Endpoint(entry.getKey(), entry.getValue()))
-            .toList(),
+            .toList();
+    if (view.ring().isPresent() && view.knownRing().plan().hasRegions()) {
+      return Sentinel.View.ofRegions(view.self(), endpoints, view.knownRing(), view::isReachable);
+    }
+    return new Sentinel.View(
+        view.self(),
+        endpoints,
         (int) view.peers().keySet().stream().filter(view::isReachable).count(),
         view.peers().size());
   }

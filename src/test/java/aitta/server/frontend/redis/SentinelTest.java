@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
+import aitta.core.ring.ReplicationPlan;
+import aitta.core.ring.Ring;
+import aitta.core.ring.RingMember;
 import aitta.server.frontend.redis.sentinel.Sentinel;
 import aitta.server.frontend.redis.sentinel.Sentinel.Endpoint;
 import aitta.server.support.config.HostPort;
@@ -142,5 +145,22 @@ class SentinelTest {
     view.set(new Sentinel.View(B.node(), List.of(B), 1, 3));
     sentinel.refresh();
     assertThat(sentinel.isDeposed()).isFalse();
+  }
+
+  @Test
+  void withRegionsTheMasterIsWhereTheOwnersAreAndNotWhereMostNodesAre() {
+    Ring ring =
+        Ring.create("r", List.of(new RingMember(B.node(), "eu", 1)), 16, 1)
+            .withPlan(ReplicationPlan.parse("us=0,eu=1"))
+            .withMember(new RingMember(A.node(), "us", 1))
+            .withMember(new RingMember(C.node(), "us", 1));
+    assertThat(Sentinel.View.ofRegions(A.node(), List.of(A, B, C), ring, node -> true).master())
+        .contains(B);
+    assertThat(Sentinel.View.ofRegions(B.node(), List.of(B), ring, B.node()::equals).master())
+        .contains(B);
+    assertThat(
+            Sentinel.View.ofRegions(A.node(), List.of(A, C), ring, node -> !node.equals(B.node()))
+                .master())
+        .isEmpty();
   }
 }

@@ -1,11 +1,16 @@
 package aitta.server.frontend.redis.sentinel;
 
 import aitta.core.model.NodeId;
+import aitta.core.ring.ReplicaSet;
+import aitta.core.ring.Ring;
 import aitta.server.support.config.HostPort;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 
 /**
  * Chooses the node that Sentinel clients use as their master, and announces every change of master.
@@ -25,13 +30,38 @@ public final class Sentinel {
   /**
    * The cluster as this node sees it.
    *
-   * @param endpoints the reachable members that have a Redis port, oldest first
+   * @param endpoints the reachable members that have a Redis port, in order of preference
    * @param reachable number of reachable nodes, including this one and those without a Redis port
    * @param size number of all nodes
    */
   public record View(NodeId self, List<Endpoint> endpoints, int reachable, int size) {
     public View {
       endpoints = List.copyOf(endpoints);
+    }
+
+    /**
+     * Returns the view of a cluster with regions. The first region of the plan supplies the master,
+     * because the Raft leaders are there. A region's share of the nodes says nothing about its
+     * share of the votes, so the majority is counted among the owners of the median range.
+     */
+    public static View ofRegions(
+        NodeId self, List<Endpoint> oldestFirst, Ring ring, Predicate<NodeId> isReachable) {
+      ToIntFunction<ReplicaSet> reached =
+          set -> (int) set.owners().stream().filter(isReachable).count();
+      ReplicaSet median =
+          ring.replicaSets().stream()
+              .sorted(Comparator.comparingInt(set -> reached.applyAsInt(set) - set.majority()))
+              .toList()
+              .get((ring.ranges() - 1) / 2);
+      ToIntFunction<Endpoint> rank =
+          endpoint ->
+              ring.regionOf(endpoint.node())
+                  .filter(region -> region.replicas() > 0)
+                  .map(ring.plan().regions()::indexOf)
+                  .orElse(Integer.MAX_VALUE);
+      List<Endpoint> preferred =
+          oldestFirst.stream().sorted(Comparator.comparingInt(rank)).toList();
+      return new View(self, preferred, reached.applyAsInt(median), median.n());
     }
 
     /** Returns the number of nodes that form a majority. */
