@@ -48,6 +48,7 @@ final class Handshake {
   private long nextMillis = Long.MIN_VALUE;
   private long firstResponseMillis;
   private int replies;
+  private long quickestRoundTrip = Long.MAX_VALUE;
   private boolean isAnswered;
   private boolean isComplete;
   private long minClockOffset = Long.MIN_VALUE;
@@ -80,6 +81,14 @@ final class Handshake {
    */
   long lastClockOffset() {
     return lastClockOffset;
+  }
+
+  /**
+   * Returns by how many milliseconds delays are overestimated if the link is equally fast in both
+   * directions. This is the time that the quickest handshake request took to reach the peer.
+   */
+  long likelyOverestimate() {
+    return isAnswered ? quickestRoundTrip / 2 : 0;
   }
 
   /**
@@ -130,6 +139,7 @@ final class Handshake {
     if (asked == null) {
       return List.of();
     }
+    quickestRoundTrip = Math.min(quickestRoundTrip, nowMillis - asked);
     minClockOffset = Math.max(minClockOffset, lastClockOffset);
     if (!isAnswered) {
       isAnswered = true;

@@ -265,14 +265,15 @@ public final class Peers {
     boolean waits = false;
     long peerRequest = 0;
     List<Envelope> released = List.of();
-    long late;
+    long likelyDelay;
     long deadlineNanos;
     synchronized (estimate) {
       long nowNanos = clock.nanos();
       long now = startMillis + upMillis(nowNanos);
-      late = estimate.of(envelope.startMillis(), envelope.sentMillis(), now);
+      long late = estimate.of(envelope.startMillis(), envelope.sentMillis(), now);
       deadlineNanos = deadline(envelope.budgetMillis(), late, nowNanos);
       Handshake handshake = estimate.handshake(envelope.startMillis());
+      likelyDelay = late - handshake.likelyOverestimate();
       if (!handshake.isComplete()) {
         if (envelope.message() instanceof PeerMessage.PeerResponse) {
           released = estimate.replied(envelope, now);
@@ -289,7 +290,7 @@ public final class Peers {
       ask(from, new PeerMessage.Greet(peerRequest, level), Handshake.RESPONSE_TIMEOUT_MILLIS);
     }
     if (!waits) {
-      take(envelope, late, deadlineNanos);
+      take(envelope, likelyDelay, deadlineNanos);
     }
     released.forEach(this::arrived);
   }

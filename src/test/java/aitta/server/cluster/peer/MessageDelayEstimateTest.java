@@ -53,4 +53,14 @@ class MessageDelayEstimateTest {
         .as("a delayed message from before the restart")
         .isEqualTo(1_500);
   }
+
+  /** Deadlines use the upper bound, but it would make every distant clock reading look outdated. */
+  @Test
+  void boundOfADelayIsTheRoundTripOfWhichHalfIsAnOverestimate() {
+    delay.of(0, 0, 150);
+    delay.handshake(0).ask(1, 150);
+    delay.replied(new Envelope(new NodeId("peer"), 0, 300, 0, new PeerMessage.Proceed(1)), 450);
+    assertThat(delay.of(0, 1_000, 1_150)).isEqualTo(300);
+    assertThat(delay.handshake(0).likelyOverestimate()).isEqualTo(150);
+  }
 }

@@ -18,8 +18,11 @@ import java.util.concurrent.TimeUnit;
  * the next batch. This class is thread-safe.
  */
 final class PeerLink {
-  /** The maximum size of a batch in bytes. A larger message is sent as a batch of its own. */
-  private static final int MAX_BATCH_BYTES = 64 << 10;
+  /**
+   * The maximum size of a batch in bytes, and so the most that the link carries per round trip. A
+   * larger message is sent as a batch of its own.
+   */
+  private static final int MAX_BATCH_BYTES = 512 << 10;
 
   /** The maximum size of the queue in bytes. Messages beyond it are dropped. */
   private static final long MAX_WAITING = 16 << 20;
