@@ -166,6 +166,12 @@ public final class ReadRound {
     slow++;
   }
 
+  /** Returns the node that the next hedged request would go to, or null if all were asked. */
+  public @Nullable NodeId nextCandidate() {
+    Candidate next = candidates.peek();
+    return next == null ? null : next.node();
+  }
+
   /** Records that the deadline has passed. */
   public void late() {
     late = true;

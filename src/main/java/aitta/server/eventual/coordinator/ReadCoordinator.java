@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -222,12 +223,22 @@ final class ReadCoordinator implements Coordinator {
     }
     long least = shared.hedgeAfterMin().toNanos();
     long usual = TimeUnit.MICROSECONDS.toNanos(shared.health().usualMicros(askedNanos.keySet()));
-    if (!route.remote().isEmpty() && !askedNanos.keySet().stream().allMatch(route::isLocal)) {
-      // Remote nodes are asked too rarely for their usual latency to be known.
+    if (involvesAnotherRegion()) {
       usual = Math.max(usual, shared.fallbackAfter().toNanos());
     }
     long hedge = now + Math.max(least, Math.min(usual, (running.deadlineNanos() - now) / 2));
     running.wakeAt(hedge - running.deadlineNanos() < 0 ? hedge : running.deadlineNanos());
+  }
+
+  /**
+   * Returns whether the read waits for a remote node or would hedge to one. It then waits as long
+   * as a write does. A remote node may lack this region's latest writes, and is asked too rarely
+   * for its usual latency to be known.
+   */
+  private boolean involvesAnotherRegion() {
+    return !route.remote().isEmpty()
+        && !Stream.concat(askedNanos.keySet().stream(), Stream.ofNullable(round.nextCandidate()))
+            .allMatch(route::isLocal);
   }
 
   private Coordinator follow() {

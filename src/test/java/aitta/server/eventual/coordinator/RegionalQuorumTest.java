@@ -172,4 +172,16 @@ class RegionalQuorumTest {
     write("a", putAt("v", new ConsistencyLevel(4), false));
     assertThat(hint("g", "d")).containsExactly("v");
   }
+
+  @Test
+  void readWaitsForSlowLocalOwnersBeforeItHedgesToAnotherRegion() {
+    holdMessagesTo("adefgh");
+    write("b", put("v"));
+    cluster.settle();
+    cluster.network.lose();
+    holdMessagesTo("bc");
+    CompletableFuture<Outcome> read = start("a", read(ConsistencyLevel.QUORUM, false));
+    cluster.network.release();
+    assertThat(valuesOf(((Outcome.ReadDone) cluster.get(read)).siblings())).containsExactly("v");
+  }
 }
