@@ -1,5 +1,7 @@
 package aitta.core.quorum;
 
+import aitta.core.model.Key;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -16,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  *     size
  * @param latest whether the bucket's conflict policy is {@code latest} (last write wins)
  * @param r number of owners to ask in each range. If one of these owners has missed a write to a
- *     key, that key is read from a quorum. A quorum listing therefore shows every write
- *     acknowledged earlier. Strong buckets ignore r, because their leaders serve the listing
+ *     key, that key is read from a quorum. A quorum listing therefore shows every write that a
+ *     majority of the owners has stored. Strong buckets ignore r, because their leaders serve the
+ *     listing
  */
 public record ListRequest(
     Show show,
@@ -90,6 +93,14 @@ public record ListRequest(
    */
   public String rowOf(ListEntry entry) {
     return show == Show.HASHED ? entry.name().substring(LEAF) : entry.name();
+  }
+
+  /** Returns the key of an entry in a listing of keys. */
+  public Key keyOf(ListEntry entry) {
+    String row = rowOf(entry);
+    int end = row.indexOf('\0');
+    return new Key(
+        row.substring(0, end), row.substring(end + 1).getBytes(StandardCharsets.ISO_8859_1));
   }
 
   /**

@@ -8,7 +8,6 @@ import aitta.core.quorum.ListRequest;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.version.ClientView;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -76,10 +75,7 @@ record DisputedKeys(
   }
 
   private CompletionStage<Outcome> read(ListEntry entry) {
-    String row = request.rowOf(entry);
-    int end = row.indexOf('\0');
-    byte[] name = row.substring(end + 1).getBytes(StandardCharsets.ISO_8859_1);
-    Key key = new Key(row.substring(0, end), name);
+    Key key = request.keyOf(entry);
     return submit.apply(new Request.Read(key, ConsistencyLevel.QUORUM, true, left.get()));
   }
 

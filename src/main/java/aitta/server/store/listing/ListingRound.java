@@ -1,5 +1,6 @@
 package aitta.server.store.listing;
 
+import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.ListEntry;
 import aitta.core.quorum.ListOutcome;
@@ -16,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
@@ -102,6 +105,7 @@ final class ListingRound {
   private final Plan plan;
   private final List<RangeOwners> owners;
   private final int needed; // the largest number of responses that any range needs
+  private final ToIntFunction<ListEntry> neededFor;
   private final Map<Integer, Set<NodeId>> tried = new HashMap<>();
   private final Map<Integer, Set<NodeId>> withoutLog = new HashMap<>();
   private final Map<Integer, Portion> portions = new LinkedHashMap<>();
@@ -109,7 +113,7 @@ final class ListingRound {
   private final Map<Integer, Portion> hedged = new HashMap<>();
   private final List<ListEntry> entries = new ArrayList<>();
   private final Set<String> disputed = new HashSet<>();
-  private int agreeing; // number of owners that returned the page's last entry
+  private int unconfirmed; // number of owners that must still return the page's last entry
   private int lastPortion;
   private int asked;
   private long bytes;
@@ -119,11 +123,16 @@ final class ListingRound {
    * Creates a round and assigns each range to its preferred owners.
    *
    * @param owners the owners of each range, indexed by range
+   * @param keyOf returns the key of an entry; used only if ranges need different quorums
    */
-  ListingRound(Plan plan, List<RangeOwners> owners) {
+  ListingRound(Plan plan, List<RangeOwners> owners, Function<ListEntry, Key> keyOf) {
     this.plan = plan;
     this.owners = owners;
     this.needed = owners.stream().mapToInt(RangeOwners::needed).max().orElse(1);
+    // Ranges have different numbers of owners while the replication factor changes.
+    boolean isUniform = needed == 1 || owners.stream().allMatch(its -> its.needed() == needed);
+    this.neededFor =
+        entry -> isUniform ? needed : owners.get(keyOf.apply(entry).range(owners.size())).needed();
     for (int number = 1; number <= needed; number++) {
       List<Integer> ranges = new ArrayList<>(owners.size());
       for (int range = 0; range < owners.size(); range++) {
@@ -348,15 +357,15 @@ final class ListingRound {
 
   private void join(ListEntry entry) {
     int last = entries.size() - 1;
-    if (entries.get(last).equals(entry) && ++agreeing == needed) {
+    if (entries.get(last).equals(entry) && --unconfirmed == 0) {
       disputed.remove(entry.name());
     }
     entries.set(last, entries.get(last).joined(entry));
   }
 
   private void take(ListEntry entry) {
-    agreeing = 1;
-    if (needed > 1) {
+    unconfirmed = neededFor.applyAsInt(entry) - 1;
+    if (unconfirmed > 0) {
       disputed.add(entry.name());
     }
     entries.add(entry);

@@ -124,7 +124,9 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
                     ledOnly,
                     () ->
                         new ListingRound(
-                            plan, ledOnly ? leadersFirst(bucket, spread) : owners(request.r())),
+                            plan,
+                            ledOnly ? leadersFirst(bucket, spread) : owners(request.r()),
+                            request::keyOf),
                     submit,
                     message.replyTo()));
     running.put(page, weight);
@@ -156,8 +158,8 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
   }
 
   /**
-   * Returns the owners of each range for an eventual bucket, local owners first. Within a region,
-   * the least stale owner comes first, with ties going to this node.
+   * Returns the owners of each range for an eventual bucket, least stale first. Ties go to this
+   * node, and then to its region.
    */
   private List<ListingRound.RangeOwners> owners(ConsistencyLevel r) {
     Map<NodeId, Long> lacks = lacking.get();
@@ -169,8 +171,7 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
             route ->
                 ListingRound.RangeOwners.of(
                     route,
-                    Comparator.<NodeId, Boolean>comparing(route.remote()::contains)
-                        .thenComparing(order),
+                    order.thenComparing(route.remote()::contains),
                     r.of(route.owners().size())))
         .toList();
   }

@@ -32,8 +32,8 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  *
  * <p>Listing and deleting use a strict quorum regardless of the bucket's defaults, because a delete
  * with a sloppy quorum can miss a version that its coordinator does not have. A successful run
- * deletes every matching write that was acknowledged before the run started. Keys written during
- * the run may or may not be deleted.
+ * deletes every matching write that a majority of the owners had stored when the run started. Keys
+ * written during the run may or may not be deleted.
  */
 public final class DeletionRunner extends AbstractBehavior<DeletionRunner.Command> {
   /**

@@ -2,6 +2,7 @@ package aitta.server.store.listing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.ListEntry;
 import aitta.core.quorum.ListOutcome;
@@ -29,7 +30,8 @@ class ListingRoundTest {
   private static ListingRound round(ListingRound.Plan plan, int needed, List<List<NodeId>> owners) {
     return new ListingRound(
         plan,
-        owners.stream().map(its -> new ListingRound.RangeOwners(its, needed, its.size())).toList());
+        owners.stream().map(its -> new ListingRound.RangeOwners(its, needed, its.size())).toList(),
+        ListingRoundTest::keyOf);
   }
 
   private static ListingMessage.Rows rows(String reached, List<Integer> missing, String... names) {
@@ -39,6 +41,10 @@ class ListingRoundTest {
         reached,
         missing,
         List.of());
+  }
+
+  private static Key keyOf(ListEntry entry) {
+    return Key.of("bucket", entry.name());
   }
 
   private static ListOutcome.Page page(ListingRound round) {
@@ -382,10 +388,33 @@ class ListingRoundTest {
     ListingRound round =
         new ListingRound(
             new ListingRound.Plan("", 10, 1 << 20),
-            List.of(new ListingRound.RangeOwners(List.of(A), 1, 3)));
+            List.of(new ListingRound.RangeOwners(List.of(A), 1, 3)),
+            ListingRoundTest::keyOf);
     round.onResponse(
         round.nextRequests().get(0).portion(), rows("", List.of()).without(List.of(0), List.of(0)));
     assertThat(((ListingRound.Done) round.step()).outcome())
         .isInstanceOf(ListOutcome.Incomplete.class);
+  }
+
+  @Test
+  void keyNeedsOnlyTheQuorumOfItsOwnRangeWhileRangesDifferInSize() {
+    int small = Key.of("bucket", "k1").range(16);
+    List<ListingRound.RangeOwners> owners =
+        IntStream.range(0, 16)
+            .mapToObj(
+                range ->
+                    range == small
+                        ? new ListingRound.RangeOwners(List.of(A, B, C), 2, 3)
+                        : new ListingRound.RangeOwners(List.of(A, B, C, D), 3, 4))
+            .toList();
+    ListingRound round =
+        new ListingRound(new ListingRound.Plan("", 10, 1 << 20), owners, ListingRoundTest::keyOf);
+    for (ListingRound.RowRequest ask : round.nextRequests()) {
+      round.onResponse(
+          ask.portion(),
+          ask.node().equals(C) ? rows("", List.of()) : rows("", List.of(), "k1", "k2"));
+    }
+    assertThat(names(page(round))).containsExactly("k1", "k2");
+    assertThat(round.disputed()).containsExactly("k2");
   }
 }

@@ -106,8 +106,9 @@ class ListingsTest {
 
   /** A stale owner was down for a while, so its listing would omit the writes that it missed. */
   @Test
-  void staleOwnerIsQueriedLast() throws Exception {
-    Route both = new Route(0, List.of(OTHER, SELF), 1, Set.of(SELF, OTHER), List.of());
+  void staleOwnerIsQueriedLastEvenIfTheOthersAreRemote() throws Exception {
+    Route both =
+        new Route(0, List.of(OTHER, SELF), 1, Set.of(SELF, OTHER), List.of(), Set.of(OTHER));
     assertThat(list(both, 0, LONG)).isInstanceOf(ListOutcome.Page.class);
     assertThat(askedNodes).isEmpty();
     lacking = Map.of(SELF, 2L, OTHER, 1L);
