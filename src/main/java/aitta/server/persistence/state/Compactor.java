@@ -37,7 +37,7 @@ final class Compactor {
           .setExclusiveManualCompaction(false)
           .setAllowWriteStall(true)
           .setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized);
-  private double relocatedShare = RocksOptions.RELOCATED_BLOB_SHARE;
+  private double relocatedShare;
 
   /**
    * Creates the compactor of an open store.

@@ -24,9 +24,6 @@ import org.rocksdb.TablePropertiesCollectorFactory;
  * the database.
  */
 final class RocksOptions implements AutoCloseable {
-  /** The share of the oldest blob files out of which RocksDB's compactions copy live blobs. */
-  static final double RELOCATED_BLOB_SHARE = 0.25;
-
   private static final long MIB = 1L << 20;
   private static final int FILTER_BITS_PER_KEY = 10;
   private static final int TOMBSTONE_WINDOW = 150_000;
@@ -117,7 +114,8 @@ final class RocksOptions implements AutoCloseable {
         .setBlobFileSize(64 * MIB)
         .setBlobCompressionType(CompressionType.LZ4_COMPRESSION)
         .setEnableBlobGarbageCollection(true)
-        .setBlobGarbageCollectionAgeCutoff(RELOCATED_BLOB_SHARE)
+        // SpaceReclaimer raises the cutoff when there is garbage to collect.
+        .setBlobGarbageCollectionAgeCutoff(0)
         // Compact only for the sake of the oldest blob files once they are 80 % garbage. At 50 %,
         // overwrites made RocksDB move five times as many live values.
         .setBlobGarbageCollectionForceThreshold(0.8);

@@ -44,6 +44,12 @@ public final class SpaceReclaimer {
   /** A key has up to this many entries, of which one is a deletion if the key was overwritten. */
   private static final int ENTRIES_PER_KEY = 8;
 
+  /** The share of garbage in the blob files up to which RocksDB's own compactions copy no blobs. */
+  private static final double TOLERATED_BLOB_GARBAGE = 0.125;
+
+  /** The largest share of the blob files out of which those compactions copy live blobs. */
+  private static final double MAX_RELOCATED_SHARE = 0.25;
+
   /** How much garbage is worth a compaction. */
   private enum Urgency {
     NORMAL(16 << 20, 4, Duration.ofSeconds(30)),
@@ -295,11 +301,17 @@ public final class SpaceReclaimer {
     return store.diskSpace().usableBytes() / 4;
   }
 
-  /** Keeps RocksDB's own compactions from copying more blobs than the disk has room for. */
+  /**
+   * Lets RocksDB's own compactions copy blobs in proportion to the excess garbage, and as far as
+   * the disk has room. With large values, the SST files are so small that each compaction covers
+   * all keys. A fixed share would then rewrite that share of the whole store after every few
+   * flushes, even if there were no garbage.
+   */
   private void limitOrdinaryRelocation() {
-    double fitting = (spareBytes() + 1.0) / (compactor.blobBytes() + 1);
+    double blobBytes = compactor.blobBytes() + 1.0;
+    double excess = compactor.blobGarbageBytes() / blobBytes - TOLERATED_BLOB_GARBAGE;
+    double share = Math.min(MAX_RELOCATED_SHARE, Math.min(excess, spareBytes() / blobBytes));
     // A power of two changes seldom. Each change makes RocksDB write a file.
-    double rounded = Math.scalb(1.0, Math.getExponent(fitting));
-    compactor.relocateOldestBlobs(Math.min(RocksOptions.RELOCATED_BLOB_SHARE, rounded));
+    compactor.relocateOldestBlobs(share > 0 ? Math.scalb(1.0, Math.getExponent(share)) : 0);
   }
 }

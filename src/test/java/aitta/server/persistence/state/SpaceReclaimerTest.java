@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -182,6 +183,41 @@ class SpaceReclaimerTest {
     store.apply(TABLES.get(0), ++events, List.of(RowChange.delete(row(0))), new byte[0]);
     runForTwoMinutes(false);
     assertThat(store.flushedSeqNr(TABLES.get(0))).isLessThan(events);
+  }
+
+  @Test
+  void ordinaryCompactionCopiesNoBlobsWhileThereIsLittleGarbage() {
+    fill(BLOB);
+    overwrite(i -> i % 16 == 0);
+    compactAsUnderLoad();
+    compactAsUnderLoad();
+    assertThat(store.compactor().compactedBytes()).isLessThan(MIB);
+  }
+
+  @Test
+  void ordinaryCompactionFreesTheBlobsOfManyOverwrites() {
+    fill(BLOB);
+    overwrite(i -> i % 4 != 0);
+    compactAsUnderLoad(); // RocksDB now knows the garbage.
+    long before = usedBytes();
+    compactAsUnderLoad();
+    assertThat(usedBytes()).isLessThan(before - 4 * MIB);
+    TABLES.forEach(table -> assertKept(table, i -> true));
+  }
+
+  private void overwrite(IntPredicate wanted) {
+    for (TableId table : TABLES) {
+      for (int i : IntStream.range(0, rowsPerTable).filter(wanted).toArray()) {
+        store.apply(table, ++events, List.of(RowChange.put(row(i), value(i))), new byte[0]);
+      }
+    }
+    store.flush();
+  }
+
+  /** Compacts all files outside a round, as RocksDB does when writes have filled level 0. */
+  private void compactAsUnderLoad() {
+    store.compactor().compact(new StoreFiles.Span(new byte[] {0}, new byte[] {-1}));
+    runForTwoMinutes(false);
   }
 
   @Test
