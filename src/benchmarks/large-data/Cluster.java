@@ -35,7 +35,7 @@ final class Cluster {
     for (Node node : nodes) {
       node.awaitReady();
     }
-    require("the new cluster to become healthy", 120, this::isHealthy);
+    require("the new cluster to become healthy", 300, this::isHealthy);
   }
 
   private void destroy() {

@@ -279,9 +279,10 @@ final class LargeData {
     long start = System.nanoTime();
     while (true) {
       long left = largestDirectory(cluster, "");
-      boolean hasFinished = left - empty < 0.3 * written;
-      print("after %3.0f s: %.0f MB, of which the journal has %.0f MB; the growth is %.0f %% of the data",
-          Cluster.secondsSince(start), left / 1e6, largestDirectory(cluster, "journal") / 1e6, 100 * (left - empty) / written);
+      // A node without data takes over 100 MB, so the limit does not shrink with the scale.
+      boolean hasFinished = left < 0.3 * Math.max(500e6, written);
+      print("after %3.0f s: %.0f MB, of which the journal has %.0f MB; that is %.0f %% of the data",
+          Cluster.secondsSince(start), left / 1e6, largestDirectory(cluster, "journal") / 1e6, 100 * left / written);
       if (hasFinished || Cluster.secondsSince(start) > WAIT_SECONDS) {
         print("return of space: %s", outcome(hasFinished));
         return hasFinished;

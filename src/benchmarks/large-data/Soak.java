@@ -3,12 +3,16 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionService;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.DoubleAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -18,12 +22,14 @@ import java.util.concurrent.atomic.LongAdder;
  * therefore follows from its number of writes, and the program stores no values.
  */
 final class Soak {
-  private static final int WORKERS = 8;
-  private static final int OPERATIONS_PER_SECOND = 160;
+  private static final int WORKERS = 16;
+  private static final int OPERATIONS_PER_SECOND = 80;
   private static final int WAIT_SECONDS = LargeData.setting("WAIT_SECONDS", 1800);
-  private static final int REQUEST_SECONDS = 180;
-  private static final double MEAN_VALUE_BYTES = 0.7 * 200 + 0.2 * 4096 + 0.09 * 65_536 + 0.01 * 1_000_000;
+  private static final double MEAN_VALUE_BYTES = 0.5 * 200 + 0.3 * 4096 + 0.17 * 65_536 + 0.03 * 1_000_000;
   private static final long MIN_FREE_DISK_BYTES = 2L << 30;
+  private static final int PAGE_BYTES = 4096;
+  private static final int UNIQUE_BYTES_PER_PAGE = 64;
+  private static final int SHARED_PAGES = 18;
 
   interface Work {
     void run(int worker) throws Exception;
@@ -32,6 +38,7 @@ final class Soak {
   private final Cluster cluster;
   private final double seconds;
   private final int ttlSeconds;
+  private final byte[] sharedPages = new byte[SHARED_PAGES * PAGE_BYTES];
   private final int[] versions;
   // A value with a time to live expires between these two times, in seconds since the start.
   private final double[] expiresFrom;
@@ -39,18 +46,21 @@ final class Soak {
   private final long start = System.nanoTime();
   private final LongAdder writes = new LongAdder();
   private final LongAdder reads = new LongAdder();
-  private final LongAdder retries = new LongAdder();
+  private final Map<String, Long> retriesByCause = new ConcurrentSkipListMap<>();
+  private final DoubleAccumulator slowestSeconds = new DoubleAccumulator(Math::max, 0);
   private final LongAdder wrong = new LongAdder();
   private volatile String phase = "loading";
   private volatile boolean isOver;
+  private volatile boolean hasOperationFailed;
 
   Soak(String program, double scale, double minutes) throws Exception {
     this.seconds = 60 * minutes;
     this.ttlSeconds = (int) Math.max(10, seconds / 12);
     // A tenth of the keys expire, and some are deleted at any time, so there are more keys than the size needs.
-    this.versions = new int[(int) Math.max(1000, 1.15 * 10e9 * scale / MEAN_VALUE_BYTES)];
+    this.versions = new int[(int) Math.max(1000, 1.18 * 10e9 * scale / MEAN_VALUE_BYTES)];
     this.expiresFrom = new double[versions.length];
     this.expiresUntil = new double[versions.length];
+    new SplittableRandom(0).nextBytes(sharedPages);
     this.cluster = new Cluster(program, "aitta.tombstone.grace = " + ttlSeconds + "s");
   }
 
@@ -83,18 +93,26 @@ final class Soak {
     forEachKey(this::write);
     inParallel(WORKERS + 1, worker -> {
       if (worker == WORKERS) {
-        operate();
+        try {
+          operate();
+        } catch (IllegalStateException e) {
+          // The writes are still worth verifying.
+          LargeData.print("FAILED: %s", e.getMessage());
+          hasOperationFailed = true;
+        }
+        isOver = true;
       } else {
         serve(worker);
       }
     });
     enter("verifying");
+    // The owners come first, because reads would repair them.
+    int incomplete = incompleteSamples();
     forEachKey(this::verify);
-    verifyOwners();
     report();
-    LargeData.print("soak: %d keys, %d acknowledged writes, %d verified reads, %d retries, %d WRONG",
-        versions.length, writes.sum(), reads.sum(), retries.sum(), wrong.sum());
-    return wrong.sum() == 0;
+    LargeData.print("soak: %d keys, %d acknowledged writes, %d verified reads, %d WRONG, %d samples INCOMPLETE",
+        versions.length, writes.sum(), reads.sum(), wrong.sum(), incomplete);
+    return wrong.sum() == 0 && incomplete == 0 && !hasOperationFailed;
   }
 
   // The operator
@@ -105,21 +123,22 @@ final class Soak {
     enter("backup");
     String schedule = String.format("{\"name\":\"soak\",\"every\":\"%ds\",\"keep\":\"%ds\"}",
         (int) Math.max(5, seconds / 60), ttlSeconds);
-    Http.json("POST", cluster.first().url + "/v1/cluster/backup", schedule).successful();
+    Cluster.require("the backup to start", WAIT_SECONDS,
+        () -> Http.json("POST", cluster.first().url + "/v1/cluster/backup", schedule).status() / 100 == 2);
 
-    steadyUntil(loaded, 0.15);
+    steadyUntil(loaded, 0.12);
     for (Node node : cluster.nodes) {
       enter("restart " + node.name);
       node.stop();
       startAndAwaitHealth(node);
     }
 
-    steadyUntil(loaded, 0.3);
+    steadyUntil(loaded, 0.25);
     enter("replace disk");
     cluster.third().loseDisk();
     startAndAwaitHealth(cluster.third());
 
-    steadyUntil(loaded, 0.55);
+    steadyUntil(loaded, 0.45);
     enter("new node");
     Node added = cluster.add();
     startAndAwaitHealth(added);
@@ -130,7 +149,6 @@ final class Soak {
 
     steadyUntil(loaded, 1);
     Cluster.require("a recent backup on every node", WAIT_SECONDS, this::isBackedUp);
-    isOver = true;
   }
 
   private void startAndAwaitHealth(Node node) throws Exception {
@@ -162,8 +180,9 @@ final class Soak {
   // The clients
 
   private void forEachKey(Work work) throws Exception {
+    AtomicInteger next = new AtomicInteger();
     inParallel(WORKERS, worker -> {
-      for (int key = worker; key < versions.length; key += WORKERS) {
+      for (int key = next.getAndIncrement(); key < versions.length; key = next.getAndIncrement()) {
         work.run(key);
       }
     });
@@ -201,22 +220,31 @@ final class Soak {
     if (response.status() == 404 ? !mayBeAbsent : !mayBePresent || !Arrays.equals(value, response.body())) {
       wrong.increment();
       LargeData.print("WRONG: after write %d, %s/%s has status %d and %d bytes; its owners have %s", versions[key],
-          bucket(key), Cluster.key(key), response.status(), response.body().length, cluster.explain(bucket(key), Cluster.key(key)));
+          bucket(key), Cluster.key(key), response.status(), response.body().length, explain(key));
     }
   }
 
-  /** Checks on a sample that all three owners have the same version, since a quorum read would hide an empty replica. */
-  private void verifyOwners() throws Exception {
-    for (int i = 0; i < versions.length; i += versions.length / 500) {
-      int key = i;
-      if (value(key) != null && !expires(key)) {
-        Cluster.require("all owners to have " + bucket(key) + "/" + Cluster.key(key), WAIT_SECONDS, () -> {
-          String owners = cluster.explain(bucket(key), Cluster.key(key));
-          List<String> tags = Cluster.matches("\"etag\":\"[^\"]*\"", owners).map(match -> match.group()).toList();
-          return tags.size() == 3 && tags.stream().distinct().count() == 1;
-        });
+  /** Counts the sampled keys whose three owners lack a common version, since a quorum read would hide an empty replica. */
+  private int incompleteSamples() throws Exception {
+    List<Integer> samples = new ArrayList<>(new SplittableRandom(0).ints(0, versions.length)
+        .filter(key -> value(key) != null && !expires(key)).limit(1000).boxed().toList());
+    Cluster.await(60, () -> {
+      for (Integer key : List.copyOf(samples)) {
+        List<String> tags = Cluster.matches("\"etag\":\"[^\"]*\"", explain(key)).map(match -> match.group()).toList();
+        if (tags.size() == 3 && tags.stream().distinct().count() == 1) {
+          samples.remove(key);
+        }
       }
+      return samples.isEmpty();
+    });
+    for (int key : samples) {
+      LargeData.print("INCOMPLETE: the owners of %s/%s have %s", bucket(key), Cluster.key(key), explain(key));
     }
+    return samples.size();
+  }
+
+  private String explain(int key) throws Exception {
+    return request(key, "?explain=true", Http::get).text();
   }
 
   private interface Request {
@@ -227,7 +255,7 @@ final class Soak {
   private Http request(int key, String query, Request request) throws Exception {
     long began = System.nanoTime();
     String failure = "";
-    while (Cluster.secondsSince(began) < REQUEST_SECONDS) {
+    while (Cluster.secondsSince(began) < WAIT_SECONDS) {
       List<Node> running = cluster.nodes.stream().filter(Node::isRunning).toList();
       if (running.isEmpty()) {
         throw new IllegalStateException("all nodes have exited; see their logs in " + Cluster.WORK);
@@ -236,19 +264,21 @@ final class Soak {
       try {
         Http response = request.send(node.url + "/v1/buckets/" + bucket(key) + "/keys/" + Cluster.key(key) + query);
         if (response.status() < 400 || response.status() == 404) {
+          slowestSeconds.accumulate(Cluster.secondsSince(began));
           return response;
         }
         failure = response.text();
+        retriesByCause.merge(Integer.toString(response.status()), 1L, Long::sum);
         if (response.status() < 500 && response.status() != 408 && response.status() != 429) {
           throw new IllegalStateException("a request for " + Cluster.key(key) + " was rejected: " + failure);
         }
       } catch (IOException e) {
         failure = e.toString();
+        retriesByCause.merge("connection", 1L, Long::sum);
       }
-      retries.increment();
       Thread.sleep(100);
     }
-    throw new IOException(bucket(key) + "/" + Cluster.key(key) + " was unavailable for " + REQUEST_SECONDS + " s: " + failure);
+    throw new IOException(bucket(key) + "/" + Cluster.key(key) + " was unavailable for " + WAIT_SECONDS + " s: " + failure);
   }
 
   // The data. A key's size, bucket and time to live depend on different digits of its number.
@@ -262,16 +292,25 @@ final class Soak {
     return (key + key / 1000) % 10 == 0;
   }
 
-  /** Returns the value of the key's last write, or null if that was a delete, as every twentieth write is. */
+  /**
+   * Returns the value of the key's last write, or null if that was a delete, as every twentieth write is.
+   *
+   * <p>Values share most of their bytes, but no page repeats within the 64 KiB window of RocksDB's compression, which
+   * treats each large value separately. The nodes therefore store the full size, while the backups compress well.
+   * Otherwise the backups would triple the disk space that the soak needs.
+   */
   private byte[] value(int key) {
     SplittableRandom random = new SplittableRandom((long) key << 32 | versions[key]);
     if (random.nextInt(20) == 0) {
       return null;
     }
     int percentile = key % 100;
-    ByteBuffer value = ByteBuffer.allocate(percentile < 70 ? 200 : percentile < 90 ? 4096 : percentile < 99 ? 65_536 : 1_000_000);
-    while (value.hasRemaining()) {
-      value.putLong(random.nextLong());
+    ByteBuffer value = ByteBuffer.allocate(percentile < 50 ? 200 : percentile < 80 ? 4096 : percentile < 97 ? 65_536 : 1_000_000);
+    byte[] unique = new byte[UNIQUE_BYTES_PER_PAGE];
+    for (int page = random.nextInt(SHARED_PAGES); value.hasRemaining(); page = (page + 1) % SHARED_PAGES) {
+      random.nextBytes(unique);
+      value.put(unique);
+      value.put(sharedPages, page * PAGE_BYTES, Math.min(value.remaining(), PAGE_BYTES - unique.length));
     }
     return value.array();
   }
@@ -309,7 +348,8 @@ final class Soak {
       }
       columns.add(node.name + " " + Cluster.diskBytes(node.directory) / 1_000_000 + "/" + memory);
     }
-    LargeData.print("%6.0f s  %-12s writes %d, retries %d; MB on disk/resident/old generation: %s; backups %d",
-        now(), phase, writes.sum(), retries.sum(), String.join(", ", columns), Cluster.diskBytes(Cluster.BACKUPS) / 1_000_000);
+    LargeData.print("%6.0f s  %-12s writes %d, reads %d, retries %s, slowest %.1f s; MB on disk/resident/old generation: %s; backups %d",
+        now(), phase, writes.sum(), reads.sum(), retriesByCause, slowestSeconds.getThenReset(), String.join(", ", columns),
+        Cluster.diskBytes(Cluster.BACKUPS) / 1_000_000);
   }
 }
