@@ -37,14 +37,15 @@ public final class Engines {
    *
    * @param isStrong whether a bucket is strong
    * @param isClosed whether a bucket is switching engines, in which case no request to it may start
-   * @param maxForwarded maximum number of writes in progress that other nodes have forwarded
+   * @param maxRequests maximum number of requests in progress. Writes that other nodes have
+   *     forwarded have a separate limit of the same size
    * @param windowBytes how many bytes of large writes each engine replicates at once
    * @param poolSize number of actors per engine
    */
   public record Setup(
       Predicate<String> isStrong,
       Predicate<String> isClosed,
-      int maxForwarded,
+      int maxRequests,
       long windowBytes,
       int poolSize) {}
 
@@ -78,7 +79,7 @@ public final class Engines {
             .multipliedBy(2_000_000_000L);
     this.eventual = eventual;
     this.leaders = leaders;
-    Semaphore forwardedSlots = new Semaphore(setup.maxForwarded());
+    Semaphore forwardedSlots = new Semaphore(setup.maxRequests());
     RoutingContext strong =
         new RoutingContext(
             eventual.peers(), eventual.clock(), eventual.routes(), eventual.health(), leaders);
@@ -88,10 +89,11 @@ public final class Engines {
             CoordinatorActor.create(actorSetup(setup, forwardedSlots, false), eventual),
             "coordinator",
             setup.poolSize());
+    int maxWaiting = Math.max(1, setup.maxRequests() / 2 / setup.poolSize());
     leaderRouters =
         RequestPool.spawn(
             spawner,
-            LeaderRouter.create(actorSetup(setup, forwardedSlots, true), strong),
+            LeaderRouter.create(actorSetup(setup, forwardedSlots, true), strong, maxWaiting),
             "leader-router",
             setup.poolSize());
     waitingClients =

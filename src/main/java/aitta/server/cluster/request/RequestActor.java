@@ -133,6 +133,11 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
   /** Sends the first messages of a client's request, and returns its coordinator. */
   protected abstract Coordinator begin(Request request, RunningRequest running);
 
+  /** Returns the number of this actor's requests without an outcome, including one that begins. */
+  protected final int unanswered() {
+    return running.size() - lingering;
+  }
+
   /** Adds the handlers for the commands of a subclass. */
   protected ReceiveBuilder<Command> addHandlers(ReceiveBuilder<Command> builder) {
     return builder;

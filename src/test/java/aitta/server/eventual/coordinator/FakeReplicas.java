@@ -178,7 +178,9 @@ final class FakeReplicas implements AutoCloseable {
       leaderRouter =
           kit.spawn(
               LeaderRouter.create(
-                  setup, new RoutingContext(peers, clock, shared.routes(), health, leaders)));
+                  setup,
+                  new RoutingContext(peers, clock, shared.routes(), health, leaders),
+                  MAX_WAITING));
     }
 
     private Route route() {
@@ -323,6 +325,9 @@ final class FakeReplicas implements AutoCloseable {
       return unanswered.get() + maxForwarded - forwardedSlots.availablePermits();
     }
   }
+
+  /** The number of requests on strong buckets that a node lets wait for a majority. */
+  static final int MAX_WAITING = 8;
 
   private static final long BEGIN_MILLIS = 1_700_000_000_000L;
 

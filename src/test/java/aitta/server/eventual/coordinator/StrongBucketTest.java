@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -103,6 +104,26 @@ class StrongBucketTest {
         assertThat(cluster.executedBy).containsExactly(leader);
       }
     }
+  }
+
+  @Test
+  void onlyALimitedNumberOfRequestsWaitForAnUnreachableMajority() {
+    cluster.elect(null);
+    cluster.takeAway("a");
+    cluster.takeAway("b");
+    List<CompletableFuture<Outcome>> waiting =
+        Stream.generate(() -> d.submit(WRITE)).limit(FakeReplicas.MAX_WAITING).toList();
+
+    Outcome.QuorumNotMet refused = (Outcome.QuorumNotMet) d.ask(WRITE);
+    assertThat(waiting).noneMatch(CompletableFuture::isDone);
+    assertThat(refused.leavesEffectUnknown()).isFalse();
+
+    cluster.bringBack("b");
+    CompletableFuture<Outcome> duringElection = d.submit(WRITE);
+    cluster.pass(Duration.ZERO);
+    cluster.elect("b");
+    assertThat(cluster.get(duringElection)).isEqualTo(LEADERS_OUTCOME);
+    assertThat(waiting).map(cluster::get).containsOnly(LEADERS_OUTCOME);
   }
 
   /** The client may have written a newer value through another node since. */
