@@ -8,91 +8,87 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a rolling upgrade and a rolling downgrade, during which two versions run side by side. */
+/**
+ * Tests a rolling upgrade and a rolling downgrade, during which two versions run side by side. The
+ * replication plan can change only after the upgrade.
+ */
 @AcceptanceTest
 @Tag("endurance") // The test builds the older version from source.
 @Tag("external")
 class UpgradeIT {
-  /** A commit with the formats of release 1.0.0, which every later 1.x release must support. */
-  private static final String FIRST_RELEASE = "88bfa7a1cf0a75ce7abd955d7d729d6aff0eae5f";
-
-  private static final int NODES = 3;
-
-  /** One worker writes to each of these buckets. */
-  private static final List<String> BUCKETS = List.of("eventual", "strong");
+  /** The commit of release 1.0.0, which every later 1.x release must support. */
+  private static final String FIRST_RELEASE = "1604a8ab2e06aa29bd2620e4eb1c969b37554b68";
 
   @TempDir Path folder;
 
   @Test
   void rollingUpgradeAndDowngradeUnderLoadLoseNoWrites() throws Exception {
+    Path newer = Path.of(System.getProperty("aitta.jar", "target/aitta.jar")).toAbsolutePath();
+    Path older = firstRelease();
+    Files.copy(older, program());
+    try (TestCluster cluster =
+        TestCluster.of("upgrade", 3)
+            .program(program())
+            .config(FaultyCluster.LONG_TIMEOUT)
+            .start()) {
+      cluster.awaitHealthy();
+      TestNode first = cluster.node(0);
+      String strong = first.client().createStrongBucket("strong");
+      try (InsertWorkload load = new InsertWorkload(cluster.nodes(), "", "eventual", strong)) {
+        load.awaitMore();
+        // A rollback is possible while one node still runs the old release.
+        for (Path next : List.of(newer, older, newer)) {
+          restart(cluster, first, next, load);
+          restart(cluster, cluster.node(1), next, load);
+        }
+        assertThat(first.client().putPlan("2").expect(409).text()).contains("1.1.0");
+        assertThat(first.client().get("/v1/cluster").json().path("replicas").asInt()).isEqualTo(3);
+
+        restart(cluster, cluster.node(2), newer, load);
+        cluster.awaitNewestFeatureLevel();
+        first.run("replicas 2 --wait 2m");
+        restart(cluster, first, newer, load);
+        TestNode added = cluster.addNode("n4");
+        added.startAndAwaitReady();
+        RingChecks.awaitAtTarget(added, Set.of("n1", "n2", "n3", "n4"), 2);
+        load.finish();
+        cluster.awaitHealthy();
+        load.expectReadable(added);
+      }
+    }
+  }
+
+  private void restart(TestCluster cluster, TestNode node, Path with, InsertWorkload load)
+      throws IOException {
+    assertThat(node.term()).isZero();
+    replace(program(), with);
+    node.startAndAwaitReady();
+    cluster.awaitHealthy();
+    load.awaitMore();
+  }
+
+  private Path program() {
+    return folder.resolve("program");
+  }
+
+  /** Returns the jar that {@code -Daitta.upgrade.from} names, or else builds release 1.0.0. */
+  private Path firstRelease() throws Exception {
+    String built = System.getProperty("aitta.upgrade.from");
+    if (built != null) {
+      return Path.of(built);
+    }
     Installed.requireProgram("git", "git");
     assertThat(isInHistory())
         .withFailMessage(
             "This test builds commit %s. Run it in a full clone of the repository.", FIRST_RELEASE)
         .isTrue();
-    Path newer = Path.of(System.getProperty("aitta.jar", "target/aitta.jar")).toAbsolutePath();
-    Path older = build(folder.resolve("older"));
-    Path program = Files.copy(older, folder.resolve("program"));
-    AtomicBoolean stopped = new AtomicBoolean();
-    try (TestCluster cluster = TestCluster.of("upgrade", NODES).program(program).start()) {
-      cluster.client(0).putJson(Paths.bucket("strong"), "{\"consistency\":\"strong\"}").expect(200);
-      try (Workers.Running<Integer> load =
-          Workers.start(BUCKETS.size(), worker -> write(cluster, worker, stopped::get))) {
-        for (Path next : List.of(newer, older)) {
-          for (TestNode node : cluster.nodes()) {
-            assertThat(node.term()).isZero();
-            replace(program, next);
-            node.startAndAwaitReady();
-          }
-        }
-        stopped.set(true);
-        List<Integer> written = load.join();
-        for (int worker = 0; worker < BUCKETS.size(); worker++) {
-          assertThat(written.get(worker)).isPositive();
-          for (int i = 0; i < written.get(worker); i++) {
-            assertThat(values(cluster.client(i % NODES), worker, i))
-                .as(key(worker, i))
-                .containsOnly("v" + i);
-          }
-        }
-      }
-    }
-  }
-
-  /**
-   * Writes keys until stopped, retrying each until it is acknowledged. Returns the number of keys.
-   */
-  private static int write(TestCluster cluster, int worker, BooleanSupplier stopped) {
-    int count = 0;
-    for (int attempt = 0; !stopped.getAsBoolean(); attempt++) {
-      Workers.think();
-      try {
-        if (cluster.client(attempt % NODES).put(key(worker, count), "v" + count).status() == 204) {
-          count++;
-        }
-      } catch (RuntimeException e) {
-        // This node is restarting, so the next attempt uses another node.
-      }
-    }
-    return count;
-  }
-
-  /** Reads a key. An eventual bucket can have stored a repeated write twice, as equal siblings. */
-  private static List<String> values(TestClient client, int worker, int i) {
-    Reply read = client.get(key(worker, i));
-    boolean hasSiblings = read.status() == 300 && BUCKETS.get(worker).equals("eventual");
-    return hasSiblings ? read.siblingTexts() : List.of(read.expect(200).text());
-  }
-
-  private static String key(int worker, int i) {
-    return Paths.key(BUCKETS.get(worker), "key-" + i);
+    return build(folder.resolve("older"));
   }
 
   /** Replaces the program file atomically. Running nodes keep using the old file. */

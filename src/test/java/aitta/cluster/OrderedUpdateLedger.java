@@ -1,6 +1,7 @@
 package aitta.cluster;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -9,18 +10,27 @@ import java.util.TreeMap;
 import java.util.function.IntFunction;
 
 /**
- * Records concurrent updates of one object and checks that they are linearizable. The object is
- * either a string to which clients append fixed-length words, or a counter that they increment. In
- * both cases, the response reveals the 1-based position of the update in the total order.
+ * Records concurrent updates and reads of one object and checks that they are linearizable. The
+ * object is either a string to which clients append fixed-length words, or a counter that they
+ * increment. In both cases, the response reveals the 1-based position of the update in the total
+ * order.
  *
  * <p>This class is thread-safe.
  */
 final class OrderedUpdateLedger {
-  private record Update(String word, long begunNanos, long endedNanos) {}
+  /** An update with its position, or a read (without a word) with the last position that it saw. */
+  private record Operation(String word, int position, long begunNanos, long endedNanos) {}
+
+  /** Each update is followed by the reads of its result, in the order in which they began. */
+  private static final Comparator<Operation> ORDER =
+      Comparator.comparingInt(Operation::position)
+          .thenComparing(one -> one.word() == null)
+          .thenComparingLong(Operation::begunNanos);
 
   private final String key;
+  private final List<Operation> reads = new ArrayList<>();
   // The acknowledged updates, keyed by their position in the order of all updates.
-  private final Map<Integer, Update> answered = new TreeMap<>();
+  private final Map<Integer, Operation> answered = new TreeMap<>();
   private final Set<String> indeterminate = new HashSet<>(); // updates whose outcome is unknown
   private final List<String> duplicates = new ArrayList<>();
 
@@ -29,7 +39,7 @@ final class OrderedUpdateLedger {
   }
 
   synchronized void answered(String word, int position, long begunNanos, long endedNanos) {
-    Update other = answered.put(position, new Update(word, begunNanos, endedNanos));
+    Operation other = answered.put(position, new Operation(word, position, begunNanos, endedNanos));
     if (other != null) {
       duplicates.add(
           key
@@ -40,6 +50,11 @@ final class OrderedUpdateLedger {
               + " were both acknowledged with position "
               + position);
     }
+  }
+
+  /** Records a read whose result contained {@code count} updates. */
+  synchronized void read(int count, long begunNanos, long endedNanos) {
+    reads.add(new Operation(null, count, begunNanos, endedNanos));
   }
 
   /** Records an update whose outcome is unknown: it may or may not have been applied. */
@@ -60,7 +75,7 @@ final class OrderedUpdateLedger {
     int unnamed = 0;
     for (int position = 1; position <= count; position++) {
       String word = words.apply(position);
-      Update acknowledged = answered.get(position);
+      Operation acknowledged = answered.get(position);
       boolean isRight =
           acknowledged != null
               ? word == null || word.equals(acknowledged.word())
@@ -69,22 +84,24 @@ final class OrderedUpdateLedger {
         all.add(key + " has " + word + " at position " + position + " instead of " + acknowledged);
       }
     }
-    Update latest = null;
-    for (Map.Entry<Integer, Update> one : answered.entrySet()) {
-      Update update = one.getValue();
-      if (one.getKey() > count) {
-        all.add(key + " has lost " + update);
+    List<Operation> ordered = new ArrayList<>(answered.values());
+    ordered.addAll(reads);
+    ordered.sort(ORDER);
+    Operation latest = null;
+    for (Operation one : ordered) {
+      if (one.position() > count) {
+        all.add(key + " has lost " + one);
       }
-      if (latest != null && update.endedNanos() - latest.begunNanos() < 0) {
+      if (latest != null && one.endedNanos() - latest.begunNanos() < 0) {
         all.add(
             key
                 + ": "
-                + update
+                + one
                 + " was acknowledged before "
                 + latest
                 + " began, but is ordered after it");
       }
-      latest = latest == null || update.begunNanos() - latest.begunNanos() > 0 ? update : latest;
+      latest = latest == null || one.begunNanos() - latest.begunNanos() > 0 ? one : latest;
     }
     return all;
   }

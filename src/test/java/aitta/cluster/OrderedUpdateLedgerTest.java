@@ -36,6 +36,21 @@ class OrderedUpdateLedgerTest {
   }
 
   @Test
+  void reportsAReadThatMissesAnEarlierUpdateOrTheResultOfAnEarlierRead() {
+    ledger.answered("a", 1, 0, 2);
+    ledger.recordUnknownOutcome("b");
+    ledger.read(0, 1, 3);
+    ledger.read(2, 7, 8);
+    ledger.read(2, 5, 6);
+    expect("ab", 0);
+    expect("a", 2);
+    ledger.read(0, 3, 4);
+    expect("ab", 1);
+    ledger.read(1, 7, 9);
+    expect("ab", 2);
+  }
+
+  @Test
   void reportsAnOrderThatContradictsRealTime() {
     ledger.answered("a", 1, 5, 9);
     ledger.answered("b", 2, 1, 4);

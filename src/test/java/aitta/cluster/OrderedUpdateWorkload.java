@@ -131,6 +131,35 @@ final class OrderedUpdateWorkload {
         });
   }
 
+  /** Starts one reader of the counters on each of the given nodes, which are allowed to fail. */
+  Workers.Running<Integer> startReaders(List<TestNode> through) {
+    return Workers.start(through.size(), worker -> read(through.get(worker)));
+  }
+
+  private int read(TestNode node) throws IOException {
+    List<String> keys = List.copyOf(ledgers.get(Port.HTTP).keySet());
+    int checked = 0;
+    try (Session session = new Session()) {
+      for (int i = 0; !stopped.get(); i++) {
+        Workers.think();
+        String key = keys.get(i % keys.size());
+        long begun = System.nanoTime();
+        try {
+          Reply reply = session.exchange(node, "GET", Paths.key(fresh, key), null);
+          assertThat(reply.status()).as("%s", reply).isIn(200, 404, 429, 503);
+          if (reply.status() <= 404) {
+            int count = reply.status() == 404 ? 0 : Integer.parseInt(reply.text());
+            ledgers.get(Port.HTTP).get(key).read(count, begun, System.nanoTime());
+            checked++;
+          }
+        } catch (IOException e) {
+          // The node is down, so there is no response to check.
+        }
+      }
+    }
+    return checked;
+  }
+
   private int write(TestNode node, Port port, List<String> keys, Predicate<Boolean> isTime)
       throws IOException {
     int count = 0;
@@ -150,7 +179,6 @@ final class OrderedUpdateWorkload {
     OrderedUpdateLedger ledger = ledgers.get(access.port()).get(access.key());
     List<String> added =
         Stream.generate(() -> Integer.toString(words.getAndIncrement(), 36)).limit(length).toList();
-    boolean isAfter = isFaulty;
     long begun = System.nanoTime();
     List<Integer> positions = writer.add(access.key(), added);
     long ended = System.nanoTime();
@@ -168,6 +196,12 @@ final class OrderedUpdateWorkload {
     if (isAnswered) {
       answered.incrementAndGet();
     }
+    recordRecovery(access, isAnswered, begun, ended);
+  }
+
+  private synchronized void recordRecovery(
+      Access access, boolean isAnswered, long begun, long ended) {
+    boolean isAfter = isFaulty && begun - faultNanos >= 0;
     if (isAfter && isAnswered) {
       recovered.putIfAbsent(access, ended - faultNanos);
     } else if (isAfter) {
@@ -184,8 +218,9 @@ final class OrderedUpdateWorkload {
     return List.copyOf(unclear);
   }
 
-  /** Records that the fault begins now. */
-  void markFaultStart() {
+  /** Records that a fault begins now, and forgets the recovery from earlier faults. */
+  synchronized void markFaultStart() {
+    recovered.clear();
     faultNanos = System.nanoTime();
     isFaulty = true;
   }

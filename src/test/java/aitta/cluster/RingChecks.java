@@ -11,9 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/**
- * Assertions about a ring of 16 ranges with three owners each, for use after membership changes.
- */
+/** Assertions about a ring of 16 ranges, for use after membership changes. */
 final class RingChecks {
   static final Duration LIMIT = Duration.ofSeconds(120);
 
@@ -24,7 +22,11 @@ final class RingChecks {
 
   /** Waits until the ring has exactly these members, no pending handoff, and balanced ownership. */
   static void awaitAtTarget(TestNode observer, Set<String> members) {
-    int replicas = Math.min(REPLICAS, members.size());
+    awaitAtTarget(observer, members, Math.min(REPLICAS, members.size()));
+  }
+
+  /** Waits for the same conditions in a ring whose replication factor is not the default. */
+  static void awaitAtTarget(TestNode observer, Set<String> members, int replicas) {
     await("the ring of " + members + ", as " + observer.id() + " sees it")
         .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(250))

@@ -6,11 +6,12 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiPredicate;
 
 /**
- * Adds latency, in both directions, to the links between one host and all others. The kernel may
- * lack {@code netem}, so peer connections are redirected through a {@link DelayingProxy} in the
- * test JVM. Existing connections are reset, because they would bypass the proxy.
+ * Adds latency, in both directions, to the links between groups of hosts. The kernel may lack
+ * {@code netem}, so peer connections are redirected through a {@link DelayingProxy} in the test
+ * JVM. Existing connections are reset, because they would bypass the proxy.
  */
 final class SlowLinks implements AutoCloseable {
   private final TestNetwork network;
@@ -28,13 +29,20 @@ final class SlowLinks implements AutoCloseable {
    * @param delay the one-way latency to add
    */
   static SlowLinks around(TestNetwork network, int slow, int peerPort, Duration delay) {
+    return between(network, (from, to) -> (from == slow) != (to == slow), peerPort, delay);
+  }
+
+  /** Slows down the links between the pairs of hosts that {@code isSlow} selects by index. */
+  static SlowLinks between(
+      TestNetwork network, BiPredicate<Integer, Integer> isSlow, int peerPort, Duration delay) {
     SlowLinks links = new SlowLinks(network, peerPort);
     try {
-      DelayingProxy toSlow = links.relay(slow, delay);
-      for (int other = 0; other < network.hosts(); other++) {
-        if (other != slow) {
-          links.redirect(slow, other, links.relay(other, delay));
-          links.redirect(other, slow, toSlow);
+      for (int to = 0; to < network.hosts(); to++) {
+        DelayingProxy relay = links.relay(to, delay);
+        for (int from = 0; from < network.hosts(); from++) {
+          if (isSlow.test(from, to)) {
+            links.redirect(from, to, relay);
+          }
         }
       }
       return links;
@@ -84,6 +92,27 @@ final class SlowLinks implements AutoCloseable {
         "REJECT",
         "--reject-with",
         "tcp-reset");
+  }
+
+  /** Silently drops all packets on the slow links. */
+  void cut() {
+    changeDropRules("-A");
+  }
+
+  /** Undoes {@link #cut}. The links remain slow. */
+  void heal() {
+    changeDropRules("-D");
+  }
+
+  private void changeDropRules(String action) {
+    String ports = String.join(",", relays.stream().map(relay -> "" + relay.port()).toList());
+    for (int host = 0; host < network.hosts(); host++) {
+      for (String chain : List.of("OUTPUT -d", "PREROUTING -t mangle -s")) {
+        String rule = "%s %s %s -p tcp -m multiport --ports %s -j DROP";
+        network.filter(
+            host, rule.formatted(action, chain, network.testAddress(), ports).split(" "));
+      }
+    }
   }
 
   /** Returns the number of bytes that have passed through the proxies. */

@@ -72,6 +72,11 @@ final class TestClient {
     return put(path, json, "Content-Type", "application/json");
   }
 
+  /** Requests a replication plan, such as {@code 5} or {@code eu=3,us=3}. */
+  Reply putPlan(String plan) {
+    return putJson("/v1/cluster/replicas", "{\"plan\":\"" + plan + "\"}");
+  }
+
   /** Creates a strong bucket with a fresh name, which it returns. All nodes must be reachable. */
   String createStrongBucket(String stem) {
     String bucket = Paths.fresh(stem);

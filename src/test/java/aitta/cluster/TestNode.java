@@ -3,6 +3,7 @@ package aitta.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import aitta.cli.CommandLineRun;
 import aitta.server.frontend.redis.RespClient;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -121,6 +122,12 @@ final class TestNode {
 
   TestClient client() {
     return client;
+  }
+
+  /** Runs a command line against this node, and fails the test unless the command succeeds. */
+  void run(String line) {
+    CommandLineRun aitta = new CommandLineRun(url());
+    assertThat(aitta.run(line)).as("aitta %s: %s", line, aitta.err()).isZero();
   }
 
   int redisPort() {

@@ -1,5 +1,6 @@
 package aitta.cluster;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -24,7 +25,11 @@ final class Workers {
    * all CPU time away from nodes that are starting or moving data.
    */
   static void think() {
-    LockSupport.parkNanos(10_000_000);
+    think(Duration.ofMillis(10));
+  }
+
+  static void think(Duration time) {
+    LockSupport.parkNanos(time.toNanos());
     if (Thread.interrupted()) {
       throw new CancellationException("the worker was interrupted");
     }
