@@ -75,7 +75,8 @@ class RegionLatencyIT {
       regions.nodesIn("eu").forEach(TestNode::pause);
       updates.markFaultStart();
       await("all objects to accept writes").atMost(RingChecks.LIMIT).until(updates::hasRecovered);
-      System.out.printf("%s: failover in %d ms%n", layout, Collections.max(updates.recoveryMillis().values()));
+      System.out.printf(
+          "%s: failover in %d ms%n", layout, Collections.max(updates.recoveryMillis().values()));
       regions.awaitLeadersIn("us");
       regions.nodesIn("eu").forEach(TestNode::resume);
       regions.cluster().awaitAllUp();

@@ -9,10 +9,17 @@ import aitta.core.model.Invariant;
  * @param nextIndex index of the next entry to send (Raft's nextIndex)
  * @param misses number of consecutive timer ticks without the expected response
  * @param wasOffered whether the leader has tried to transfer leadership to this follower
+ * @param pauseTicks number of timer ticks since the leader paused its proposals for this follower,
+ *     or 0 if it has not done so recently
  */
 record FollowerProgress(
-    State state, long matchIndex, long nextIndex, int misses, boolean wasOffered) {
+    State state, long matchIndex, long nextIndex, int misses, boolean wasOffered, int pauseTicks) {
   private static final int MAX_MISSES = 4;
+
+  /** A slow follower delays proposals for at most this many ticks in each cycle. */
+  private static final int MAX_PAUSE_TICKS = 4;
+
+  private static final int PAUSE_CYCLE_TICKS = 120;
 
   /** What the leader may send to the follower next. */
   enum State {
@@ -36,7 +43,7 @@ record FollowerProgress(
   }
 
   static FollowerProgress after(long last) {
-    return new FollowerProgress(State.READY, 0, last + 1, 0, false);
+    return new FollowerProgress(State.READY, 0, last + 1, 0, false, 0);
   }
 
   /**
@@ -45,33 +52,41 @@ record FollowerProgress(
    */
   FollowerProgress sent(long last) {
     State next = state == State.READY ? State.AWAITING_RESPONSE : state;
-    return new FollowerProgress(next, matchIndex, last + 1, misses, wasOffered);
+    return new FollowerProgress(next, matchIndex, last + 1, misses, wasOffered, pauseTicks);
   }
 
   FollowerProgress appended(long index) {
     boolean isOld = index < nextIndex - 1;
     State next = isOld && state != State.READY ? State.AWAITING_RESPONSE : State.READY;
-    return new FollowerProgress(next, Math.max(matchIndex, index), nextIndex, 0, wasOffered);
+    return new FollowerProgress(
+        next, Math.max(matchIndex, index), nextIndex, 0, wasOffered, pauseTicks);
   }
 
   FollowerProgress rejected(long index) {
-    return new FollowerProgress(State.READY, Math.min(matchIndex, index), index + 1, 0, false);
+    return new FollowerProgress(
+        State.READY, Math.min(matchIndex, index), index + 1, 0, false, pauseTicks);
   }
 
   FollowerProgress copying() {
-    return new FollowerProgress(State.INSTALLING_SNAPSHOT, 0, nextIndex, 0, false);
+    return new FollowerProgress(State.INSTALLING_SNAPSHOT, 0, nextIndex, 0, false, pauseTicks);
   }
 
   FollowerProgress heard() {
-    return new FollowerProgress(state, matchIndex, nextIndex, 0, wasOffered);
+    return new FollowerProgress(state, matchIndex, nextIndex, 0, wasOffered, pauseTicks);
   }
 
-  FollowerProgress missed() {
-    return new FollowerProgress(state, matchIndex, nextIndex, misses + 1, wasOffered);
+  FollowerProgress missed(boolean isPausedFor) {
+    int ticks = isPausedFor || pauseTicks > 0 ? (pauseTicks + 1) % PAUSE_CYCLE_TICKS : 0;
+    return new FollowerProgress(state, matchIndex, nextIndex, misses + 1, wasOffered, ticks);
   }
 
   FollowerProgress offered(boolean now) {
-    return new FollowerProgress(state, matchIndex, nextIndex, misses, now);
+    return new FollowerProgress(state, matchIndex, nextIndex, misses, now, pauseTicks);
+  }
+
+  /** Returns whether the leader may pause its proposals until this follower has responded. */
+  boolean isWorthAPause() {
+    return state == State.AWAITING_RESPONSE && !wasOffered && pauseTicks < MAX_PAUSE_TICKS;
   }
 
   boolean isReady() {

@@ -92,9 +92,32 @@ record Leader(
 
   /**
    * Returns whether a new entry may be proposed: all earlier entries are applied, and no leadership
-   * transfer is pending.
+   * transfer is pending or about to begin.
    */
   boolean canPropose(RaftProtocol raft) {
+    return isIdle(raft) && awaitedSuccessor(raft) == null;
+  }
+
+  /**
+   * Returns a more preferred owner that can take over as soon as it acknowledges the entries that
+   * it was sent, or null. Proposals pause for that owner. Otherwise, an owner that responds later
+   * than the majority would never have the last entry of a busy range. Ongaro, section 3.10.
+   */
+  private @Nullable NodeId awaitedSuccessor(RaftProtocol raft) {
+    for (NodeId owner : raft.members.owners()) {
+      if (owner.equals(raft.self)) {
+        break;
+      }
+      FollowerProgress peer = progress(owner);
+      boolean isClose = peer.matchIndex() >= first && peer.nextIndex() > raft.entries.lastIndex();
+      if (isClose && peer.isWorthAPause() && !raft.isUnreachable(owner)) {
+        return owner;
+      }
+    }
+    return null;
+  }
+
+  private boolean isIdle(RaftProtocol raft) {
     return transferTarget == null && isReady(raft) && raft.lastApplied == raft.entries.lastIndex();
   }
 
@@ -324,7 +347,7 @@ record Leader(
 
   /** Transfers leadership to a more preferred owner, if one is reachable and fully caught up. */
   private void handOver(RaftProtocol raft) {
-    if (!canPropose(raft)) {
+    if (!isIdle(raft)) {
       return;
     }
     for (NodeId owner : raft.members.owners()) {
@@ -335,6 +358,8 @@ record Leader(
       boolean hasAll = peer.matchIndex() == raft.entries.lastIndex() && peer.misses() == 0;
       if (hasAll && !peer.wasOffered() && !raft.isUnreachable(owner)) {
         offer(raft, owner);
+        // An entry that is proposed before the owner's request for votes arrives would defeat it.
+        raft.wakeIn(RaftProtocol.RESPONSE_TIMEOUT_MILLIS);
         return;
       }
     }
@@ -406,7 +431,7 @@ record Leader(
   }
 
   private void missed(RaftProtocol raft, NodeId id) {
-    FollowerProgress peer = progress(id).missed();
+    FollowerProgress peer = progress(id).missed(isIdle(raft) && id.equals(awaitedSuccessor(raft)));
     with(raft, id, peer);
     if (reads.lacks(id)) {
       raft.send(id, new Confirm(reads.round()));

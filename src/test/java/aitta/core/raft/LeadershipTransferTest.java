@@ -49,6 +49,59 @@ class LeadershipTransferTest {
   }
 
   @Test
+  void busyLeaderPausesUntilAPreferredOwnerOutsideTheFastestMajorityCanTakeOver() {
+    long last = leadOneEntryAheadOfA();
+    assertThat(raft.nextProposalPosition()).isEmpty();
+    now += 200;
+    assertThat(receive(A, 2, new Appended(last))).contains(Signal.TAKE_OVER);
+    now += 300; // The request for votes takes a round trip to arrive.
+    input(Fact.Signal.TICK);
+    assertThat(raft.nextProposalPosition()).isEmpty();
+    wake();
+    commitWithD();
+    assertThat(raft.nextProposalPosition()).isPresent();
+  }
+
+  @Test
+  void slowPreferredOwnerPausesTheLeaderOnlyBrieflyAndRarely() {
+    long sent = leadOneEntryAheadOfA();
+    int ticks = 240;
+    int paused = 0;
+    for (int tick = 1; tick <= ticks; tick++) {
+      if (raft.nextProposalPosition().isEmpty()) {
+        paused++;
+      } else {
+        long last = commitWithD();
+        if (tick % 8 == 0) {
+          receive(A, 2, new Appended(sent));
+          sent = last;
+        }
+      }
+      wake();
+    }
+    assertThat(paused).isBetween(5, ticks / 20);
+  }
+
+  /** Elects B, which commits an entry that A has yet to acknowledge. Returns the entry's index. */
+  private long leadOneEntryAheadOfA() {
+    start(B, KEPT);
+    wake();
+    List.of(A, D).forEach(voter -> receive(voter, 1, new Vote(true)));
+    List.of(A, D).forEach(voter -> receive(voter, 2, new Vote(false)));
+    receive(D, 2, new Appended(BEGUN.index()));
+    long last = commitWithD();
+    receive(A, 2, new Appended(BEGUN.index()));
+    return last;
+  }
+
+  private long commitWithD() {
+    Position at = raft.nextProposalPosition().orElseThrow();
+    input(new Fact.Propose(at, new Text("x")));
+    receive(D, 2, new Appended(at.index()));
+    return at.index();
+  }
+
+  @Test
   void replicaWithAFullDiskAcceptsLeadershipOnlyFromALeaderBeingRemoved() {
     start(A, KEPT);
     input(Fact.Signal.HAND_OVER);
