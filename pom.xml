@@ -6,7 +6,7 @@
 
   <groupId>aitta</groupId>
   <artifactId>aitta</artifactId>
-  <version>1.0.0</version>
+  <version>1.1.0</version>
   <packaging>jar</packaging>
   <name>Aitta</name>
   <description>A distributed key-value store with eventually consistent and linearizable buckets.</description>
@@ -22,7 +22,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
     <!-- Reproducible archives: every entry carries this time. -->
-    <project.build.outputTimestamp>2026-12-30T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2026-12-31T00:00:00Z</project.build.outputTimestamp>
     <!-- The commit that nodes report. With `auto`, the build asks Git, or uses `unknown` outside a Git repository. -->
     <aitta.commit>auto</aitta.commit>
     <!-- The contents of the client jar. ClientJarIT checks that these classes need nothing else but Jackson. -->
