@@ -8,10 +8,11 @@ import java.util.List;
  *
  * @param plan the plan, such as {@code 5} or {@code eu=3,us=3}
  * @param replicas the replication factor, which is the sum over the regions
+ * @param planVersion increases whenever a plan is set
  * @param regions the regions, in the order in which they are preferred for Raft leaders
  * @param ranges the number of key ranges
- * @param rangesChanging the number of ranges that do not have their planned owners in the planned
- *     order yet, whether because of a new plan or because nodes join or leave
+ * @param rangesChanging the number of ranges that still need a change of their replica set, whether
+ *     because of a new plan or because nodes join or leave
  * @param bytesToCopy an estimate of the data that new owners have yet to receive
  * @param heldUpBy the nodes that are blocking ranges from moving to their new owners
  * @param warnings consequences of the plan, as sentences for people, whose wording can change
@@ -19,7 +20,7 @@ import java.util.List;
 public record ReplicationReport(
     String plan,
     int replicas,
-    long ringVersion,
+    long planVersion,
     List<Region> regions,
     List<Node> nodes,
     int ranges,

@@ -104,7 +104,7 @@ final class ReplicasCommand extends ClientSubcommand {
     try {
       ReplicationReport report = client.cluster().replicas();
       // After a failover, the report can come from a node that has not received the plan yet.
-      if (report.ringVersion() >= latest.ringVersion()) {
+      if (report.planVersion() >= latest.planVersion()) {
         latest = report;
         total = Math.max(total, remaining());
       }

@@ -34,7 +34,7 @@ function progress({ ranges, rangesChanging, nodes, bytesToCopy, heldUpBy }) {
   return h('div', { class: 'change' },
     h('span', {}, `${label}.`),
     h('progress', { max: ranges, value: ranges - rangesChanging, 'aria-label': label }),
-    h('span', { class: 'note' }, work(nodes) || 'Only the order of the owners is left to change.',
+    h('span', { class: 'note' }, work(nodes) || 'No data is left to move.',
       bytesToCopy > 0 ? ` · about ${bytes(bytesToCopy)} to transfer` : null),
     waiting.length > 0 ? h('span', { class: 'mark warn' }, `Some ranges are waiting for ${list(waiting)}.`) : null);
 }

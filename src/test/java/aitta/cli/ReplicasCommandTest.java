@@ -58,7 +58,7 @@ class ReplicasCommandTest {
 
   @Test
   void waitsForTheChangeAndIgnoresANodeThatStillHasTheOldPlan() {
-    respond(report("5", 2, 8), report("3", 1, 0), report("5", 9, 0));
+    respond(report("5", 2, 8), report("3", 1, 0), report("5", 2, 0));
     assertThat(aitta.run("replicas 5")).isZero();
     assertThat(aitta.err()).contains("replicas 5: 8 replicas", "done");
     assertThat(aitta.out()).contains("Plan 5: all 16 ranges");

@@ -133,6 +133,11 @@ public final class Ring {
     return plan.plan();
   }
 
+  /** Returns a number that grows whenever a plan is set, starting at 0. */
+  public int planVersion() {
+    return plan.version();
+  }
+
   PlanEntry planEntry() {
     return plan;
   }

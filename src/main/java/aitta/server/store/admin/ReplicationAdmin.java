@@ -3,6 +3,7 @@ package aitta.server.store.admin;
 import aitta.api.ReplicationReport;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
+import aitta.core.ring.NextReplicaSet;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.ReplicationPlan;
 import aitta.core.ring.Ring;
@@ -97,7 +98,7 @@ record ReplicationAdmin(
       set.owners().forEach(node -> owned.merge(node, 1, Integer::sum));
       target.forEach(node -> planned.merge(node, 1, Integer::sum));
       target.stream().filter(set::isOwner).forEach(node -> kept.merge(node, 1, Integer::sum));
-      changing += set.owners().equals(target) ? 0 : 1;
+      changing += NextReplicaSet.in(ring, set).isPresent() ? 1 : 0;
     }
     double rangeBytes = averageRangeBytes(owned);
     List<ReplicationReport.Node> nodes = new ArrayList<>();
@@ -121,7 +122,7 @@ record ReplicationAdmin(
     return new ReplicationReport(
         ring.plan().toString(),
         ring.replicas(),
-        ring.version(),
+        ring.planVersion(),
         ring.plan().regions().stream()
             .map(region -> new ReplicationReport.Region(region.name(), region.replicas()))
             .toList(),

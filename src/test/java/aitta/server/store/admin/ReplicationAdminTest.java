@@ -101,7 +101,21 @@ class ReplicationAdminTest {
       ring = ring.withReplicaSets(new ReplicaSet(range, 9, ring.target().get(range)));
     }
     assertThat(admin().report().rangesChanging()).isZero();
+    assertThat(admin().report().planVersion()).isOne();
     assertThat(admin().report().warnings()).isEmpty();
+  }
+
+  @Test
+  void rangeThatHasJustShrunkToAnEvenSizeIsStillChanging() {
+    set("2", false);
+    List<NodeId> owners = ring.target().get(0);
+    List<NodeId> before =
+        Stream.concat(owners.stream(), ring.members().keySet().stream())
+            .distinct()
+            .limit(3)
+            .toList();
+    ring = ring.withReplicaSets(new ReplicaSet(0, 9, owners, before));
+    assertThat(admin().report().rangesChanging()).isEqualTo(16);
   }
 
   @Test
