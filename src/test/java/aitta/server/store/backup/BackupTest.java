@@ -122,8 +122,8 @@ class BackupTest {
     n1.level = FeatureLevel.FIRST;
     n1.put(KEY, siblings(ONE));
     Path share = backups.resolve("monday/n1");
-    Files.createDirectories(share.resolve("state"));
-    Files.writeString(share.resolve("state/CURRENT"), "left by a crash");
+    Path leftover = Files.createDirectories(backups.resolve("monday/n1.unfinished/state"));
+    Files.writeString(leftover.resolve("CURRENT"), "left by a crash");
     save("monday");
     Manifest manifest = Manifest.read(new DirectoryStorage(share));
     assertThat(manifest.level()).isEqualTo(FeatureLevel.FIRST);
@@ -138,10 +138,10 @@ class BackupTest {
   void failedBackupAtTheFirstFeatureLevelLeavesNoFiles() {
     n1.level = FeatureLevel.FIRST;
     n1.put(KEY, siblings(ONE));
-    Path share = backups.resolve("monday/n1");
+    Path share = backups.resolve("monday/n1.unfinished");
     n1.onDiskCheck = () -> n1.diskFull = Files.exists(share.resolve("state"));
     assertThatThrownBy(() -> n1.save("monday", "n1")).hasMessageContaining("the disk is full");
-    assertThat(share).isEmptyDirectory();
+    assertThat(share.getParent()).isEmptyDirectory();
   }
 
   @Test

@@ -37,6 +37,9 @@ public final class SavedShare implements NodeShare {
   /** The directories of the checkpoints in a backup of release 1.0.0, newest first. */
   public static final List<String> CHECKPOINTS = List.of("state", "first");
 
+  /** The suffix of a folder in which such a backup has not been finished. */
+  public static final String UNFINISHED = ".unfinished";
+
   /** A read operation that may run into a damaged file. */
   private interface Reading<T> {
     T read() throws IOException;

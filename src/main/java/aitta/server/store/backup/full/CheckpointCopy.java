@@ -11,12 +11,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Writes a node's share of a one-time backup in the format of release 1.0.0: the secrets, the files
- * of the checkpoints, and finally a manifest, without which a restore ignores the share.
+ * of the checkpoints, and a manifest. The folder gets its final name once it is complete.
  */
 final class CheckpointCopy {
   private static final int CHUNK_BYTES = 256 << 10;
@@ -31,9 +32,10 @@ final class CheckpointCopy {
   static long write(SavedShare data, List<Path> checkpoints, Path share, BaseFile.Progress progress)
       throws IOException {
     data.verifyListOfTables();
-    discard(share); // A crash may have interrupted an earlier attempt.
+    Path unfinished = share.resolveSibling(share.getFileName() + SavedShare.UNFINISHED);
+    Folders.delete(unfinished); // A crash may have interrupted an earlier attempt.
     try {
-      BackupStorage folder = new DirectoryStorage(share);
+      BackupStorage folder = new DirectoryStorage(unfinished);
       List<Manifest.SavedFile> files = new ArrayList<>();
       files.add(writeFile(folder, ClusterSecrets.FILE, data.secrets().encode()));
       for (int i = 0; i < checkpoints.size(); i++) {
@@ -47,9 +49,11 @@ final class CheckpointCopy {
       progress.report();
       Manifest manifest = data.manifest().withFiles(files);
       writeFile(folder, Manifest.FILE, manifest.encode());
+      Files.move(unfinished, share, StandardCopyOption.ATOMIC_MOVE);
+      Folders.force(share.toAbsolutePath().getParent());
       return manifest.bytes();
     } catch (IOException | RuntimeException e) {
-      discard(share);
+      Folders.delete(unfinished);
       throw e;
     }
   }
@@ -77,13 +81,6 @@ final class CheckpointCopy {
       }
       out.commit();
       return bytes;
-    }
-  }
-
-  private static void discard(Path share) throws IOException {
-    Files.deleteIfExists(share.resolve(ClusterSecrets.FILE));
-    for (String part : SavedShare.CHECKPOINTS) {
-      Folders.delete(share.resolve(part));
     }
   }
 }

@@ -37,8 +37,6 @@ import java.util.function.Consumer;
  * called that node's <em>share</em>. Not thread-safe.
  */
 public final class SavedCluster implements AutoCloseable {
-  /** The suffix of a folder in which release 1.0.0 did not finish a one-time backup. */
-  private static final String UNFINISHED = ".unfinished";
 
   private static final int MAX_NAMES_SHOWN = 20;
 
@@ -122,7 +120,7 @@ public final class SavedCluster implements AutoCloseable {
   }
 
   private static List<StoredShare> sharesIn(BackupStorage folder) throws IOException {
-    if (folder.toString().endsWith(UNFINISHED)) {
+    if (folder.toString().endsWith(SavedShare.UNFINISHED)) {
       throw new BackupDamagedException(folder + " was never completed and cannot be used");
     }
     if (folder.directory().filter(path -> !Files.isDirectory(path)).isPresent()) {
@@ -136,7 +134,7 @@ public final class SavedCluster implements AutoCloseable {
     List<String> inside = folder.list().folders();
     for (String name : inside) {
       StoredShare share = StoredShare.list(folder.folder(name));
-      if (!share.isEmpty() && !name.endsWith(UNFINISHED)) {
+      if (!share.isEmpty() && !name.endsWith(SavedShare.UNFINISHED)) {
         shares.add(share);
       }
     }
