@@ -60,6 +60,9 @@ class DiskSpaceIT {
       node.env().put("AITTA_DATA_DIR", disk.folder().toString());
       node.startAndAwaitReady();
       List.of("redis-0", "deleted").forEach(bucket -> writePart(node, bucket, ""));
+      // Without deletions, the journal shrinks promptly only after a start.
+      node.kill();
+      node.startAndAwaitReady();
       await("the journal to shrink, so that only deletes can free space")
           .atMost(LIMIT)
           .until(() -> size(disk.folder().resolve("journal").toFile()) < 15 << 20);

@@ -399,7 +399,7 @@ enum PlantedBug implements Supplier<BugHooks> {
       "deletes:1300,-stopped-clocks,-impatient-clients,-abbreviated-contexts"),
   /** A tombstone is garbage-collected before the continuous backup has saved it. */
   COLLECTED_BEFORE_BACKUP(
-      TombstoneBugs::collectedBeforeBackup, Check.BACKUP_RESTORES, "backup-of-deletes:6750"),
+      TombstoneBugs::collectedBeforeBackup, Check.BACKUP_RESTORES, "backup-of-deletes:9176"),
   /**
    * Replicas exchange data without checking that both have applied the same rounds of tombstone
    * garbage collection.

@@ -51,7 +51,7 @@ public record EngineSetup(
   Retention retention() {
     return new Retention(
         limits.replicas().tombstones().grace(),
-        topology::backupInterval,
+        () -> topology.backupInterval().filter(every -> !disk.isFull()),
         () -> topology.view().level().number() >= FeatureLevel.SECOND.number());
   }
 }

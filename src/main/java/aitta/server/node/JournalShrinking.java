@@ -10,7 +10,8 @@ import java.time.Duration;
 final class JournalShrinking {
   private static final Duration LONG_QUIET = Duration.ofHours(1);
 
-  private long peakLiveBytes; // since the journal last shrank
+  // The peak since the journal last shrank. Any amount may have been deleted before a restart.
+  private long peakLiveBytes = Long.MAX_VALUE;
   private Duration quietFor = Duration.ZERO;
 
   /**
@@ -22,7 +23,7 @@ final class JournalShrinking {
   boolean isDue(Duration elapsed, boolean isQuiet, long liveBytes, boolean isDiskFull) {
     peakLiveBytes = Math.max(peakLiveBytes, liveBytes);
     quietFor = isQuiet ? quietFor.plus(elapsed) : Duration.ZERO;
-    boolean hasDeleted = 4 * liveBytes <= 3 * peakLiveBytes;
+    boolean hasDeleted = liveBytes <= peakLiveBytes - peakLiveBytes / 4;
     return isQuiet && (hasDeleted || isDiskFull || quietFor.compareTo(LONG_QUIET) >= 0);
   }
 

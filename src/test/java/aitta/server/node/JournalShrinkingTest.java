@@ -3,12 +3,23 @@ package aitta.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class JournalShrinkingTest {
   private static final Duration PAUSE = Duration.ofMinutes(40);
 
   private final JournalShrinking shrinking = new JournalShrinking();
+
+  @BeforeEach
+  void startSmall() {
+    shrinking.shrunk();
+  }
+
+  @Test
+  void journalShrinksInTheFirstQuietPeriodAfterAStart() {
+    assertThat(new JournalShrinking().isDue(Duration.ZERO, true, 100, false)).isTrue();
+  }
 
   @Test
   void journalKeepsItsSpaceBetweenBurstsButNotForever() {

@@ -9,7 +9,8 @@ import java.util.function.Supplier;
  * How long the replicas of a node remember deletions. The suppliers never block.
  *
  * @param grace the grace period of tombstones, for which change feeds report a deletion
- * @param backupInterval supplies the interval of the continuous backup, if one is scheduled
+ * @param backupInterval supplies the interval of the continuous backup, if one is scheduled and the
+ *     disk is not full
  * @param keepsRounds whether the feature level lets a replica keep more than its last round of
  *     tombstone garbage collection
  */

@@ -31,6 +31,9 @@ public final class CleanupScheduler {
 
   private static final long MAX_SLEEP_MILLIS = 86_400_000;
 
+  /** Deletions that are kept for a backup become due when it stops or the disk fills up. */
+  private static final long MAX_SLEEP_DURING_BACKUP_MILLIS = 60_000;
+
   private final Retention retention;
   private final LongConsumer startTimer;
   private long nextMillis = ObjectStore.NEVER; // when work is due, according to the last check
@@ -91,7 +94,8 @@ public final class CleanupScheduler {
       startTimer.accept(PAUSE_MILLIS);
     } else if (nextMillis != ObjectStore.NEVER && !isSoon) {
       long sleep = Math.max(PAUSE_MILLIS, nextMillis - objects.millis());
-      startTimer.accept(Math.min(MAX_SLEEP_MILLIS, sleep));
+      long limit = keep.minMillis() > 0 ? MAX_SLEEP_DURING_BACKUP_MILLIS : MAX_SLEEP_MILLIS;
+      startTimer.accept(Math.min(limit, sleep));
     }
   }
 }
