@@ -6,8 +6,10 @@
 # In a storm, clients give up after 500 ms and reconnect. The other scenarios use HTTP clients that wait for their
 # responses. All scenarios run by default, and each protocol has a warm-up of its own.
 #
-# Needs target/aitta (or $AITTA), bash 5, curl, and a hard limit of at least 10,000 open files. Works in target/overload, on
-# ports from 18500 (or $PORT).
+# After the warm-up, the nodes share core 0 and the load generator has core 1, so that it can keep to its schedule.
+#
+# Needs target/aitta (or $AITTA), bash 5, curl, taskset, and a hard limit of at least 10,000 open files. Works in
+# target/overload, on ports from 18500 (or $PORT).
 set -eu -o pipefail
 export LC_ALL=C
 [ $# -ge 2 ] || { sed -n 4p "$0"; exit 2; }
@@ -37,7 +39,7 @@ done
 load() {
   local base=$port
   [ "$protocol" = http ] || base=$((port + 20))
-  JAVA_OPTS='-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1' "$aitta" load --quiet --protocol "$protocol" \
+  JAVA_OPTS='-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1' taskset -c 1 "$aitta" load --quiet --protocol "$protocol" \
     --url "$(seq -s , -f "$protocol://127.0.0.1:%g" $((base + 1)) $((base + $1)))" "${@:2}" > $work/last.log
 }
 
@@ -59,12 +61,21 @@ report() {
     }' $work/last.log
 }
 
+# Confines all threads of the nodes to the cores $1. The second attempt covers a thread that exits during the first.
+confine() {
+  for pid in "${pids[@]}"; do
+    taskset -a -p -c "$1" "$pid" || taskset -a -p -c "$1" "$pid"
+  done > /dev/null
+}
+
 # Sets $protocol to $1, and $capacity to the operations per second that 64 connections reach.
 declare -A warm
 use() {
   protocol=$1
+  confine 0,1
   [ -n "${warm[$protocol]:-}" ] || load 3 --warmup 0s --duration "${warmup}s"
   warm[$protocol]=yes
+  confine 0
   measure 3 --warmup 2s --duration "${seconds}s"
   capacity=$(awk '/ a second$/ { print $6 }' $work/last.log)
   report "64 connections"
