@@ -74,6 +74,7 @@ import aitta.server.strong.replica.RaftRouter;
 import aitta.server.strong.replica.RaftStatistics;
 import aitta.server.strong.routing.StrongExplanation;
 import aitta.server.strong.table.LostRaftLogs;
+import aitta.server.strong.table.RaftSizes;
 import aitta.server.strong.table.RaftTables;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.concurrent.StallDetector;
@@ -83,7 +84,6 @@ import aitta.server.support.throttle.HeapPressure;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -118,6 +118,7 @@ final class DataWiring {
   private final LostRaftLogs lostLogs;
   private final RaftRouter logs;
   private final RaftTables logTables;
+  private final RaftSizes logSizes;
   private final StrongHandoff logHandoff;
   private final StartupReplay replay;
   private final Engines engines;
@@ -181,6 +182,7 @@ final class DataWiring {
     engines = wiring.engines();
     repairWiring = wiring.repair();
     logTables = new RaftTables(storage.store(), storage::logTable);
+    logSizes = new RaftSizes(logTables);
     logHandoff = new StrongHandoff(owners, peers::request);
     replay = new StartupReplay(system, owners, local, logs, logTables);
     listings = startListings(guardian, storage, views);
@@ -415,7 +417,7 @@ final class DataWiring {
             repairWiring.transfers(),
             reimporter.count().kept(),
             logs,
-            logTables,
+            logSizes,
             storage.usedBytes(JournalMonitor.get(system)),
             storage.disk().usableBytes());
     for (NodeId node : view.peers().keySet()) {
@@ -428,9 +430,7 @@ final class DataWiring {
   /** Returns the size of the live values in each table that is in use. */
   Map<TableId, Long> liveBytes() {
     Map<TableId, Long> sizes = local.liveBytes();
-    for (int range : logs.running().keySet()) {
-      sizes.put(logTables.of(range), logTables.size(List.of(range)).bytes());
-    }
+    sizes.putAll(logSizes.liveBytes());
     return sizes;
   }
 

@@ -29,7 +29,7 @@ import aitta.server.eventual.replica.table.RowCache;
 import aitta.server.node.Instrumentation.RandomUse;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.replica.RaftRouter;
-import aitta.server.strong.table.RaftTables;
+import aitta.server.strong.table.RaftSizes;
 import aitta.server.support.concurrent.Supervision;
 import aitta.server.support.memory.Permit;
 import java.util.HashMap;
@@ -196,12 +196,12 @@ public final class EventualWiring {
       List<RangeTransfer> transfers,
       int orphanedFolders,
       RaftRouter logs,
-      RaftTables logTables,
+      RaftSizes logSizes,
       long usedBytes,
       long freeBytes) {
     Map<NodeId, Long> counted = hintStatistics.counts();
     ReplicaStatistics statistics = router.statistics();
-    BucketSize strong = logTables.size(logs.running().keySet());
+    BucketSize strong = logSizes.measure(logs.running().keySet());
     RangeStatistics held =
         statistics.total().plus(new RangeStatistics(strong.keys(), strong.bytes()));
     return new NodeReport(

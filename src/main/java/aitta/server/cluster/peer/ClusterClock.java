@@ -2,11 +2,11 @@ package aitta.server.cluster.peer;
 
 import aitta.core.model.NodeId;
 import aitta.server.support.clock.NodeClock;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
@@ -107,10 +107,15 @@ public final class ClusterClock {
   public long millis(Collection<NodeId> nodes, long expectedMillis) {
     long own = ownMillis();
     long now = monotonicMillis();
-    List<Reading> known = nodes.stream().map(readings::get).filter(Objects::nonNull).toList();
+    List<Reading> known = new ArrayList<>(nodes.size());
     long settledUntil = Long.MAX_VALUE;
-    for (Reading reading : known) {
-      settledUntil = Math.min(settledUntil, Math.max(reading.takenAtMillis(), now - SETTLE_MILLIS));
+    for (NodeId node : nodes) {
+      Reading reading = readings.get(node);
+      if (reading != null) {
+        known.add(reading);
+        settledUntil =
+            Math.min(settledUntil, Math.max(reading.takenAtMillis(), now - SETTLE_MILLIS));
+      }
     }
     long[] times = new long[known.size()];
     for (int i = 0; i < times.length; i++) {

@@ -27,6 +27,7 @@ import aitta.server.strong.replica.RaftReplica.EventBatch;
 import aitta.server.strong.replica.RaftReplica.State;
 import aitta.server.strong.table.Change;
 import aitta.server.strong.table.LostRaftLogs;
+import aitta.server.strong.table.RaftSizes;
 import aitta.server.strong.table.RaftTable;
 import aitta.server.strong.table.RaftTables;
 import aitta.server.strong.table.SnapshotChunk;
@@ -242,6 +243,22 @@ class RaftTableTest {
               .map(row -> new RowChange(row.name(), row.value()))
               .toList();
       store.apply(table, entry, changes, new byte[0]);
+    }
+  }
+
+  @Test
+  void rememberedSizeFollowsTheTable() {
+    try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
+      RaftSizes sizes = new RaftSizes(new RaftTables(store, range -> TABLE));
+      List<Integer> ranges = List.of(TABLE.range());
+      execute(store, TABLE, 1, objects -> enqueue(objects, 1));
+      long before = sizes.measure(ranges).bytes();
+
+      execute(store, TABLE, 2, objects -> enqueue(objects, 2));
+
+      long after = sizes.measure(ranges).bytes();
+      assertThat(after).isGreaterThan(before);
+      assertThat(sizes.liveBytes()).containsEntry(TABLE, after);
     }
   }
 
