@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Work that learns its size only as its data arrives cannot claim it in advance, and uses {@link
  * Permit#continueOrWait} instead. All such work may grow while a third of the account is in use at
  * most. Beyond that, one permit at a time has the turn and grows to completion. If all of them kept
- * growing, they would fill the account with incomplete data and fail together.
+ * growing, they would fill the account with incomplete data and fail together. Work that is
+ * complete may hold its data for long, so the turn then passes to work that fits beside it.
  */
 public final class Account {
   /**
@@ -54,6 +55,8 @@ public final class Account {
   private final Set<Permit> waitingToOvertake = new LinkedHashSet<>();
   private final Set<Permit> waitingForTurn = new LinkedHashSet<>();
   private @Nullable Permit turn;
+  // The permits that have grown to completion in their turn, and still hold their data.
+  private final Set<Permit> grown = new LinkedHashSet<>();
   private final AtomicLong used = new AtomicLong(); // also read without the monitor
   private long overtaken;
   // The forced charges that have passed the oldest waiting permit and are still held.
@@ -190,14 +193,15 @@ public final class Account {
     return false;
   }
 
-  synchronized Permit.Progress continueOrWait(Permit permit, Runnable onResumed) {
+  synchronized Permit.Progress continueOrWait(Permit permit, long maxBytes, Runnable onResumed) {
+    permit.wanted = maxBytes;
     if (permit.isReleased) {
       return Permit.Progress.REFUSED;
     } else if (waitingForTurn.contains(permit)) {
       return Permit.Progress.WAIT;
     } else if (permit.bytes == 0 || turn == permit || used() <= capacity / 3) {
       return Permit.Progress.CONTINUE;
-    } else if (turn == null) {
+    } else if (waitingForTurn.isEmpty() && mayTakeTurn(permit)) {
       turn = permit;
       return Permit.Progress.CONTINUE;
     }
@@ -208,6 +212,21 @@ public final class Account {
     permit.onGranted = onResumed;
     waitingForTurn.add(permit);
     return Permit.Progress.WAIT;
+  }
+
+  private boolean mayTakeTurn(Permit permit) {
+    return turn == null
+        && (grown.isEmpty() || permit.wanted - permit.bytes <= largestTurn() - used());
+  }
+
+  void completeAt(Permit permit, long bytes) {
+    synchronized (this) {
+      if (turn == permit) {
+        turn = null;
+        grown.add(permit);
+      }
+    }
+    shrinkTo(permit, bytes, false);
   }
 
   synchronized boolean hasTurn(Permit permit) {
@@ -261,13 +280,19 @@ public final class Account {
     if (permit.bytes == 0 && turn == permit) {
       turn = null;
     }
+    if (permit.bytes == 0 && !grown.isEmpty()) {
+      grown.remove(permit);
+    }
     return waiting() == 0 ? List.of() : grant();
   }
 
   private List<Runnable> grant() {
     List<Runnable> granted = new ArrayList<>();
-    while (!waitingForTurn.isEmpty() && (turn == null || used() <= capacity / 3)) {
+    while (!waitingForTurn.isEmpty()) {
       Permit oldest = waitingForTurn.iterator().next();
+      if (used() > capacity / 3 && !mayTakeTurn(oldest)) {
+        break;
+      }
       turn = used() <= capacity / 3 || oldest.bytes == 0 ? turn : oldest;
       granted.add(oldest.onGranted);
       stopWaiting(oldest);

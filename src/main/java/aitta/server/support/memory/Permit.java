@@ -92,7 +92,22 @@ public final class Permit {
    *     #acquireOrWait}. The work must then ask again
    */
   public Progress continueOrWait(Runnable onResumed) {
-    return account.continueOrWait(this, onResumed);
+    return continueOrWait(account.largestTurn(), onResumed);
+  }
+
+  /**
+   * Acts like {@link #continueOrWait(Runnable)}, for work that grows to at most {@code maxBytes}.
+   */
+  public Progress continueOrWait(long maxBytes, Runnable onResumed) {
+    return account.continueOrWait(this, maxBytes, onResumed);
+  }
+
+  /**
+   * Acts like {@link #shrinkTo}, for work that has received all its data. If it has the turn, the
+   * next work gets the turn as soon as its maximum size fits, or this permit becomes empty.
+   */
+  public void completeAt(long bytes) {
+    account.completeAt(this, bytes);
   }
 
   public boolean isWaiting() {

@@ -151,6 +151,20 @@ class AccountTest {
   }
 
   @Test
+  void workOfUnknownSizeWaitsUntilCompleteWorkHasFreedItsMemory() {
+    claim("other", 40);
+    Permit complete = claim("complete", 10);
+    Permit next = claim("next", 1);
+    complete.continueOrWait(() -> {});
+    next.continueOrWait(() -> {});
+
+    complete.completeAt(10);
+    assertThat(next.isWaiting()).isTrue();
+    complete.release();
+    assertThat(next.hasTurn()).isTrue();
+  }
+
+  @Test
   void pausedWorkResumesWithoutTheTurnWhenMemoryIsFreed() {
     Permit other = claim("other", 50);
     Permit slow = claim("slow", 1);

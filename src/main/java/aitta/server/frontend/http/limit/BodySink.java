@@ -164,6 +164,10 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
       readOn();
     }
 
+    private int maxBytes() {
+      return announced < 0 ? limit : (int) announced;
+    }
+
     private void readOn() {
       if (!hasBeenPulled(in) && !isClosed(in)) {
         pull(in);
@@ -172,7 +176,8 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
 
     /** Pauses or rejects the body if the account for requests is short of memory. */
     private void checkMemory() {
-      Permit.Progress progress = room.continueOrWait(() -> resumed.invoke(Done.getInstance()));
+      Permit.Progress progress =
+          room.continueOrWait(maxBytes(), () -> resumed.invoke(Done.getInstance()));
       if (progress == Permit.Progress.REFUSED) {
         giveUp(BodyMemory.exhausted());
       } else if (progress == Permit.Progress.WAIT && !isPaused) {
@@ -235,8 +240,7 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
       incomplete = 0;
       int needed = size + bytes.size();
       if (needed > gathered.length) {
-        int most = announced < 0 ? limit : (int) announced;
-        int length = Math.max(needed, Math.min(most, Math.max(SMALL, 2 * gathered.length)));
+        int length = Math.max(needed, Math.min(maxBytes(), Math.max(SMALL, 2 * gathered.length)));
         reserve(announced < 0 ? needed : length);
         gathered = Arrays.copyOf(gathered, length);
       }
@@ -248,7 +252,7 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
       if (size < announced) {
         giveUp(broken(null)); // has no effect if the result has already failed
       } else if (!result.isDone()) {
-        room.shrinkTo(size); // This also ends a wait for the turn.
+        room.completeAt(size);
         result.complete(size == gathered.length ? gathered : Arrays.copyOf(gathered, size));
       }
       rest.ended();

@@ -62,6 +62,21 @@ class BodySinkTest {
   }
 
   @Test
+  void unansweredBodyHoldsUpOnlyBodiesThatDoNotFitBesideIt() throws Exception {
+    Permit unanswered = requests.newPermit();
+    BodySink first = BodySink.gathering(40, 40, PACE, unanswered);
+    Source.repeat(FIVE).take(8).runWith(Sink.fromGraph(first), TestHttpServer.SYSTEM);
+    assertThat(got(first.result())).hasSize(40);
+
+    assertThat(got(run(15, 15, Source.repeat(FIVE).take(3)).result())).hasSize(15);
+
+    BodySink large = run(30, 30, Source.repeat(FIVE).take(6));
+    Awaitility.await().until(() -> requests.waiting() == 1);
+    unanswered.release();
+    assertThat(got(large.result())).hasSize(30);
+  }
+
+  @Test
   void bodyThatDoesNotGetItsTurnIsRefusedAndDiscarded() throws Exception {
     takeTheTurn();
     BodyPace.Limits brief = new BodyPace.Limits(Duration.ofMillis(20), 0);
