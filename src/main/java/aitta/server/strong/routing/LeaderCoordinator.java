@@ -146,7 +146,7 @@ final class LeaderCoordinator implements Coordinator {
     } else {
       running.sendUntil(asked, message, lastAttemptNanos);
     }
-    phase = new Asking(route, asked);
+    phase = new Asking(route, asked, isUsableLeader);
     deadlineNanos = lastAttemptNanos + transferNanos(asked);
     wakeAfter(CHECK_INTERVAL.toNanos());
   }
@@ -280,6 +280,7 @@ final class LeaderCoordinator implements Coordinator {
   /** The request has been sent to the presumed leader, which is monitored until it responds. */
   private final class Asking extends Phase {
     private final NodeId asked;
+    private final boolean isKnownLeader; // false for an owner that was tried in rotation
     private final boolean wasReachable; // this node's view when the request was sent
     private final long busyUntilNanos;
     private long suspectAtNanos;
@@ -287,9 +288,10 @@ final class LeaderCoordinator implements Coordinator {
     private long workingUntilNanos; // until when the last progress report is recent
     private boolean hasReported;
 
-    Asking(Route route, NodeId asked) {
+    Asking(Route route, NodeId asked, boolean isKnownLeader) {
       super(route);
       this.asked = asked;
+      this.isKnownLeader = isKnownLeader;
       this.wasReachable = route.reachable().contains(asked);
       long now = shared.clock().nanos();
       this.suspectAtNanos =
@@ -369,7 +371,9 @@ final class LeaderCoordinator implements Coordinator {
       } else if (isGone || isLate) {
         end(
             notMet(
-                "elected " + asked + " as their leader, but it does not respond",
+                isKnownLeader || hasReported
+                    ? "elected " + asked + " as their leader, but it does not respond"
+                    : "may still be electing a leader, and " + asked + " does not respond",
                 isChange || !request.mayRepeat()));
       } else {
         wakeAfter(CHECK_INTERVAL.toNanos());

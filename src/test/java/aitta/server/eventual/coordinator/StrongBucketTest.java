@@ -364,6 +364,15 @@ class StrongBucketTest {
         .endsWith("have no leader; nothing was done");
   }
 
+  @Test
+  void silentOwnerIsNotCalledTheLeaderBeforeAnyLeaderIsKnown() {
+    cluster.network.holdWhere(
+        (to, envelope) -> envelope.message() instanceof PeerMessage.ForwardToLeader);
+    Outcome outcome = d.ask(WRITE.within(Duration.ofMillis(300)));
+    assertThat(((Outcome.QuorumNotMet) outcome).detail())
+        .contains("may still be electing a leader");
+  }
+
   /** Lets leader a execute a request and fail before its response arrives. */
   private Outcome failOverDuring(Request request) {
     cluster.network.holdWhere(
