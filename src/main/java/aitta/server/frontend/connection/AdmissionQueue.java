@@ -352,7 +352,7 @@ public final class AdmissionQueue {
 
   /** Returns whether clients are giving up on their queued requests. */
   public synchronized boolean isRetryStorm() {
-    return storm.isActive(nanos.getAsLong());
+    return storm.hasBegun() && storm.isActive(nanos.getAsLong());
   }
 
   /** Returns the number of requests that wait for admission. */
@@ -372,7 +372,8 @@ public final class AdmissionQueue {
   }
 
   private boolean hasRoom() {
-    return running < Math.min(limit, storm.ceiling()) && running + extraSlots < maxSlots;
+    int allowed = isRetryStorm() ? storm.ceiling() : limit;
+    return running < allowed && running + extraSlots < maxSlots;
   }
 
   /**
@@ -409,7 +410,7 @@ public final class AdmissionQueue {
       limit = Math.max(LEAST, inUse - inUse / 4);
     } else if (delayNanos >= SHORT_NANOS && limit >= USUAL) {
       limit = Math.max(USUAL, inUse - inUse / MEASURED);
-    } else if (firstWaiting() != null && usedSlots() < maxSlots && running < storm.ceiling()) {
+    } else if (firstWaiting() != null && usedSlots() < maxSlots && !isRetryStorm()) {
       limit = Math.max(limit, running + 1);
       return true;
     }

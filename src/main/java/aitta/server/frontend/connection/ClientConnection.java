@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.IntConsumer;
 import org.apache.pekko.util.ByteString;
 
@@ -188,6 +189,37 @@ public final class ClientConnection {
       awaitAdmission(slot, isPatient);
     }
     return slot;
+  }
+
+  /**
+   * Sets up a protocol layer that does not queue its requests before parsing them. During a retry
+   * storm, the setup itself waits for admission. Otherwise the reconnects would fill the dispatcher
+   * and delay all requests, which makes even more clients reconnect.
+   *
+   * @param maxWait the time after which the layer is set up even without admission
+   * @param layer materializes the protocol layer, unless the client has given up by then
+   */
+  public void setUp(AdmissionQueue queue, Duration maxWait, Executor dispatcher, Runnable layer) {
+    if (!isFromStorm) {
+      dispatcher.execute(layer);
+      return;
+    }
+    AdmissionQueue.Slot slot = queue.enter(true);
+    slot.refuseAfter(maxWait);
+    awaitAdmission(slot, true);
+    slot.thenRunAsync(
+        () -> {
+          try {
+            if (hasNotGivenUp()) {
+              layer.run();
+            } else {
+              close();
+            }
+          } finally {
+            slot.leave();
+          }
+        },
+        dispatcher);
   }
 
   synchronized void awaitAdmission(AdmissionQueue.Slot slot, boolean isPatient) {
@@ -466,7 +498,6 @@ public final class ClientConnection {
     } else if (channel.isOpen() && pace.holdsUpOthers(nowNanos)) {
       wasTooSlow = true;
       close();
-      wake.run(); // The protocol layer may be waiting to write.
       return;
     }
     if (isStuck && !isLasting && nowNanos - sentNanos >= idleTimeout.toNanos()) {
@@ -585,6 +616,9 @@ public final class ClientConnection {
   synchronized void close() {
     ended = true;
     abandonIfClientGaveUp();
+    if (admission.isPending()) {
+      unread = ByteString.emptyByteString(); // The request must not run without its slot.
+    }
     admission.leave(); // The slot is still held if the input contained no valid request.
     endings.forEach(Runnable::run);
     endings.clear();
@@ -593,7 +627,10 @@ public final class ClientConnection {
     } catch (IOException e) {
       return; // The channel is closed even if close() fails.
     }
-    feed();
+    // The protocol layer may be waiting for input, for admission or to write. It holds its memory
+    // until it notices the close.
+    starved = false;
+    wake.run();
     key.selector().wakeup(); // Java releases the socket only during the selector's next select().
   }
 }

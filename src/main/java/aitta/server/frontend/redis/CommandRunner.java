@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -49,8 +50,10 @@ record CommandRunner(
   private static final Logger LOG = LoggerFactory.getLogger(CommandRunner.class);
   private static final int MAX_ECHOED_BYTES = 128;
 
-  private static final RedisError OVERLOADED =
-      new RedisError("TRYAGAIN this node is overloaded, retry later; nothing was done");
+  // Wrapped in advance, because a stage would otherwise record a stack trace for each refusal.
+  private static final CompletionException OVERLOADED =
+      new CompletionException(
+          new RedisError("TRYAGAIN this node is overloaded, retry later; nothing was done"));
 
   /** The backoff before the first retry. It doubles with each further retry. */
   private static final long INITIAL_BACKOFF_MILLIS = 25;
@@ -205,7 +208,7 @@ record CommandRunner(
    */
   private static boolean isRetryable(Invocation call, Throwable cause) {
     return cause instanceof RedisError
-        && cause != OVERLOADED // The command has had its wait for admission.
+        && cause != OVERLOADED.getCause() // The command has had its wait for admission.
         && (cause.getMessage().startsWith("TRYAGAIN ")
             || cause.getMessage().startsWith("CLUSTERDOWN "))
         && !call.hasWritten()

@@ -2,6 +2,8 @@ package aitta.server.frontend.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.server.support.memory.Account;
+import aitta.server.support.memory.Permit;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -20,6 +22,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClientConnectionTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
@@ -97,6 +101,99 @@ class ClientConnectionTest {
     assertThat(connection.hasNotGivenUp()).isTrue();
     client.shutdownOutput();
     assertThat(connection.hasNotGivenUp()).isFalse();
+  }
+
+  /** Makes the client hold memory for which another request waits, and returns the time. */
+  private long holdUpAnotherRequest() {
+    Account account = new Account("requests", 1 << 20);
+    Permit held = account.newPermit();
+    held.forceGrow(account.capacity());
+    account.newPermit().acquireOrWait(1, () -> {});
+    connection.disableTimeouts();
+    connection.setAwaiting(held, true);
+    return System.nanoTime();
+  }
+
+  private boolean isTooSlowAt(long nanos) {
+    connection.endIfOverdue(nanos, SECOND, SECOND);
+    return connection.wasTooSlow();
+  }
+
+  @Test
+  void uploadIsSlowOnlyForTheTimeInWhichTheNodeWaitsForIt() {
+    long later = holdUpAnotherRequest() + 10 * ClientPace.PERIOD_NANOS;
+    assertThat(isTooSlowAt(later)).as("while the node asks for no input").isFalse();
+
+    connection.take();
+    assertThat(isTooSlowAt(later + ClientPace.PERIOD_NANOS - 1)).isFalse();
+    assertThat(isTooSlowAt(later + ClientPace.PERIOD_NANOS)).isTrue();
+  }
+
+  @Test
+  void pauseOfTheNodeDoesNotMakeAnUploadSlow() {
+    long start = holdUpAnotherRequest();
+    connection.take();
+    processNanos += ClientPace.PERIOD_NANOS;
+    assertThat(isTooSlowAt(start + ClientPace.PERIOD_NANOS)).isFalse();
+  }
+
+  @Test
+  void clientThatDoesNotReadIsSlowAndItsWriterIsWoken() throws IOException {
+    AtomicInteger wakes = new AtomicInteger();
+    connection.open(wakes::incrementAndGet);
+    ByteString reply = ByteString.fromArray(new byte[1 << 20]);
+    while (connection.send(reply).isEmpty()) {
+      // Fill the socket's buffers.
+    }
+    assertThat(isTooSlowAt(holdUpAnotherRequest() + ClientPace.PERIOD_NANOS)).isTrue();
+    assertThat(wakes).hasValue(1);
+  }
+
+  private void giveUp() throws IOException {
+    client.close();
+    processNanos += SECOND.toNanos();
+    Awaitility.await().until(() -> !connection.isWaiting());
+  }
+
+  @Test
+  void protocolLayerSeesTheEndOfAClientThatAbandonsItsQueuedRequest() throws IOException {
+    AdmissionQueue queue = new AdmissionQueue(task -> {}, sweeps::add, () -> nowNanos, 1, 1);
+    queue.enter();
+    AtomicInteger wakes = new AtomicInteger();
+    connection.queueIn(queue, () -> {}, WAITS_AN_HOUR);
+    connection.open(wakes::incrementAndGet);
+    send("GET /v1/buckets HTTP/1.1\r\n\r\n");
+    Awaitility.await().until(() -> connection.isWaiting() && queue.queued() == 1);
+
+    giveUp();
+
+    assertThat(wakes).hasPositiveValue();
+    assertThat(connection.isAtEnd()).as("the request is dropped").isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void setupDuringAStormWaitsForAdmissionAndIsSkippedIfTheClientLeaves(boolean leaves)
+      throws IOException {
+    List<Runnable> tasks = new ArrayList<>();
+    AdmissionQueue queue = new AdmissionQueue(tasks::add, sweeps::add, () -> nowNanos, 1, 1);
+    AdmissionQueue.Slot running = queue.enter();
+    Stream.generate(queue::enter).limit(RetryStorm.EVIDENCE).forEach(AdmissionQueue.Slot::abandon);
+    AtomicInteger layers = new AtomicInteger();
+    connection.noteRetryStorm(queue);
+    connection.setUp(queue, SECOND, tasks::add, layers::incrementAndGet);
+    assertThat(queue.queued()).isOne();
+
+    if (leaves) {
+      giveUp();
+    }
+    running.leave();
+    while (!tasks.isEmpty()) {
+      tasks.remove(0).run();
+    }
+
+    assertThat(layers).hasValue(leaves ? 0 : 1);
+    assertThat(queue.usedSlots()).isZero();
   }
 
   @Test
