@@ -165,9 +165,22 @@ public final class DeparturePlan {
               replicaSet.range(),
               replicaSet.epoch() + FORCED_EPOCH_GAP,
               left.isEmpty() ? target.get(replicaSet.range()) : left,
-              left));
+              predecessorsOf(replicaSet, left)));
     }
     return next.withForced(forced);
+  }
+
+  /**
+   * Returns the previous owners of a forced replica set, whose majorities its first Raft election
+   * must intersect.
+   *
+   * <p>If half of the owners survive, they have every committed entry, but only together. For
+   * example, an entry is on A, B, C and D of six owners, and D, E and F survive. E and F must not
+   * elect a leader without D, so the lost owners still count. Fewer survivors cannot intersect
+   * every majority, and a sole survivor has no other log to consider.
+   */
+  private static List<NodeId> predecessorsOf(ReplicaSet lost, List<NodeId> survivors) {
+    return survivors.size() > 1 && 2 * survivors.size() == lost.n() ? lost.owners() : survivors;
   }
 
   /**

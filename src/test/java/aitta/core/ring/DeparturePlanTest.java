@@ -173,6 +173,15 @@ class DeparturePlanTest {
   }
 
   @Test
+  void forcedReplicaSetKeepsAllPreviousOwnersIfHalfOfThemSurvive() {
+    Ring six = ring(6, 6);
+    ReplicaSet forced =
+        DeparturePlan.removedByForce(six.withoutMember(N1).withoutMember(N2), N3).replicaSetOf(0);
+    assertThat(forced.owners()).hasSize(3);
+    assertThat(forced.before()).isEqualTo(six.replicaSetOf(0).owners());
+  }
+
+  @Test
   void unforcedNodeRemovalDoesNotImmediatelyChangeAnyReplicaSet() {
     Ring before = ring(4, 3);
     assertThat(DeparturePlan.removed(before, N1).replicaSets()).isEqualTo(before.replicaSets());
