@@ -1,5 +1,7 @@
 package aitta.simulation;
 
+import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.quorum.Request;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.replica.ReplicaStatistics;
 import java.util.function.BiPredicate;
@@ -8,6 +10,18 @@ import java.util.stream.IntStream;
 /** Planted bugs that make requests fail although enough nodes are reachable. */
 final class AvailabilityBugs {
   private AvailabilityBugs() {}
+
+  /** Assumes six owners. */
+  static BugHooks quorumOfAllRegions() {
+    return new BugHooks() {
+      @Override
+      Request request(Request request) {
+        return request instanceof Request.Read read
+            ? new Request.Read(read.key(), new ConsistencyLevel(4), read.strict(), read.timeout())
+            : request;
+      }
+    };
+  }
 
   static BugHooks gossipBelieved() {
     return new BugHooks() {

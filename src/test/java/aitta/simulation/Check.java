@@ -50,6 +50,11 @@ enum Check {
    * Ten seconds after links fail, a node that reaches a majority of the owners serves all requests.
    */
   SERVES_DESPITE_FAILED_LINKS(Guarantee.ALWAYS_WRITABLE, Guarantee.LINEARIZABILITY),
+  /**
+   * Default requests succeed and find existing keys while a region is cut off or has lost its
+   * owners.
+   */
+  SERVES_DESPITE_REGION_FAULT(Guarantee.ALWAYS_WRITABLE),
   /** A strict read includes every version that a strict quorum acknowledged before it began. */
   STRICT_READ(Guarantee.QUORUM_INTERSECTION),
   /**

@@ -45,7 +45,7 @@ final class Clients {
 
   Clients(SimulatedCluster cluster, Plan plan) {
     this.cluster = cluster;
-    this.isFaultFree = plan.isFaultFree();
+    this.isFaultFree = plan.isFaultFree() && !plan.layout().hasRegions();
 
     this.keys = plan.keys();
     this.carts = new CartClients(cluster);
@@ -86,8 +86,11 @@ final class Clients {
                               waiting.remove(open),
                               () -> what.get() + " got two responses");
                       cluster.log(() -> "  " + what.get() + ": " + describe(outcome));
-                      requireQuorum(request, outcome);
+                      requireQuorum(open, request, outcome);
                       availabilityCheck.accept(outcome);
+                      if (action.kind().isRequired()) {
+                        requireServed(open, outcome);
+                      }
                       then.accept(outcome);
                     }));
     return open;
@@ -143,15 +146,27 @@ final class Clients {
    * Checks that a successful request had as many replica responses as its consistency level
    * requires.
    */
-  private void requireQuorum(Request request, Outcome outcome) {
+  private void requireQuorum(PendingRequest open, Request request, Outcome outcome) {
     boolean enough =
         outcome instanceof Outcome.ReadDone read
-            ? read.answered() >= ((Request.Read) request).r().of(read.n())
+            ? read.answered()
+                >= cluster.quorums().of((Request.Read) request, read, open.asked(), open.node().id)
             : !(outcome instanceof Outcome.WriteDone write)
-                || write.answered() >= ((Request.Write) request).w().of(write.n());
+                || write.answered()
+                    >= cluster.quorums().of((Request.Write) request, write, open.asked());
     cluster
         .audit()
         .require(Check.QUORUM_SIZE, enough, () -> "fewer replicas than requested: " + outcome);
+  }
+
+  private void requireServed(PendingRequest request, Outcome outcome) {
+    cluster
+        .audit()
+        .require(
+            Check.SERVES_DESPITE_REGION_FAULT,
+            outcome instanceof Outcome.WriteDone
+                || outcome instanceof Outcome.ReadDone read && !read.siblings().isEmpty(),
+            () -> request.what().get() + " at " + request.node().id + ": " + outcome);
   }
 
   void act(Plan.Action action, SplittableRandom random) {
@@ -161,6 +176,9 @@ final class Clients {
       case OVERWRITE ->
           write(action, random, action.key() == Plan.ANY ? register(random, key) : key);
       case WRITE_TO_ALL -> write(action, random, key, false, ConsistencyLevel.ALL, false);
+      case REQUIRED_WRITE -> write(action, random, key, false, ConsistencyLevel.QUORUM, false);
+      case REQUIRED_DELETE -> write(action, random, key, true, ConsistencyLevel.QUORUM, false);
+      case REQUIRED_READ -> read(action, random, key, ConsistencyLevel.QUORUM, false);
       case STRICT_WRITE -> writeStrictly(action, random, key, false);
       case STRICT_DELETE -> writeStrictly(action, random, key, true);
       case READ -> {

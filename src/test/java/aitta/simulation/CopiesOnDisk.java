@@ -69,7 +69,7 @@ final class CopiesOnDisk {
       long sentNanos,
       List<SimulatedNode> ownersBefore) {
     Key key = write.key();
-    int w = write.w().of(done.n());
+    int w = cluster.quorums().of(write, done, sentNanos);
     Map<Boolean, List<SimulatedNode>> byCopy =
         cluster.nodes().stream()
             .collect(

@@ -3,6 +3,7 @@ package aitta.simulation;
 import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Ring;
+import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -50,6 +51,10 @@ final class DecidedReplicaSets {
           before.equals(replicaSet),
           () -> "two replica sets were decided for one epoch: " + before + " and " + replicaSet);
     }
+  }
+
+  Collection<ReplicaSet> all(int range) {
+    return decided.get(range).values();
   }
 
   ReplicaSet newest(int range) {

@@ -2,6 +2,7 @@ package aitta.simulation;
 
 import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
+import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.simulation.Plan.Action;
 import aitta.simulation.Plan.Kind;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ final class DecisionTrigger {
   private final SimulatedFaults faults;
   private final Consumer<Action> act;
   private final Map<Integer, Action> waiting = new HashMap<>(); // the latest action for each range
+  private ShrinkTrigger shrink; // null unless the plan has asked for one
 
   /**
    * Creates a trigger with no pending actions.
@@ -35,7 +37,29 @@ final class DecisionTrigger {
   }
 
   void set(Action action, int range) {
-    waiting.put(range, action);
+    if (action.kind() == Kind.SHRINK_AFTER_WRITES || action.kind() == Kind.SHRINK_AND_LOSE_DISK) {
+      shrink = new ShrinkTrigger(cluster, faults, act, action, range);
+    } else {
+      waiting.put(range, action);
+    }
+  }
+
+  /** Returns for how many ns a request that has just arrived at a node is held up. */
+  long delayOf(PeerMessage.PeerRequest request) {
+    return shrink == null ? 0 : shrink.delayOf(request);
+  }
+
+  boolean drops(NodeId from, NodeId to, PeerMessage.PeerRequest request) {
+    return shrink != null && shrink.drops(from, to, request);
+  }
+
+  /** Called when {@code rebalancer} asks another owner to accept the replica set {@code next}. */
+  void proposed(NodeId rebalancer, ReplicaSet next) {
+    Action action = waiting.get(next.range());
+    if (action != null && action.kind() == Kind.SEAL_REGION) {
+      waiting.remove(next.range());
+      faults.cutRegion(rebalancer, Availability.FAULT_MILLIS * MILLI);
+    }
   }
 
   /**
@@ -71,6 +95,9 @@ final class DecisionTrigger {
    * replica set {@code before} with {@code next}.
    */
   void decided(SimulatedNode by, ReplicaSet before, ReplicaSet next) {
+    if (shrink != null) {
+      shrink.decided(next);
+    }
     Action action = waiting.get(next.range());
     if (action == null
         || action.kind() == Kind.STRAGGLE

@@ -31,7 +31,7 @@ final class DiskRollback {
   /** Whether all peers would detect the rollback if the node were restored from its backup now. */
   static boolean isDetectedByPeers(SimulatedCluster cluster, SimulatedNode node) {
     SimulatedDisk backup = node.backup();
-    if (backup == null || !node.isUp() || backup.hasHints || cluster.changesMembership()) {
+    if (backup == null || !node.isUp() || backup.hasHints || cluster.changesOwners()) {
       return false;
     }
     for (int range : cluster.rangesOf(node.id)) {

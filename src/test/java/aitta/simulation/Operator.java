@@ -3,13 +3,16 @@ package aitta.simulation;
 import aitta.core.model.NodeId;
 import aitta.core.ring.DeparturePlan;
 import aitta.core.ring.ReplicaSet;
+import aitta.core.ring.ReplicationPlan;
 import aitta.core.ring.Ring;
+import aitta.server.cluster.membership.RingChange;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Predicate;
 
 /**
- * A simulated operator, who adds and removes cluster members by sending requests to any running
- * node.
+ * A simulated operator, who changes the members and the replication plan by sending requests to any
+ * running node.
  */
 final class Operator {
   private static final long MILLI = 1_000_000;
@@ -32,7 +35,36 @@ final class Operator {
       case LEAVE_BY_FORCE -> leave(node, random, true);
       case REMOVE -> remove(node, random);
       case EXPEL -> expel(node, random);
+      case SET_PLAN -> setPlan(node, cluster.layout().planOf(action));
+      case REMOVE_REGION -> removeRegion(node, random, false);
+      case EXPEL_REGION -> removeRegion(node, random, true);
       default -> throw new IllegalArgumentException(action.kind() + " is not an operator action");
+    }
+  }
+
+  private void setPlan(SimulatedNode asked, ReplicationPlan plan) {
+    if (asked.isUp() && !asked.isFrozen()) {
+      String refusal = asked.register().ring().refusalOf(plan).map(why -> ": " + why).orElse("");
+      cluster.log(() -> asked.id + " is asked for the replicas " + plan + refusal);
+      asked.register().change(new RingChange.SetPlan(plan)::applyTo);
+    }
+  }
+
+  /** Stops all nodes of a region for good, and removes them once the failure has been detected. */
+  private void removeRegion(SimulatedNode one, SplittableRandom random, boolean force) {
+    List<SimulatedNode> region = cluster.regionOf(one.id);
+    cluster.log(() -> "region " + cluster.zoneOf(one.id) + " fails permanently");
+    faults.recordDiskLoss();
+    region.forEach(SimulatedNode::writeOffDisk);
+    region.forEach(SimulatedNode::leave);
+    cluster.detect();
+    SimulatedNode asked = anyNodeExcept(null, random);
+    long millis = 6_000;
+    for (SimulatedNode node : region) {
+      millis += random.nextLong(1_500);
+      cluster
+          .timeline()
+          .after(millis * MILLI, () -> declareGone(node, asked, asked::believesReachable, force));
     }
   }
 
@@ -152,11 +184,16 @@ final class Operator {
     if (asked == null) {
       return false;
     }
-    Ring ring = cluster.withoutUnused(asked.register().ring(), asked.id);
+
     boolean alive = asked.believesReachable(node.id);
     // Treat all other nodes as reachable, since they could fail just after the check anyway.
-    DeparturePlan.Verdict verdict =
-        DeparturePlan.evaluateRemoval(ring, node.id, id -> alive || !id.equals(node.id), force);
+    return declareGone(node, asked, id -> alive || !id.equals(node.id), force);
+  }
+
+  private boolean declareGone(
+      SimulatedNode node, SimulatedNode asked, Predicate<NodeId> reachable, boolean force) {
+    Ring ring = cluster.withoutUnused(asked.register().ring(), asked.id);
+    DeparturePlan.Verdict verdict = DeparturePlan.evaluateRemoval(ring, node.id, reachable, force);
     if (verdict instanceof DeparturePlan.Granted granted) {
       node.onRemovedByOperator();
       cluster.log(
@@ -210,7 +247,7 @@ final class Operator {
     for (int range : cluster.ranges()) {
       ReplicaSet replicaSet = cluster.decidedSets().newest(range);
       List<NodeId> target = ring.target().get(range);
-      if (!replicaSet.owners().equals(target)) {
+      if (!replicaSet.owners().equals(target) || replicaSet.hasShrunkToEven()) {
         return replicaSet + " is not at its target " + target;
       }
       for (SimulatedNode node : cluster.nodes()) {

@@ -48,6 +48,8 @@ enum Option {
    * disagree on whether it has expired.
    */
   WRITE_AT_EXPIRY,
+  /** A hint store holds only a few dozen hints. */
+  SMALL_HINT_STORES,
   /** Clients write to a strong bucket. */
   STRONG_BUCKET,
   /** Raft replicas have little memory, and restart when they read a damaged block from disk. */

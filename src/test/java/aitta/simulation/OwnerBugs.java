@@ -1,5 +1,6 @@
 package aitta.simulation;
 
+import aitta.core.model.NodeId;
 import aitta.core.ring.Acceptor;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
@@ -12,6 +13,7 @@ import aitta.server.persistence.state.table.TableId;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * Planted bugs in ownership changes.
@@ -82,6 +84,42 @@ final class OwnerBugs {
                     && !node.process().state().replicaSetOf(compare.range()).isOwner(node.id)
                 ? new PeerMessage.Refused(request.id(), PeerMessage.Reason.NOT_OWNER, "by mistake")
                 : reply);
+  }
+
+  static BugHooks stepWithoutComparison() {
+    return BugHooks.rewritingResponses(
+        (node, request, reply) ->
+            reply instanceof OwnerMessage.OwnerState state
+                ? new OwnerMessage.OwnerState(
+                    state.id(),
+                    state.replicaSet(),
+                    state.sealed(),
+                    state.caughtUp(),
+                    state.keys(),
+                    state.bytes(),
+                    state.replicaSet().owners())
+                : reply);
+  }
+
+  /** Ends each exchange with a former owner at once, which has the effect of never starting it. */
+  static BugHooks droppedOwnerNotAsked() {
+    return new BugHooks() {
+      @Override
+      PeerMessage.PeerRequest rewriteRequest(
+          SimulatedNode node,
+          NodeId from,
+          PeerMessage.PeerRequest request,
+          ActorRef<PeerMessage.PeerResponse> reply) {
+        if (request instanceof RangeMessage.Compare compare
+            && !from.equals(node.id)
+            && !node.process().state().replicaSetOf(compare.range()).isOwner(node.id)) {
+          reply.tell(
+              new PeerMessage.Refused(request.id(), PeerMessage.Reason.NOT_OWNER, "by mistake"));
+          return null;
+        }
+        return request;
+      }
+    };
   }
 
   static BugHooks sealedReplicaRead() {

@@ -23,7 +23,7 @@ record Plan(
     Set<Option> options,
     int founders,
     int nodes,
-    int replicas,
+    Layout layout,
     List<Key> keys,
     List<Action> actions) {
   /** The kinds of actions, each with its relative frequency in random plans. */
@@ -71,6 +71,12 @@ record Plan(
     DELETE_ALL(0),
     /** A client writes with w=all and a sloppy quorum. */
     WRITE_TO_ALL(0),
+    /** A client writes with the default quorum, and the write must succeed. */
+    REQUIRED_WRITE(0),
+    /** A client deletes with the default quorum, and the delete must succeed. */
+    REQUIRED_DELETE(0),
+    /** A client reads a key that all owners had with the default quorum, and must find it. */
+    REQUIRED_READ(0),
     /** The {@link LoneClient} sends its next request. */
     LONE_REQUEST(0),
     /** A client puts an item into a cart. */
@@ -89,6 +95,10 @@ record Plan(
     LOSE_VERSIONS(0),
     /** Links fail, but every node still reaches a majority of the owners. */
     CUT_LINKS(0),
+    /** Cuts the region of a node off from all other regions. */
+    CUT_REGION(0),
+    /** All nodes in the region of a node restart with empty disks. */
+    LOSE_REGION_DISKS(0),
     /** Every link gets a bandwidth of {@link Action#lastsMillis} bytes per second. */
     LIMIT_BANDWIDTH(0),
     /** A client writes a value of {@link Action#lastsMillis} bytes to a new strong key. */
@@ -107,6 +117,12 @@ record Plan(
     REMOVE(0),
     /** An operator forcibly removes a member that may still be running. */
     EXPEL(0),
+    /** An operator sets a replication plan through a node; see {@link Layout#planOf}. */
+    SET_PLAN(0),
+    /** The region of a node fails permanently, and an operator removes its nodes without force. */
+    REMOVE_REGION(0),
+    /** An operator forcibly removes all nodes in the region of a node. */
+    EXPEL_REGION(0),
     /**
      * When the next replica set is decided, the deciding node and the new owners are cut off from
      * all other nodes.
@@ -122,6 +138,12 @@ record Plan(
      * owners.
      */
     ISOLATE_SEALED(0),
+    /** During the next vote on a replica set, the region of the proposer is cut off. */
+    SEAL_REGION(0),
+    /** A range drops one of the few owners that have its last writes; see {@link ShrinkTrigger}. */
+    SHRINK_AFTER_WRITES(0),
+    /** Like {@link #SHRINK_AFTER_WRITES}, and another of those owners then loses its disk. */
+    SHRINK_AND_LOSE_DISK(0),
     /**
      * After the next replica set is decided, the only node that knows the decision is removed, and
      * the range's other previous owners restart.
@@ -142,6 +164,7 @@ record Plan(
     boolean isOfClient() {
       return ordinal() <= STRICT_READ.ordinal()
           || isOfBucket()
+          || isRequired()
           || this == WRITE_TO_ALL
           || this == LONE_REQUEST
           || this == FILL_CART
@@ -149,12 +172,17 @@ record Plan(
           || this == JOB;
     }
 
+    /** Whether the action is a request that must succeed. */
+    boolean isRequired() {
+      return this == REQUIRED_WRITE || this == REQUIRED_DELETE || this == REQUIRED_READ;
+    }
+
     /** Whether the action applies to all keys of a bucket. */
     boolean isOfBucket() {
       return this == LIST || this == LIST_STRICTLY || this == DELETE_ALL;
     }
 
-    /** Whether the action changes the cluster's membership. */
+    /** Whether the action changes the cluster's membership or replication plan. */
     boolean isMove() {
       return ordinal() >= JOIN.ordinal() && !waitsForDecision();
     }
@@ -222,7 +250,11 @@ record Plan(
 
   /** Creates a plan with the options that its seed selects. */
   Plan(long seed, int founders, int nodes, int replicas, List<Key> keys, List<Action> actions) {
-    this(seed, Option.selectedBy(seed), founders, nodes, replicas, keys, actions);
+    this(seed, founders, nodes, Layout.of(replicas), keys, actions);
+  }
+
+  Plan(long seed, int founders, int nodes, Layout layout, List<Key> keys, List<Action> actions) {
+    this(seed, Option.selectedBy(seed), founders, nodes, layout, keys, actions);
   }
 
   /** Returns one or two random keys. */
@@ -261,11 +293,11 @@ record Plan(
     } else {
       changed.remove(option);
     }
-    return new Plan(seed, changed, founders, nodes, replicas, keys, actions);
+    return new Plan(seed, changed, founders, nodes, layout, keys, actions);
   }
 
   Plan with(List<Action> some) {
-    return new Plan(seed, options, founders, nodes, replicas, keys, some);
+    return new Plan(seed, options, founders, nodes, layout, keys, some);
   }
 
   /**
@@ -287,7 +319,7 @@ record Plan(
         options,
         Math.min(founders, fewerNodes),
         fewerNodes,
-        Math.min(replicas, fewerNodes),
+        layout.withAtMost(fewerNodes),
         keys.subList(0, fewerKeys),
         actions);
   }
@@ -309,12 +341,19 @@ record Plan(
             Kind.LEAVE_BY_FORCE,
             Kind.REMOVE,
             Kind.EXPEL,
+            Kind.EXPEL_REGION,
             Kind.FORCED_RECONFIGURATION);
     return actions.stream().map(Action::kind).anyMatch(kinds::contains);
   }
 
-  /** Whether members join or leave. */
-  boolean changesMembership() {
+  /** Whether single members join or leave. */
+  boolean changesSingleMembers() {
+    Set<Kind> kinds = EnumSet.range(Kind.JOIN, Kind.EXPEL);
+    return actions.stream().map(Action::kind).anyMatch(kinds::contains);
+  }
+
+  /** Whether members join or leave, or the replication plan changes. */
+  boolean changesOwners() {
     return actions.stream().anyMatch(action -> action.kind().isMove());
   }
 
@@ -378,8 +417,13 @@ record Plan(
   }
 
   long maxHintBytes() {
+    if (has(Option.SMALL_HINT_STORES)) {
+      return 3_000;
+    }
     // A full hint store refuses sloppy writes, which these plans expect to succeed.
-    boolean needsHints = actions.stream().anyMatch(action -> action.kind() == Kind.ISOLATE_SEALED);
+    boolean needsHints =
+        actions.stream()
+            .anyMatch(action -> action.kind() == Kind.ISOLATE_SEALED || action.kind().isRequired());
     return (seed & 31) == 9 && !needsHints ? 600 : 64L << 20;
   }
 }

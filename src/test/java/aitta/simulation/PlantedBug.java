@@ -422,7 +422,21 @@ enum PlantedBug implements Supplier<BugHooks> {
   JOIN_ONLY_IGNORED(BootstrapBugs::joinOnlyIgnored, Check.ONE_CLUSTER, "replaced-disks:1192"),
   /** A probe does not say which member its sender expects at the probed address. */
   MISSING_MEMBER_NOT_NAMED(
-      BootstrapBugs::missingMemberNotNamed, Check.SECOND_CLUSTER_STOPS, "second-cluster:1");
+      BootstrapBugs::missingMemberNotNamed, Check.SECOND_CLUSTER_STOPS, "second-cluster:1"),
+  /** After N was lowered, a replica that lost its disk catches up without the dropped owner. */
+  DROPPED_OWNER_NOT_ASKED(OwnerBugs::droppedOwnerNotAsked, Check.QUORUM_OVERLAP, "shrinking:9132"),
+  /** After N was lowered, a Raft replica that lost its disk recovers without the dropped owner. */
+  DROPPED_VOTER_NOT_ASKED(
+      LostEntryBugs::previousOwnersIgnored, Check.ONE_WRITE_ORDER, "shrinking:1589"),
+  /** A range drops several owners in a row, without anti-entropy in between. */
+  SHRINKS_WITHOUT_COMPARISON(
+      OwnerBugs::stepWithoutComparison, Check.QUORUM_OVERLAP, "shrinking:398"),
+  /** A range drops several owners in a row, without a Raft entry in between. */
+  SHRINKS_WITHOUT_LEADER(
+      LostEntryBugs::epochWithoutLeader, Check.ONE_WRITE_ORDER, "shrinking:27146"),
+  /** A sloppy read needs as many responses as a majority of the owners in all regions. */
+  QUORUM_OF_ALL_REGIONS(
+      AvailabilityBugs::quorumOfAllRegions, Check.SERVES_DESPITE_REGION_FAULT, "sealed-region:1");
 
   final Check check;
   final String schedule;

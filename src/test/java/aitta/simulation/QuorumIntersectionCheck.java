@@ -47,7 +47,7 @@ final class QuorumIntersectionCheck {
   }
 
   void checkAll() {
-    if (cluster.changesMembership()) {
+    if (cluster.changesOwners()) {
       ledger.keys().forEach(this::check);
     }
   }

@@ -51,6 +51,7 @@ record RecordingAssigner(VersionAssigner real, SimulatedNode node, SimulatedClus
   public void assign(int range, RangeReplica.AssignVersion request) {
     Consumer<AssignedVersion> report =
         version -> {
+          cluster.quorums().assigned(node.id, request.write().key(), version.dot());
           if (request.mode() instanceof RangeReplica.Mode.StorePrepared prepared
               && prepared.version().dot().equals(version.dot())) {
             cluster.ledger().sent(request.write().key(), version.siblings());
@@ -75,6 +76,7 @@ record RecordingAssigner(VersionAssigner real, SimulatedNode node, SimulatedClus
   public void assign(HintStore.AssignVersion request) {
     Consumer<AssignedVersion> report =
         version -> {
+          cluster.quorums().assigned(node.id, request.write().key(), version.dot());
           cluster.ledger().assigned(request.write(), version, false);
           cluster
               .copies()

@@ -94,7 +94,7 @@ class RequestCostTest extends SimulationTestBase {
    * @param owner the index of the owner that receives the request; owner 0 is the Raft leader
    */
   private static Cost costOf(Request request, int owner) {
-    Plan plan = new Plan(4, Set.of(), 3, 3, 3, List.of(KEY), List.of());
+    Plan plan = new Plan(4, Set.of(), 3, 3, Layout.of(3), List.of(KEY), List.of());
     SimulatedCluster cluster = new SimulatedCluster(world, plan, new BugHooks());
     cluster.setTrigger(new DecisionTrigger(cluster, new SimulatedFaults(cluster), action -> {}));
     cluster.network().disturb(0, 0, 0, 1);

@@ -39,6 +39,7 @@ final class RingRegister {
     this.disk = disk;
     this.random = random;
     this.ring = disk.ring;
+    cluster.quorums().adopted(node.id, ring.plan());
   }
 
   Ring ring() {
@@ -131,6 +132,7 @@ final class RingRegister {
 
   private void spread() {
     node.discardView();
+    cluster.quorums().adopted(node.id, ring.plan());
     cluster.decidedSets().observed(ring);
     cluster.nodes().stream().filter(other -> other != node).forEach(this::tell);
   }

@@ -152,7 +152,29 @@ enum Scenario {
   /**
    * An empty replica copies several keys in pieces, while clients write and either side crashes.
    */
-  REFILL(BasicScenarios::refill);
+  REFILL(BasicScenarios::refill),
+  /** The number of replicas goes up and down between 1 and 9, during random faults. */
+  CHANGING_REPLICAS(ReplicationScenarios::changingReplicas),
+  /** Regions are added, resized, reordered and dropped, during random faults. */
+  CHANGING_REGIONS(ReplicationScenarios::changingRegions),
+  /** A range drops an owner that has its last writes, and another such owner may lose its disk. */
+  SHRINKING(ReplicationScenarios::shrinking),
+  /** The two sides of a partition set different replication plans. */
+  TWO_PLANS(ReplicationScenarios::twoPlans),
+  /** The number of replicas changes during another scenario. */
+  REPLICAS_UNDER_FAULTS(ReplicationScenarios::duringAnotherScenario),
+  /** Only one owner of a region is left, or all its owners have empty disks. */
+  LAST_NODE_OF_REGION(RegionScenarios::lastNodeOfRegion),
+  /** A region is away for more writes than the hint stores can hold. */
+  LONG_PARTITION(RegionScenarios::longPartition),
+  /** A partition leaves all owners in one region sealed. */
+  SEALED_REGION(RegionScenarios::sealedRegion),
+  /** A region fails permanently, and an operator removes it. */
+  DEAD_REGION(RegionScenarios::deadRegion),
+  /** Whole nodes in two regions store and gossip replication plans during faults. */
+  GOSSIPED_PLANS(WholeNodeScenarios::gossipedPlans),
+  /** Two regions of whole nodes remove each other by force, and then meet again. */
+  MUTUAL_REMOVAL(WholeNodeScenarios::mutualRemoval);
 
   /** Builds a plan. Changing the order of its random draws changes what the recorded seeds run. */
   interface Planner {

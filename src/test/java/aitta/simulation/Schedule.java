@@ -82,7 +82,7 @@ record Schedule(Scenario scenario, long seed, List<Long> variations, List<String
     }
     long seed = random.nextBoolean() ? plan.seed() : ofSameKind(plan.seed(), random);
     return new Plan(
-        seed, plan.options(), plan.founders(), plan.nodes(), plan.replicas(), plan.keys(), actions);
+        seed, plan.options(), plan.founders(), plan.nodes(), plan.layout(), plan.keys(), actions);
   }
 
   /**

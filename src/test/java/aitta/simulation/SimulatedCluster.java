@@ -7,6 +7,7 @@ import aitta.core.ring.Acceptor;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
+import aitta.core.ring.SettledRings;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.Envelope;
@@ -51,7 +52,7 @@ final class SimulatedCluster {
   /** Whether traces include each message sent. */
   private static final boolean MESSAGES = Boolean.getBoolean("aitta.simulation.messages");
 
-  private static final Map<List<Integer>, Ring> RINGS = new ConcurrentHashMap<>();
+  private static final Map<List<?>, Ring> RINGS = new ConcurrentHashMap<>();
 
   private final Timeline timeline;
   private final BugHooks bug;
@@ -73,6 +74,7 @@ final class SimulatedCluster {
   private final LostDisks lostDisks = new LostDisks();
   private final WriteLedger ledger = new WriteLedger(audit, lostDisks, () -> timeline().now());
   private final CopiesOnDisk copies = new CopiesOnDisk(this);
+  private final ExpectedQuorums quorums = new ExpectedQuorums(this);
   private final QuorumIntersectionCheck watch;
   private final Availability availability = new Availability(this);
   private DecisionTrigger trigger;
@@ -96,6 +98,7 @@ final class SimulatedCluster {
             plan.seed(),
             plan.asBytes(),
             plan.has(Option.HELD_MESSAGES),
+            plan.layout().roundTripMillis(),
             (to, envelope) -> {
               // The node is null if the message is for the nonexistent owner of the ranges that the
               // run does not use.
@@ -106,12 +109,12 @@ final class SimulatedCluster {
             });
     this.plan = plan;
     this.founders = plan.founders();
-    this.moving = plan.changesMembership();
+    this.moving = plan.changesOwners();
     this.keys = plan.keys();
     this.strongExecutor = new RecordingExecutor(StrongScenarios.history(keys.get(0)), plan.seed());
     this.clocksAgree = plan.clocksAgree();
     this.ranges = plan.keys().stream().mapToInt(key -> key.range(RANGES)).distinct().toArray();
-    this.bootstrapped = withUnused(ring(founders, plan.replicas()));
+    this.bootstrapped = withUnused(ring(founders, plan.layout()));
     this.watch = new QuorumIntersectionCheck(this, ledger);
     this.decidedSets = new DecidedReplicaSets(ranges, bootstrapped, audit, this::onDecision);
     this.maxHintBytes = plan.maxHintBytes();
@@ -126,18 +129,19 @@ final class SimulatedCluster {
           new SimulatedNode(id, world.machine(i), this, skew, random.split(), i >= founders);
       nodes.add(node);
       byId.put(id, node);
+      network.place(id, plan.layout().zoneOf(i));
     }
   }
 
-  private static Ring ring(int size, int replicas) {
+  private static Ring ring(int size, Layout layout) {
+    List<RingMember> members =
+        IntStream.range(0, size).mapToObj(i -> new RingMember(id(i), layout.zoneOf(i), 1)).toList();
     return RINGS.computeIfAbsent(
-        List.of(size, replicas),
-        any ->
-            Ring.create(
-                "simulated",
-                IntStream.range(0, size).mapToObj(i -> new RingMember(id(i), "z", 1)).toList(),
-                RANGES,
-                replicas));
+        List.of(members, layout.initial()),
+        any -> {
+          Ring created = Ring.create("simulated", members, RANGES, layout.initial().replicas());
+          return layout.hasRegions() ? SettledRings.withPlan(created, layout.initial()) : created;
+        });
   }
 
   /** Assigns the ranges without keys to a nonexistent node, so that they need no replicas. */
@@ -175,6 +179,27 @@ final class SimulatedCluster {
     return new NodeId("n" + (index + 1));
   }
 
+  int indexOf(NodeId node) {
+    return nodes.indexOf(byId.get(node));
+  }
+
+  Layout layout() {
+    return plan.layout();
+  }
+
+  String zoneOf(NodeId node) {
+    return plan.layout().zoneOf(indexOf(node));
+  }
+
+  /** Returns all nodes in the region of this node. */
+  List<SimulatedNode> regionOf(NodeId node) {
+    return nodes.stream().filter(other -> zoneOf(other.id).equals(zoneOf(node))).toList();
+  }
+
+  DecisionTrigger trigger() {
+    return trigger;
+  }
+
   Timeline timeline() {
     return timeline;
   }
@@ -195,8 +220,8 @@ final class SimulatedCluster {
     return bootstrapped;
   }
 
-  /** Whether members join or leave in this run. */
-  boolean changesMembership() {
+  /** Whether members join or leave, or the replication plan changes, in this run. */
+  boolean changesOwners() {
     return moving;
   }
 
@@ -216,6 +241,10 @@ final class SimulatedCluster {
 
   LostDisks lostDisks() {
     return lostDisks;
+  }
+
+  ExpectedQuorums quorums() {
+    return quorums;
   }
 
   CopiesOnDisk copies() {
@@ -404,6 +433,9 @@ final class SimulatedCluster {
               ? RaftMessages.of(ofLog)
               : envelope.message();
       log(() -> envelope.from() + " to " + to + ": " + message);
+    }
+    if (envelope.message() instanceof OwnerMessage.Accept accept) {
+      trigger.proposed(envelope.from(), accept.next());
     }
     network.send(to, envelope);
   }

@@ -1,6 +1,7 @@
 package aitta.simulation;
 
 import aitta.core.model.Key;
+import aitta.core.model.NodeId;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
@@ -53,6 +54,9 @@ final class SimulatedFaults {
         }
         cut(parts, lasts(action, random), false);
       }
+      case CUT_REGION -> cutRegion(node.id, lasts(action, random));
+      case LOSE_REGION_DISKS ->
+          cluster.regionOf(node.id).forEach(each -> replaceDisk(each, lasts(action, random)));
       case DISTURB -> disturb(random);
       case SUSPECT -> {
         SimulatedNode other = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
@@ -203,6 +207,14 @@ final class SimulatedFaults {
     cluster.timeline().after(lasts, () -> repair(parts));
   }
 
+  /** Cuts the region of a node off from all other regions for {@code lasts} ns. */
+  void cutRegion(NodeId node, long lasts) {
+    cut(
+        cluster.regionOf(node).stream().mapToInt(one -> 1 << cluster.indexOf(one.id)).sum(),
+        lasts,
+        false);
+  }
+
   private void cutFromNext(SimulatedNode node, Key key, long lasts) {
     List<SimulatedNode> owners = cluster.ownersOf(key);
     SimulatedNode next = owners.get((owners.indexOf(node) + 1) % owners.size());
@@ -265,11 +277,15 @@ final class SimulatedFaults {
    */
   private void loseDisk(SimulatedNode node, long down) {
     if (mayLoseDisk()) {
-      recordDiskLoss();
-      cluster.log(() -> node.id + " loses its disk");
-      node.loseDisk();
-      startLater(node, down);
+      replaceDisk(node, down);
     }
+  }
+
+  private void replaceDisk(SimulatedNode node, long down) {
+    recordDiskLoss();
+    cluster.log(() -> node.id + " loses its disk");
+    node.loseDisk();
+    startLater(node, down);
   }
 
   private void restore(SimulatedNode node, boolean noticed, long down) {

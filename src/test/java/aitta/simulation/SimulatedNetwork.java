@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
@@ -43,6 +44,8 @@ final class SimulatedNetwork {
   private final long seed;
   private final boolean asBytes;
   private final boolean holds;
+  private final long betweenRegionsNanos;
+  private final Map<NodeId, String> regions = new HashMap<>();
   private final Map<Link, List<Envelope>> held = new HashMap<>();
   private final BiConsumer<NodeId, Envelope> arrive;
   private final Map<Link, SplittableRandom> links = new HashMap<>();
@@ -61,18 +64,31 @@ final class SimulatedNetwork {
    *
    * @param asBytes whether messages are serialized and deserialized, as on a real network
    * @param holds whether messages on a cut link are delivered after its repair
+   * @param roundTripMillis the additional round-trip time between two regions
    */
   SimulatedNetwork(
       Timeline timeline,
       long seed,
       boolean asBytes,
       boolean holds,
+      long roundTripMillis,
       BiConsumer<NodeId, Envelope> arrive) {
     this.timeline = timeline;
     this.seed = seed;
     this.asBytes = asBytes;
     this.holds = holds;
+    this.betweenRegionsNanos = roundTripMillis * MILLI / 2;
     this.arrive = arrive;
+  }
+
+  void place(NodeId node, String region) {
+    regions.put(node, region);
+  }
+
+  private long distanceNanos(Link link) {
+    return Objects.equals(regions.get(link.from()), regions.get(link.to()))
+        ? 0
+        : betweenRegionsNanos;
   }
 
   /**
@@ -130,7 +146,7 @@ final class SimulatedNetwork {
       return Backlog.NONE;
     }
     long sentAt = busyUntil.getOrDefault(new Connection(new Link(from, to), true), 0L);
-    return () -> timeline.now() > sentAt + slowestNanos;
+    return () -> timeline.now() > sentAt + slowestNanos + distanceNanos(new Link(from, to));
   }
 
   /**
@@ -144,7 +160,7 @@ final class SimulatedNetwork {
     SplittableRandom random = randomOf(link);
     if (!cut.contains(link) && random.nextDouble() >= loss) {
       timeline.after(
-          delay(random),
+          delay(random) + distanceNanos(link),
           () -> {
             if (!cut.contains(link)) {
               arrival.run();
@@ -213,7 +229,7 @@ final class SimulatedNetwork {
       busyUntil.put(connection, sentAt);
     }
     timeline.at(
-        sentAt + delay,
+        sentAt + delay + distanceNanos(link),
         () -> {
           if (cut.contains(link)) {
             hold(link, envelope);

@@ -250,7 +250,8 @@ final class SimulatedNode {
   private boolean adoptRing() {
     if (disk.ring == null) {
       Ring others = cluster.someRing(ringRandom());
-      disk.ring = others == null ? null : others.withMember(new RingMember(id, "z", 1));
+      disk.ring =
+          others == null ? null : others.withMember(new RingMember(id, cluster.zoneOf(id), 1));
     } else if (disk.ring.isRemoved(id)) {
       absent = true; // the node left, and crashed before its process ended
     }
@@ -334,7 +335,7 @@ final class SimulatedNode {
   private void newDisk() {
     incarnations++;
     disk = new SimulatedDisk(id + "-" + incarnations);
-    disk.ring = cluster.changesMembership() ? null : cluster.bootstrapped();
+    disk.ring = cluster.changesOwners() ? null : cluster.bootstrapped();
     disk.isNew = true;
   }
 

@@ -71,9 +71,18 @@ final class SimulatedPeerHandlers implements LocalHandlers {
     if (dead.getAsBoolean() || isLost(asked)) {
       return;
     }
+    long delay = cluster.trigger().delayOf(asked);
+    if (delay > 0) {
+      cluster
+          .timeline()
+          .after(delay, () -> node.run(() -> answer(from, asked, deadlineNanos, replied)));
+      return;
+    }
     cluster.onRequest(node, asked);
     PeerMessage.PeerRequest request = cluster.bug().rewriteRequest(node, from, asked, replied);
-    if (request != null && !isLostVersion(request)) {
+    if (request != null
+        && !isLostVersion(request)
+        && !cluster.trigger().drops(from, node.id, request)) {
       all.answer(
           from,
           request,

@@ -140,7 +140,7 @@ final class SimulatedProcess {
     root = guardian.spawnAnonymous(Behaviors.setup(this::assemble));
     awaitReady();
     register.begin();
-    if (cluster.changesMembership()) {
+    if (cluster.changesOwners()) {
       look();
     }
     if (reachability != null) {

@@ -2,6 +2,7 @@ package aitta.simulation;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
+import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import java.util.List;
@@ -35,11 +36,11 @@ final class Simulation {
     /** Describes the findings, the plan and the trace. */
     String describe() {
       return findings().stream().map(finding -> finding + "\n").collect(Collectors.joining())
-          + "%d nodes, %d founders, %d owners, keys %s, options [%s]; trace:\n"
+          + "%d nodes, %d founders, replicas %s, keys %s, options [%s]; trace:\n"
               .formatted(
                   plan.nodes(),
                   plan.founders(),
-                  plan.replicas(),
+                  plan.layout(),
                   plan.keys(),
                   Names.of(new TreeSet<>(plan.options())))
           + String.join("\n", trace());
@@ -142,7 +143,7 @@ final class Simulation {
     while (cluster.audit().isClean() && steps < MAX_REST_STEPS && unsettled != null) {
       world.timeline().runUntil(world.timeline().now() + REST_STEP);
       steps++;
-      if (cluster.changesMembership() && steps % 5 == 0) {
+      if (cluster.changesOwners() && steps % 5 == 0) {
         operator.removeStoppedMembers();
       }
       if (steps % 5 == 0) {
@@ -155,7 +156,7 @@ final class Simulation {
               .forEach(node -> node.process().acceptLoss(range));
         }
       }
-      if (steps == MAX_REST_STEPS / 3 && cluster.changesMembership()) {
+      if (steps == MAX_REST_STEPS / 3 && cluster.changesOwners()) {
         acceptLostLogsOfSingleOwners();
       }
       unsettled = whatIsUnsettled();
@@ -190,9 +191,9 @@ final class Simulation {
 
   /**
    * Whether a range may need an operator because too few owners are left to confirm that each
-   * other's replicas have lost no data. This can happen in two cases: an owner has lost its disk,
-   * in a run with membership changes or with only two replicas; or the range has two owners, and
-   * one of them is new.
+   * other's replicas have lost no data. This can happen in three cases: its owners were forced; an
+   * owner has lost its disk, in a run in which single members join or leave, or while at most two
+   * owners had the data; or the range has two owners, and one of them is new.
    */
   private boolean hasTooFewVerifyingOwners(int range) {
     boolean hasLostDisk =
@@ -204,8 +205,14 @@ final class Simulation {
             .anyMatch(owner -> !cluster.bootstrapped().replicaSetOf(range).isOwner(owner.id));
     boolean haveTwoRestarted =
         owners.size() == 2 && owners.stream().allMatch(owner -> owner.starts() > 1);
-    return hasLostDisk && (cluster.changesMembership() || plan.replicas() == 2)
-        || hasNewOwner && (plan.replicas() == 2 || haveTwoRestarted);
+    ReplicaSet newest = cluster.decidedSets().newest(range);
+    boolean hasJustAddedOwner =
+        !newest.before().isEmpty() && !newest.before().containsAll(newest.owners());
+    boolean hasNoSpareOwner = owners.size() <= 2 || owners.size() == 3 && hasJustAddedOwner;
+    boolean startedWithTwo = plan.layout().initial().replicas() == 2 && owners.size() <= 2;
+    return cluster.ring().forced().contains(range)
+        || hasLostDisk && (plan.changesSingleMembers() || hasNoSpareOwner)
+        || hasNewOwner && (startedWithTwo || haveTwoRestarted);
   }
 
   private List<SimulatedNode> present() {
@@ -224,7 +231,7 @@ final class Simulation {
         return unsettled;
       }
     }
-    String moving = cluster.changesMembership() ? operator.describePendingChange() : null;
+    String moving = cluster.changesOwners() ? operator.describePendingChange() : null;
     if (moving != null) {
       return moving;
     }

@@ -3,6 +3,8 @@ package aitta.simulation;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Ring;
 import aitta.server.cluster.NodeContext;
+import aitta.server.cluster.membership.RingChange;
+import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.directory.MemberRoles;
 import aitta.server.cluster.membership.join.JoinTimeouts;
@@ -50,6 +52,7 @@ final class WholeNode {
   private static final Map<Map<String, String>, Settings> SETTINGS = new ConcurrentHashMap<>();
 
   final NodeId id;
+  final String zone;
   final HostPort address;
   final NodeClock clock;
   private final Machine machine;
@@ -66,6 +69,7 @@ final class WholeNode {
 
   WholeNode(int index, Machine machine, WholeNodeRun run, SplittableRandom random) {
     this.id = new NodeId("n" + (index + 1));
+    this.zone = run.plan().layout().zoneOf(index);
     this.address = addressOf(index);
     this.machine = machine;
     this.run = run;
@@ -107,7 +111,9 @@ final class WholeNode {
             "AITTA_RANGES",
             "" + SimulatedCluster.RANGES,
             "AITTA_REPLICAS",
-            "" + run.plan().replicas());
+            "" + run.plan().layout().initial().replicas(),
+            "AITTA_ZONE",
+            zone);
     return SETTINGS.computeIfAbsent(environment, given -> Settings.load(Optional.empty(), given));
   }
 
@@ -124,7 +130,10 @@ final class WholeNode {
           directory = DataDirectory.open(path, id, CLUSTER, random.split());
           JoinTimeouts times = JoinTimeouts.of(settings.cluster().joinTimeout());
           lifecycle = new Lifecycle(settings, directory, clock, random.split(), times);
-          if (lifecycle.begin().isPresent()) {
+          String before = directory.id();
+          boolean mustExit = lifecycle.begin().isPresent();
+          setTablesAsideIfOrphaned(before);
+          if (mustExit) {
             exit();
           } else {
             log("starts" + (joinsOnly ? " with AITTA_INITIAL_NODES=0" : ""));
@@ -132,6 +141,14 @@ final class WholeNode {
             system.start();
           }
         });
+  }
+
+  /** A removed node moves its data aside and gives its directory a new id. */
+  private void setTablesAsideIfOrphaned(String directoryId) {
+    if (!directory.id().equals(directoryId)) {
+      log("sets its data aside");
+      disk = new SimulatedDisk("");
+    }
   }
 
   void startAfter(long nanos) {
@@ -179,6 +196,14 @@ final class WholeNode {
     }
   }
 
+  /** Asks the node to change its ring, as an operator would. Does nothing unless it is ready. */
+  void change(RingChange change) {
+    if (isReady()) {
+      log("is asked for " + change);
+      context().keeper().tell(new RingKeeper.Change(change, DirectRef.of(result -> {})));
+    }
+  }
+
   void freeze() {
     if (system != null) {
       log("is suspended");
@@ -198,7 +223,9 @@ final class WholeNode {
   private void afterTermination(ExitReason reason, int port) throws IOException {
     if (reason instanceof ExitReason.Restart restart) {
       DataDirectory open = directory;
+      String before = directory.id();
       int wanted = lifecycle.restart(restart, port).get(0);
+      setTablesAsideIfOrphaned(before);
       int next = wanted == 0 ? PORT + (int) run.nextUid() : wanted;
       run.timeline()
           .after(
@@ -335,6 +362,10 @@ final class WholeNode {
 
   boolean joinsOnly() {
     return joinsOnly;
+  }
+
+  SimulatedDisk disk() {
+    return disk;
   }
 
   int disksLost() {

@@ -1,7 +1,9 @@
 package aitta.simulation;
 
 import aitta.core.model.NodeId;
+import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Ring;
+import aitta.server.cluster.membership.RingChange;
 import aitta.server.cluster.peer.Envelope;
 import aitta.server.support.config.HostPort;
 import aitta.server.support.io.Folders;
@@ -55,11 +57,17 @@ final class WholeNodeRun {
     this.onArrival = onArrival;
     this.network =
         new SimulatedNetwork(
-            timeline, plan.seed(), true, plan.has(Option.HELD_MESSAGES), this::deliver);
+            timeline,
+            plan.seed(),
+            true,
+            plan.has(Option.HELD_MESSAGES),
+            plan.layout().roundTripMillis(),
+            this::deliver);
     SplittableRandom random = new SplittableRandom(plan.seed());
     for (int i = 0; i < plan.nodes(); i++) {
       nodes.add(new WholeNode(i, world.machine(i), this, random.split()));
     }
+    nodes.forEach(node -> network.place(node.id, node.zone));
   }
 
   static Simulation.Result run(World world, Plan plan, BugHooks bug) {
@@ -128,6 +136,9 @@ final class WholeNodeRun {
       }
       case ISOLATE -> cutOff(List.of(node), lasts);
       case CUT -> cutOff(nodes.stream().filter(any -> random.nextBoolean()).toList(), lasts);
+      case CUT_REGION -> cutOff(regionOf(node), lasts);
+      case SET_PLAN -> node.change(new RingChange.SetPlan(plan.layout().planOf(action)));
+      case EXPEL_REGION -> expel(regionOf(node));
       case DISTURB -> {
         log(() -> "links lose and delay messages");
         network.disturb(random.nextDouble(0.2), 0.05, random.nextDouble(0.3), 2_000);
@@ -143,6 +154,17 @@ final class WholeNodeRun {
       case SIZED_WRITE -> clients.writeStrong(node, (int) action.lastsMillis());
       case CHANGE_SETTING -> clients.changeSetting(node, random);
       default -> throw new IllegalArgumentException(action.kind() + " needs a ring at the start");
+    }
+  }
+
+  private List<WholeNode> regionOf(WholeNode node) {
+    return nodes.stream().filter(other -> other.zone.equals(node.zone)).toList();
+  }
+
+  private void expel(List<WholeNode> region) {
+    for (WholeNode asked :
+        nodes.stream().filter(node -> !region.contains(node)).limit(1).toList()) {
+      region.forEach(node -> asked.change(new RingChange.Remove(node.id, true, Set.of())));
     }
   }
 
@@ -216,6 +238,10 @@ final class WholeNodeRun {
     network.limit(FAST_BYTES_PER_SECOND);
     nodes.forEach(WholeNode::thaw);
     nodes.forEach(WholeNode::start);
+    if (plan.mayNeedOperator()) {
+      checkThatNoReplicaIsDeleted();
+      return;
+    }
     String unsettled = whatIsUnsettled();
     for (int i = 0; i < MAX_REST_SECONDS && unsettled != null && audit.isClean(); i++) {
       if (plan.founders() == 1) {
@@ -234,6 +260,21 @@ final class WholeNodeRun {
     if (audit.isClean()) {
       String problem = unsettled;
       audit.require(Check.COMES_TO_REST, problem == null, () -> problem);
+    }
+  }
+
+  /**
+   * Two sides that have removed each other need not become one cluster, but must keep their data.
+   */
+  private void checkThatNoReplicaIsDeleted() {
+    List<SimulatedDisk> disks = nodes.stream().map(WholeNode::disk).toList();
+    List<SimulatedDisk> before = disks.stream().map(SimulatedDisk::copy).toList();
+    timeline.runUntil(timeline.now() + SECOND_CLUSTER_NANOS);
+    for (int i = 0; i < nodes.size(); i++) {
+      NodeId node = nodes.get(i).id;
+      Set<String> deleted = new TreeSet<>(before.get(i).journal.keySet());
+      deleted.removeAll(disks.get(i).journal.keySet());
+      audit.require(Check.NO_LOST_WRITE, deleted.isEmpty(), () -> node + " has deleted " + deleted);
     }
   }
 
@@ -268,6 +309,14 @@ final class WholeNodeRun {
     for (WholeNode node : nodes) {
       if (node.data().hasLongRaftLog()) {
         return node.id + " has not compacted its Raft log";
+      }
+    }
+    Ring ring = nodes.get(0).ring();
+    for (ReplicaSet replicaSet : ring.replicaSets()) {
+      if (plan.layout().hasRegions()
+          && clients.canRecoverUnaided()
+          && !replicaSet.owners().equals(ring.target().get(replicaSet.range()))) {
+        return replicaSet + " has not reached the plan " + ring.plan();
       }
     }
     return clients.whatIsUnsettled();

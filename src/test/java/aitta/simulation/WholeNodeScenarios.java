@@ -141,6 +141,44 @@ final class WholeNodeScenarios {
     return story.plan(1);
   }
 
+  /** Plans are set through any node, also on both sides of a partition and just before a crash. */
+  static Plan gossipedPlans(long seed, SplittableRandom random) {
+    WholeNodeScenarios story = new WholeNodeScenarios(random, 4, 0);
+    Layout layout = Layout.of("aabb", RegionScenarios.roundTripMillis(random), "3");
+    Kind[] faults = {Kind.CRASH, Kind.FREEZE, Kind.CUT_REGION, Kind.DISTURB};
+    story.startAll(100);
+    story.requests(10_000);
+    for (int changes = 2 + random.nextInt(2); changes > 0; changes--) {
+      story.script.add(Kind.SET_PLAN, 0, Plan.ANY, layout.later().size());
+      layout = layout.then(ReplicationScenarios.somePlan(layout.regions(), random));
+      story.strongWrites(random.nextInt(8), 32, 200);
+      story.script.add(
+          faults[random.nextInt(faults.length)], 0, Plan.ANY, random.nextLong(20, 8_000));
+      story.requests(random.nextLong(5_000));
+    }
+    return story.plan(seed, layout);
+  }
+
+  static Plan mutualRemoval(long seed, SplittableRandom random) {
+    WholeNodeScenarios story = new WholeNodeScenarios(random, 4, 0);
+    Layout layout =
+        Layout.of("aabb", RegionScenarios.roundTripMillis(random), "4")
+            .then("a=2,b=0")
+            .then("a=0,b=2");
+    story.startAll(100);
+    story.requests(12_000);
+    story.strongWrites(4, 32, 200);
+    story.script.after(2_000);
+    story.add(Kind.CUT_REGION, 0, 60_000);
+    story.script.after(random.nextLong(8_000));
+    story.add(Kind.SET_PLAN, 0, 0);
+    story.add(Kind.SET_PLAN, 2, 1);
+    story.add(Kind.EXPEL_REGION, 2, 0);
+    story.add(Kind.EXPEL_REGION, 0, 0);
+    story.requests(random.nextLong(15_000));
+    return story.plan(seed, layout);
+  }
+
   private void add(Kind kind, int node, long lastsMillis) {
     script.add(kind, 0, Plan.nodeAt(node), lastsMillis);
   }
@@ -172,7 +210,11 @@ final class WholeNodeScenarios {
   }
 
   private Plan plan(long seed) {
-    return new Plan(seed, seeds, nodes, 3, KEYS, script.actions())
+    return plan(seed, Layout.of(3));
+  }
+
+  private Plan plan(long seed, Layout layout) {
+    return new Plan(seed, seeds, nodes, layout, KEYS, script.actions())
         .with(Option.WHOLE_NODES)
         .with(Option.SMALL_SKEW);
   }

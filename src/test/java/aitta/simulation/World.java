@@ -5,22 +5,19 @@ import java.util.List;
 
 /** The machines and the timeline, which are reused by consecutive runs. Not thread-safe. */
 final class World implements AutoCloseable {
-  static final int MACHINES = 6;
 
   private final Timeline timeline = new Timeline();
   private final List<Machine> machines = new ArrayList<>();
-
-  World() {
-    for (int i = 1; i <= MACHINES; i++) {
-      machines.add(new Machine("n" + i, timeline));
-    }
-  }
 
   Timeline timeline() {
     return timeline;
   }
 
+  /** Returns a machine, and creates it at its first use. Call this only before a run begins. */
   Machine machine(int index) {
+    while (machines.size() <= index) {
+      machines.add(new Machine("n" + (machines.size() + 1), timeline));
+    }
     return machines.get(index);
   }
 
