@@ -143,7 +143,7 @@ enum PlantedBug implements Supplier<BugHooks> {
   SIGNALS_OF_FIRST_OWNER_ONLY(
       FeedBugs::signalsOfFirstOwnerOnly, Check.FEED_KEEPS_UP, "strong-feeds:398"),
   /** A job that arrives just as a worker starts to wait does not wake it. */
-  LOST_WAKEUP(JobBugs::lostWakeup, Check.JOB_WAKEUP, "jobs:7941"),
+  LOST_WAKEUP(JobBugs::lostWakeup, Check.JOB_WAKEUP, "jobs:7941/35"),
   /** A follower acknowledges an entry although it lacks the previous one. */
   ENTRY_AFTER_GAP(LostEntryBugs::entryAfterGap, Check.ONE_WRITE_ORDER, "raft-gap:5500000000"),
   /** A leader commits an entry of an earlier term by counting its copies. */
@@ -158,10 +158,10 @@ enum PlantedBug implements Supplier<BugHooks> {
   SEALED_OWNER_APPENDS(
       LostEntryBugs::sealedOwnerAppends,
       Check.ONE_WRITE_ORDER,
-      "raft-late-leader:5500000288,-abbreviated-contexts"),
+      "raft-late-leader:5500000288/7,-abbreviated-contexts"),
   /** The first Raft leader after an ownership change does not consult the previous owners. */
   PREVIOUS_OWNERS_IGNORED(
-      LostEntryBugs::previousOwnersIgnored, Check.ONE_WRITE_ORDER, "raft-owner-leaves:2780"),
+      LostEntryBugs::previousOwnersIgnored, Check.ONE_WRITE_ORDER, "raft-owner-leaves:2780/3"),
   /** The owners of a range change twice without a Raft leader being elected in between. */
   EPOCH_WITHOUT_LEADER(
       LostEntryBugs::epochWithoutLeader, Check.ONE_WRITE_ORDER, "raft-two-owners-leave:5500000007"),
@@ -358,7 +358,7 @@ enum PlantedBug implements Supplier<BugHooks> {
   /** A leader serves reads without confirming that it still leads. */
   UNCONFIRMED_READ(StrongBugs::unconfirmedRead, Check.ONE_WRITE_ORDER, "strong:3177"),
   /** A write is acknowledged before a majority has stored its Raft entry. */
-  RESPONSE_BEFORE_COMMIT(StrongBugs::responseBeforeCommit, Check.ONE_WRITE_ORDER, "strong:3574"),
+  RESPONSE_BEFORE_COMMIT(StrongBugs::responseBeforeCommit, Check.ONE_WRITE_ORDER, "strong:3574/5"),
   /** A follower applies entries before they are committed. */
   APPLY_BEFORE_COMMIT(StrongBugs::applyBeforeCommit, Check.NO_ACTOR_FAILURE, "strong:5000000331"),
   /** A write is sent to another leader after its response was lost. */
