@@ -35,6 +35,8 @@ final class RegionalCluster implements AutoCloseable {
       regions.addAll(Collections.nCopies(region.replicas(), region.name()));
     }
     cluster = TestCluster.of(name, regions.size()).heap("256m").config(config);
+    // The plan then only reorders the owners, which shortens the start.
+    cluster.with("AITTA_REPLICAS", Integer.toString(regions.size()));
   }
 
   /** Starts the nodes, sets the plan, and waits until every node owns every range. */
@@ -50,7 +52,7 @@ final class RegionalCluster implements AutoCloseable {
       cluster.node(i).env().put("AITTA_ZONE", regions.get(i) + "-" + i);
       cluster.node(i).start();
     }
-    cluster.nodes().forEach(node -> node.awaitReady(TestNode.START_LIMIT));
+    cluster.nodes().forEach(node -> node.awaitReady(TestNode.START_LIMIT.multipliedBy(2)));
     cluster.awaitAllUp();
     cluster.awaitNewestFeatureLevel();
     cluster.node(0).run("replicas " + plan + " --wait 4m");

@@ -10,15 +10,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Tests a partition between regions and the loss of a region, with a round trip of 100 ms. */
 @AcceptanceTest
 @Tag("external")
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
 class RegionsIT {
   private static final Duration ROUND_TRIP = Duration.ofMillis(100);
 
@@ -46,6 +49,7 @@ class RegionsIT {
             "aitta.http.max-requests-in-flight = " + SLOTS,
             "aitta.repair.interval = 10s",
             "aitta.tombstone { grace = 1s, settle-time = 1s }");
+    regions.cluster().with("AITTA_REPLICAS", "3");
     regions.start(ROUND_TRIP);
     List<TestNode> eu = regions.nodesIn("eu");
     List<TestNode> us = regions.nodesIn("us");

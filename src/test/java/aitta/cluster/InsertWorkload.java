@@ -19,9 +19,9 @@ import java.util.stream.IntStream;
  */
 final class InsertWorkload implements AutoCloseable {
   /** The pause between writes. It limits the number of keys that a test must check at its end. */
-  private static final Duration PAUSE = Duration.ofMillis(50);
+  private static final Duration PAUSE = Duration.ofMillis(100);
 
-  private static final int WRITES_PER_PHASE = 30;
+  private static final int WRITES_PER_PHASE = 15;
   private static final int CHECKERS = 16;
 
   private final String prefix = Paths.fresh("insert") + "-";

@@ -6,6 +6,7 @@ import aitta.core.model.Key;
 import aitta.core.model.Spread;
 import aitta.server.frontend.redis.RespClient;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -141,7 +142,7 @@ final class OrderedUpdateWorkload {
     int checked = 0;
     try (Session session = new Session()) {
       for (int i = 0; !stopped.get(); i++) {
-        Workers.think();
+        Workers.think(Duration.ofMillis(100));
         String key = keys.get(i % keys.size());
         long begun = System.nanoTime();
         try {

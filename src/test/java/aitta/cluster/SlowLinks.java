@@ -14,6 +14,9 @@ import java.util.function.BiPredicate;
  * JVM. Existing connections are reset, because they would bypass the proxy.
  */
 final class SlowLinks implements AutoCloseable {
+  private record Link(int from, int to) {}
+
+  private final List<Link> slowed = new ArrayList<>();
   private final TestNetwork network;
   private final int peerPort;
   private final List<DelayingProxy> relays = new ArrayList<>();
@@ -60,6 +63,7 @@ final class SlowLinks implements AutoCloseable {
   }
 
   private void redirect(int from, int to, DelayingProxy relay) {
+    slowed.add(new Link(from, to));
     String port = Integer.toString(peerPort);
     String there = network.testAddress() + ":" + relay.port();
     network.filter(
@@ -97,11 +101,14 @@ final class SlowLinks implements AutoCloseable {
   /** Silently drops all packets on the slow links. */
   void cut() {
     changeDropRules("-A");
+    // Connections to a fallback port bypass the proxies.
+    slowed.forEach(link -> network.cutOneWay(link.from(), link.to()));
   }
 
   /** Undoes {@link #cut}. The links remain slow. */
   void heal() {
     changeDropRules("-D");
+    network.heal();
   }
 
   private void changeDropRules(String action) {
