@@ -170,6 +170,11 @@ final class DecisionTrigger {
               cluster.network().repair(rebalancer, late.id);
               cluster.network().repair(late.id, rebalancer);
               cluster.network().delay(late.id, voter.id, 0);
+              // The failure detection for another fault may have noticed the cut.
+              SimulatedNode proposer = cluster.nodes().get(cluster.indexOf(rebalancer));
+              if (late.suspects().contains(rebalancer) || proposer.suspects().contains(late.id)) {
+                cluster.detect();
+              }
             });
   }
 
