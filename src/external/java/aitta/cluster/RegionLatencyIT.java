@@ -98,10 +98,13 @@ class RegionLatencyIT {
             "aitta.storage.raft-log-size = 16MiB");
     regions.cluster().heap("512m");
     regions.start(Duration.ofMillis(roundTripMillis));
-    TestClient client = regions.cluster().client(0);
-    strong = client.createStrongBucket("strong");
-    Workers.inParallel(
-        100, i -> client.put(Paths.key(strong, "k" + i) + "?timeout=60s", "v").expect(204));
+    TestNode first = regions.cluster().node(0);
+    assertThat(first.client().get("/v1/cluster").json().findValuesAsText("address"))
+        .as("addresses of the nodes; traffic to a fallback port would not be delayed")
+        .allMatch(address -> address.endsWith(":" + RegionalCluster.PEER_PORT));
+    strong = first.client().createStrongBucket("strong");
+    // The first request for a range makes it elect a leader.
+    Workers.inParallel(100, i -> RingChecks.getWhenAvailable(first, Paths.key(strong, "k" + i)));
     regions.awaitLeadersIn("eu");
   }
 

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  * namespace, and the links between regions are slow.
  */
 final class RegionalCluster implements AutoCloseable {
-  private static final int PEER_PORT = 7600;
+  static final int PEER_PORT = 7600;
 
   private final String plan;
   private final List<String> regions = new ArrayList<>(); // by index of the node

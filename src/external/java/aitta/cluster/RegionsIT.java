@@ -56,7 +56,9 @@ class RegionsIT {
     List<TestNode> oneOfEach = List.of(eu.get(0), us.get(0));
     TestClient client = eu.get(0).client();
     String strong = Paths.key(client.createStrongBucket("strong"), "k");
-    client.put(strong, "before").expect(204);
+    await("the first leader to confirm a write")
+        .atMost(RingChecks.LIMIT)
+        .until(() -> client.put(strong, "before").status() == 204);
     String contested = Paths.key("eventual", "contested");
     client.putWithoutSiblings(contested, "before");
     List<String> deleted =
