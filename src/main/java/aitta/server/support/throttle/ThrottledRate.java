@@ -14,6 +14,12 @@ final class ThrottledRate {
    */
   static final long FLOOR = 1L << 20;
 
+  /**
+   * Load reduces the configured rate by at most this factor. An operator can therefore speed up the
+   * recovery of a node that is always busy, by raising the setting.
+   */
+  private static final int MAX_REDUCTION = 32;
+
   private static final double SECOND = TimeUnit.SECONDS.toNanos(1);
   private static final double DECREASE_FACTOR = 0.7;
   private static final double GROWTH = 1.0 / 16;
@@ -35,7 +41,9 @@ final class ThrottledRate {
 
   /** Returns the current limit, which is between {@link #FLOOR} and the configured maximum. */
   synchronized long bytesPerSecond() {
-    return Math.min(setting.getAsLong(), (long) Math.max(FLOOR, allowed));
+    long max = setting.getAsLong();
+    long min = Math.max(FLOOR, max / MAX_REDUCTION);
+    return Math.min(max, Math.max(min, (long) allowed));
   }
 
   /**

@@ -67,6 +67,16 @@ class ThrottledRateTest {
   }
 
   @Test
+  void raisingTheSettingSpeedsUpTransfersEvenUnderSustainedOverload() {
+    setting = 512 * MIB;
+    for (int i = 0; i < 100; i++) {
+      use(1);
+      rate.update(OVERLOADED);
+    }
+    assertThat(rate.bytesPerSecond()).isEqualTo(16 * MIB);
+  }
+
+  @Test
   void transferRateGrowsGraduallyWhileClientRequestsAreNotDelayed() {
     int samples = 0;
     for (long before = 0; rate.bytesPerSecond() < setting; samples++) {
