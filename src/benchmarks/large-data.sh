@@ -20,6 +20,7 @@
 #   VALUE_BYTES       the size of the values, except in the soak
 #   WAIT_SECONDS      how long to wait for the result (default 300; in the soak, 1800 for each operation)
 #   STRONG            if set, refill, delete and expiry use a strong bucket
+#   BATCHES           if set, refill loads its keys in batches, which is faster than one request per key
 #   LINK_MBITS        the speed of the link to the third node while it recovers
 #   NODE_OPTS         the nodes' JVM options (default -Xmx512m)
 #   NODE_CONFIG       further settings, in the syntax of a configuration file
@@ -29,7 +30,7 @@
 # and their data is deleted.
 set -eu -o pipefail
 here=$(cd "$(dirname "$0")" && pwd)
-[ $# = 3 ] || [ $# = 4 ] || { sed -n '2,29s/^# \?//p' "$0" >&2; exit 2; }
+[ $# = 3 ] || [ $# = 4 ] || { sed -n '2,30s/^# \?//p' "$0" >&2; exit 2; }
 program=$(realpath -s "$1")
 cd "$here/../.."
 classes=target/large-data-classes

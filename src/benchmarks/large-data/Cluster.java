@@ -90,16 +90,14 @@ final class Cluster {
     return String.format("key%010d", index);
   }
 
-  /** Writes keys with {@code aitta load} through the running nodes, and returns the seconds that it took. */
-  double fill(String bucket, int keys, int valueBytes) throws Exception {
+  /** Writes keys with {@code aitta load} through the running nodes. */
+  void fill(String bucket, int keys, int valueBytes) throws Exception {
     String urls = nodes.stream().filter(Node::isRunning).map(node -> node.url).collect(Collectors.joining(","));
     // The load generator gives up on a key after two refusals, so few large values may be in flight.
     int connections = Math.max(2, Math.min(64, (1 << 20) / valueBytes));
-    long start = System.nanoTime();
     run(program, "load", "--quiet", "--url", urls, "--bucket", bucket, "--conflicts", "keep", "--keys", "" + keys,
         "--value-size", "" + valueBytes, "--connections", "" + connections, "--timeout", "30s", "--workload", "C",
         "--warmup", "0s", "--operations", "10");
-    return secondsSince(start);
   }
 
   /** Returns the report on the versions that each owner has of a key. */

@@ -120,7 +120,7 @@ final class LargeData {
   }
 
   private static void write(String url, byte[] value) throws Exception {
-    Cluster.require("a write to " + url, 120, () -> Http.put(url, value).status() == 204);
+    Cluster.require("a write to " + url, WAIT_SECONDS, () -> Http.put(url, value).status() == 204);
   }
 
   private boolean slowLink() throws Exception {
@@ -170,8 +170,16 @@ final class LargeData {
     int keys = scaled(1e6);
     Cluster cluster = new Cluster(program);
     cluster.createBucket(BUCKET, IS_STRONG);
-    double loadSeconds = cluster.fill(BUCKET, keys, valueBytes);
-    Cluster.require("the hints to be delivered", 120, cluster::isHealthy);
+    double cpuAtStart = cluster.cpuSeconds();
+    long loadStart = System.nanoTime();
+    if (System.getenv("BATCHES") == null) {
+      cluster.fill(BUCKET, keys, valueBytes);
+    } else {
+      writeInBatches(cluster, keys, valueBytes);
+    }
+    double loadSeconds = Cluster.secondsSince(loadStart);
+    print("loading took the nodes %.0f µs of CPU time per key", 1e6 * (cluster.cpuSeconds() - cpuAtStart) / keys);
+    Cluster.require("the hints to be delivered", WAIT_SECONDS, cluster::isHealthy);
     Deque<String> missing = IS_STRONG ? oneKeyPerRange(cluster, keys) : new ArrayDeque<>();
     Node third = cluster.third();
     third.loseDisk();
@@ -201,11 +209,11 @@ final class LargeData {
     cluster.createBucket(BUCKET, false);
     writeInBatches(cluster, keys, valueBytes);
     Node third = cluster.third();
-    Cluster.require("all keys on n3", 120, () -> third.metric("aitta_replica_keys") == keys);
+    Cluster.require("all keys on n3", WAIT_SECONDS, () -> third.metric("aitta_replica_keys") == keys);
     third.stop();
     // The new values are one byte longer, so the size of a replica shows how many of them it has.
     writeInBatches(cluster, missed, valueBytes + 1);
-    Cluster.require("the hints to expire", 120,
+    Cluster.require("the hints to expire", WAIT_SECONDS,
         () -> cluster.first().metric("aitta_hint_bytes") + cluster.nodes.get(1).metric("aitta_hint_bytes") == 0);
     cluster.watchLinkTo(third, setting("LINK_MBITS", UNLIMITED_MBITS));
     long comparedBefore = keysCompared(cluster);
@@ -238,7 +246,7 @@ final class LargeData {
               + Base64.getEncoder().encodeToString(value) + "\"}");
         }
         String url = cluster.nodes.get(worker % 2).url + "/v1/batch";
-        Cluster.require("a batch of writes", 120,
+        Cluster.require("a batch of writes", WAIT_SECONDS,
             () -> Cluster.matches("\"status\":20", Http.json("POST", url, batch.toString()).text()).count() == count);
       }
     });

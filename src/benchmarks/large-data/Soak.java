@@ -61,7 +61,9 @@ final class Soak {
     this.expiresFrom = new double[versions.length];
     this.expiresUntil = new double[versions.length];
     new SplittableRandom(0).nextBytes(sharedPages);
-    this.cluster = new Cluster(program, "aitta.tombstone.grace = " + ttlSeconds + "s");
+    // Nodes that share a machine are always busy, so they throttle these rates to 32 MiB/s.
+    this.cluster = new Cluster(program, "aitta.tombstone.grace = " + ttlSeconds + "s", "aitta.repair.rate = 1GiB",
+        "aitta.repair.concurrency = 8", "aitta.handoff.rate = 1GiB");
   }
 
   /** Runs the work in several threads, and throws as soon as one of them fails. */
