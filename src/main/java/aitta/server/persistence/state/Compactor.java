@@ -100,9 +100,21 @@ final class Compactor {
     return call(() -> rocks.getLongProperty("rocksdb.live-blob-file-garbage-size"));
   }
 
+  /** Returns the size of the obsolete blob files that open scans keep on disk. */
+  long pinnedBlobBytes() {
+    long total = call(() -> rocks.getLongProperty("rocksdb.total-blob-file-size"));
+    return Math.max(0, total - blobBytes());
+  }
+
   /** Returns a counter of the rows that have been written or deleted. */
   long changes() {
     return call(rocks::getLatestSequenceNumber);
+  }
+
+  /** Returns whether a scan is open that began before {@link #changes} had the given value. */
+  boolean hasScanBefore(long changes) {
+    long oldest = call(() -> rocks.getLongProperty("rocksdb.oldest-snapshot-sequence"));
+    return oldest != 0 && oldest < changes;
   }
 
   /** Returns a counter of the bytes that all compactions have read and written. */

@@ -118,7 +118,9 @@ public final class SpaceReclaimer {
     }
     try {
       // A second of credit lets small steps follow each other at once.
-      while (!steps.isEmpty() && nextStepNanos - nanos.getAsLong() < 1_000_000_000) {
+      while (!steps.isEmpty()
+          && nextStepNanos - nanos.getAsLong() < 1_000_000_000
+          && !waitsForScan()) {
         runPaced(steps.remove());
       }
     } catch (RuntimeException e) {
@@ -126,9 +128,17 @@ public final class SpaceReclaimer {
       changesAtRound = -1;
       throw e;
     }
-    if (steps.isEmpty()) {
+    if (steps.isEmpty() || waitsForScan()) {
       limitOrdinaryRelocation();
     }
+  }
+
+  /**
+   * A compaction keeps the deleted values that an open scan can still see, so a round waits for the
+   * scans that began before it. On a full disk, it frees what it can instead, and is repeated.
+   */
+  private boolean waitsForScan() {
+    return urgency == Urgency.NORMAL && compactor.hasScanBefore(changesAtRound);
   }
 
   private void runPaced(Runnable step) {
@@ -188,6 +198,10 @@ public final class SpaceReclaimer {
     changesAtRound = compactor.changes();
     blobBytesAtRound = compactor.blobBytes();
     roundNanos = nanos.getAsLong();
+    steps.add(() -> planLevel0(shrinkage));
+  }
+
+  private void planLevel0(Map<TableId, Long> shrinkage) {
     // Until the tables are compacted, many blobs that look live are about to become garbage.
     compactor.relocateOldestBlobs(0);
     for (SortedFile file : compactor.files().level0()) {
@@ -217,7 +231,9 @@ public final class SpaceReclaimer {
             STEP_BYTES)) {
       steps.add(() -> compactor.compact(span));
     }
-    steps.add(() -> shrunk.forEach(peaks::compacted));
+    if (!compactor.hasScanBefore(changesAtRound)) {
+      steps.add(() -> shrunk.forEach(peaks::compacted));
+    }
     steps.add(this::planBlobs);
   }
 
@@ -228,7 +244,17 @@ public final class SpaceReclaimer {
   }
 
   private long blobGarbageBytes() {
-    return compactor.blobGarbageBytes() + droppedBlobBytes();
+    return netGarbageBytes() + droppedBlobBytes();
+  }
+
+  /**
+   * Returns the garbage that RocksDB knows of, less the emptied files that it cannot delete yet.
+   * During a long scan, such as a full backup, each copy takes space and frees none. The
+   * subtraction stops the copying early, but lets it resume if garbage piles up during a scan that
+   * hangs.
+   */
+  private long netGarbageBytes() {
+    return compactor.blobGarbageBytes() - compactor.pinnedBlobBytes();
   }
 
   /** Relocation rewrites the SST files too, because they refer to the blobs. */
@@ -309,7 +335,7 @@ public final class SpaceReclaimer {
    */
   private void limitOrdinaryRelocation() {
     double blobBytes = compactor.blobBytes() + 1.0;
-    double excess = compactor.blobGarbageBytes() / blobBytes - TOLERATED_BLOB_GARBAGE;
+    double excess = netGarbageBytes() / blobBytes - TOLERATED_BLOB_GARBAGE;
     double share = Math.min(MAX_RELOCATED_SHARE, Math.min(excess, spareBytes() / blobBytes));
     // A power of two changes seldom. Each change makes RocksDB write a file.
     compactor.relocateOldestBlobs(share > 0 ? Math.scalb(1.0, Math.getExponent(share)) : 0);

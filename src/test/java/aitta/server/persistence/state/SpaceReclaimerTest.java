@@ -3,6 +3,7 @@ package aitta.server.persistence.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.server.persistence.state.table.RowChange;
+import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.TableId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -196,13 +197,53 @@ class SpaceReclaimerTest {
 
   @Test
   void ordinaryCompactionFreesTheBlobsOfManyOverwrites() {
-    fill(BLOB);
-    overwrite(i -> i % 4 != 0);
+    fillAndOverwriteThreeQuarters();
     compactAsUnderLoad(); // RocksDB now knows the garbage.
     long before = usedBytes();
     compactAsUnderLoad();
     assertThat(usedBytes()).isLessThan(before - 4 * MIB);
     TABLES.forEach(table -> assertKept(table, i -> true));
+  }
+
+  @Test
+  void copyingPausesWhileAScanKeepsTheEmptiedFilesOnDisk() {
+    fillAndOverwriteThreeQuarters();
+    compactAsUnderLoad();
+    long paused;
+    try (RowScan scan = store.scan(TABLES.get(0), row(0), null)) {
+      assertThat(scan.next()).isTrue();
+      for (int i = 0; i < 4; i++) {
+        compactAsUnderLoad();
+      }
+      paused = usedBytes();
+    }
+    compactAsUnderLoad();
+    compactAsUnderLoad();
+    assertThat(usedBytes()).isLessThan(paused - 2 * MIB);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, Long.MAX_VALUE / 64})
+  void spaceOfValuesThatWereDeletedDuringAScanComesBackAfterIt(long reserveBytes) {
+    close();
+    settings = new StateSettings(32 * MIB, 8 * MIB, 2, 64, 4096, reserveBytes, true);
+    open();
+    fill(BLOB);
+    try (RowScan scan = store.scan(TABLES.get(0), row(0), null)) {
+      assertThat(scan.next()).isTrue();
+      remove(i -> i % 4 != 0, new byte[8]);
+      runForTwoMinutes(true);
+    }
+    runForTwoMinutes(true);
+    assertThat(usedBytes()).isLessThan(TOTAL * 3L / 10);
+  }
+
+  /** Each part fits into one memtable, so the blob files are the same in every run. */
+  private void fillAndOverwriteThreeQuarters() {
+    valueBytes = BLOB;
+    rowsPerTable = TOTAL / TABLES.size() / BLOB;
+    IntStream.range(0, 16).forEach(part -> overwrite(i -> i / 8 == part));
+    IntStream.range(0, 4).forEach(part -> overwrite(i -> i / 32 == part && i % 4 != 0));
   }
 
   private void overwrite(IntPredicate wanted) {
