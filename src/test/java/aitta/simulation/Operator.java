@@ -136,7 +136,7 @@ final class Operator {
   private boolean mayBeLost(SimulatedNode node) {
     boolean may =
         !faults.hasLostDisk()
-            && faults.allRangesAreReplicated()
+            && faults.isReplicatedBeyond(node)
             && !node.isAbsent()
             && cluster.ring().members().size() > 2
             && hasRemainingMember(node);
