@@ -352,7 +352,7 @@ public final class AdmissionQueue {
 
   /** Returns whether clients are giving up on their queued requests. */
   public synchronized boolean isRetryStorm() {
-    return storm.hasBegun() && storm.isActive(nanos.getAsLong());
+    return storm.isActive(nanos.getAsLong());
   }
 
   /** Returns the number of requests that wait for admission. */
@@ -372,8 +372,7 @@ public final class AdmissionQueue {
   }
 
   private boolean hasRoom() {
-    int allowed = isRetryStorm() ? storm.ceiling() : limit;
-    return running < allowed && running + extraSlots < maxSlots;
+    return running < Math.min(limit, storm.ceiling()) && running + extraSlots < maxSlots;
   }
 
   /**
@@ -410,7 +409,7 @@ public final class AdmissionQueue {
       limit = Math.max(LEAST, inUse - inUse / 4);
     } else if (delayNanos >= SHORT_NANOS && limit >= USUAL) {
       limit = Math.max(USUAL, inUse - inUse / MEASURED);
-    } else if (firstWaiting() != null && usedSlots() < maxSlots && !isRetryStorm()) {
+    } else if (firstWaiting() != null && usedSlots() < maxSlots && running < storm.ceiling()) {
       limit = Math.max(limit, running + 1);
       return true;
     }

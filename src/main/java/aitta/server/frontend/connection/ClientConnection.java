@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import java.util.function.IntConsumer;
 import org.apache.pekko.util.ByteString;
 
@@ -189,37 +188,6 @@ public final class ClientConnection {
       awaitAdmission(slot, isPatient);
     }
     return slot;
-  }
-
-  /**
-   * Sets up a protocol layer that does not queue its requests before parsing them. During a retry
-   * storm, the setup itself waits for admission. Otherwise the reconnects would fill the dispatcher
-   * and delay all requests, which makes even more clients reconnect.
-   *
-   * @param maxWait the time after which the layer is set up even without admission
-   * @param layer materializes the protocol layer, unless the client has given up by then
-   */
-  public void setUp(AdmissionQueue queue, Duration maxWait, Executor dispatcher, Runnable layer) {
-    if (!isFromStorm) {
-      dispatcher.execute(layer);
-      return;
-    }
-    AdmissionQueue.Slot slot = queue.enter(true);
-    slot.refuseAfter(maxWait);
-    awaitAdmission(slot, true);
-    slot.thenRunAsync(
-        () -> {
-          try {
-            if (hasNotGivenUp()) {
-              layer.run();
-            } else {
-              close();
-            }
-          } finally {
-            slot.leave();
-          }
-        },
-        dispatcher);
   }
 
   synchronized void awaitAdmission(AdmissionQueue.Slot slot, boolean isPatient) {

@@ -28,7 +28,7 @@ final class RetryStorm {
   /** A new observation changes the estimated timeout by one part in this many. */
   private static final int SMOOTHING = 8;
 
-  /** The ceiling falls by twice this per slow request, so it settles where a third are slow. */
+  /** The ceiling falls by one per slow request, so it settles where a fifth of them are slow. */
   private static final double CEILING_GROWTH = 0.25;
 
   private int pressure;
@@ -36,7 +36,7 @@ final class RetryStorm {
   private long evidenceNanos;
   private long queuedNanos;
   private long clientTimeoutNanos;
-  private double ceiling = AdmissionQueue.USUAL;
+  private double ceiling = Integer.MAX_VALUE;
 
   /** Returns whether there has been a storm since the queue was last calm. */
   boolean hasBegun() {
@@ -55,7 +55,6 @@ final class RetryStorm {
   /**
    * Returns how many requests may run at once so that they finish before their clients give up. The
    * dispatcher delay does not show this if the bottleneck is another node, such as a Raft leader.
-   * Much of that delay also comes from refusals, which a lower limit would only multiply.
    */
   int ceiling() {
     return (int) ceiling;
@@ -66,7 +65,7 @@ final class RetryStorm {
     if (nowNanos - queuedNanos >= CALM_NANOS) {
       pressure = 0;
       hasBegun = false;
-      ceiling = AdmissionQueue.USUAL;
+      ceiling = Integer.MAX_VALUE;
     }
     queuedNanos = nowNanos;
   }
@@ -95,8 +94,8 @@ final class RetryStorm {
    */
   void onFinished(long runNanos, int running, long nowNanos) {
     if (isActive(nowNanos) && runNanos > clientTimeoutNanos / 3) {
-      ceiling = Math.max(AdmissionQueue.USUAL, ceiling - 2 * CEILING_GROWTH);
-    } else if (running >= ceiling / 2) {
+      ceiling = Math.max(AdmissionQueue.USUAL, Math.min(ceiling - 1, running));
+    } else {
       ceiling += CEILING_GROWTH;
     }
   }

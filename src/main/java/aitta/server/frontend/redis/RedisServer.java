@@ -110,16 +110,15 @@ public final class RedisServer {
               if (protection.tls() != null) {
                 client.expectTls();
               }
-              client.setUp(
-                  admission,
-                  timeout.dividedBy(2),
-                  system.dispatcher(),
-                  () ->
-                      commands(
-                              new CommandStage(runner, open, traffic, client, protection),
-                              protection)
-                          .join(bytes)
-                          .run(materializer));
+              system
+                  .dispatcher()
+                  .execute(
+                      () ->
+                          commands(
+                                  new CommandStage(runner, open, traffic, client, protection),
+                                  protection)
+                              .join(bytes)
+                              .run(materializer));
             });
     Supplier<TokenTable> tokens = protection.tokens();
     AtomicReference<TokenTable> known = new AtomicReference<>();

@@ -22,8 +22,6 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class ClientConnectionTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
@@ -169,31 +167,6 @@ class ClientConnectionTest {
 
     assertThat(wakes).hasPositiveValue();
     assertThat(connection.isAtEnd()).as("the request is dropped").isTrue();
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void setupDuringAStormWaitsForAdmissionAndIsSkippedIfTheClientLeaves(boolean leaves)
-      throws IOException {
-    List<Runnable> tasks = new ArrayList<>();
-    AdmissionQueue queue = new AdmissionQueue(tasks::add, sweeps::add, () -> nowNanos, 1, 1);
-    AdmissionQueue.Slot running = queue.enter();
-    Stream.generate(queue::enter).limit(RetryStorm.EVIDENCE).forEach(AdmissionQueue.Slot::abandon);
-    AtomicInteger layers = new AtomicInteger();
-    connection.noteRetryStorm(queue);
-    connection.setUp(queue, SECOND, tasks::add, layers::incrementAndGet);
-    assertThat(queue.queued()).isOne();
-
-    if (leaves) {
-      giveUp();
-    }
-    running.leave();
-    while (!tasks.isEmpty()) {
-      tasks.remove(0).run();
-    }
-
-    assertThat(layers).hasValue(leaves ? 0 : 1);
-    assertThat(queue.usedSlots()).isZero();
   }
 
   @Test

@@ -180,20 +180,6 @@ class RetryStormTest {
   }
 
   @Test
-  void dispatcherDelayDoesNotLowerTheConcurrencyDuringAStorm() {
-    queue = queueWith(AdmissionQueue.USUAL);
-    List<AdmissionQueue.Slot> first = many(AdmissionQueue.USUAL, queue::enter);
-    clientsGiveUp(RetryStorm.EVIDENCE);
-    many(100, queue::enter);
-    now += TimeUnit.MILLISECONDS.toNanos(100);
-    tasks.remove().run();
-
-    first.forEach(AdmissionQueue.Slot::leave);
-
-    assertThat(queue.usedSlots()).isEqualTo(AdmissionQueue.USUAL);
-  }
-
-  @Test
   void stormLowersTheConcurrencyWhileRequestsTakeTooLongOnAnotherNode() {
     queue = queueWith(1000);
     List<AdmissionQueue.Slot> slow = many(1000, queue::enter);
