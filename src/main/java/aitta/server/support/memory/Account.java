@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Permit#continueOrWait} instead. All such work may grow while a third of the account is in use at
  * most. Beyond that, one permit at a time has the turn and grows to completion. If all of them kept
  * growing, they would fill the account with incomplete data and fail together. Work that is
- * complete may hold its data for long, so the turn then passes to work that fits beside it.
+ * complete may hold its data for long, so the turn then passes to work that still fits.
  */
 public final class Account {
   /**

@@ -62,7 +62,7 @@ class BodySinkTest {
   }
 
   @Test
-  void unansweredBodyHoldsUpOnlyBodiesThatDoNotFitBesideIt() throws Exception {
+  void unansweredBodyHoldsUpOnlyBodiesThatDoNotFit() throws Exception {
     Permit unanswered = requests.newPermit();
     BodySink first = BodySink.gathering(40, 40, PACE, unanswered);
     Source.repeat(FIVE).take(8).runWith(Sink.fromGraph(first), TestHttpServer.SYSTEM);
