@@ -65,30 +65,20 @@ record BatchWriter(
   /** Writes the table's buffered rows to RocksDB, if there are any. */
   void writeBuffered(TableId table, TableState state) throws RocksDBException {
     if (state.buffered() != BufferedRows.NONE) {
-      List<RowChange> changes = state.buffered().sorted();
-      TableMark mark = state.mark().orElseThrow();
-      try (WriteBatch batch = new WriteBatch(EncodedBatch.of(table, changes, mark.encode()))) {
-        commit(batch, state, changes, mark);
-      }
+      write(table, state, state.buffered().sorted(), state.mark().orElseThrow());
     }
   }
 
-  /** Writes changes that are too large for the buffer, without copying them on the heap. */
   private void write(TableId table, TableState state, List<RowChange> changes, TableMark mark)
       throws RocksDBException {
     try (WriteBatch batch = new WriteBatch(bytes(changes, mark))) {
       add(table, changes, batch);
       batch.put(RowKeys.section(table, RowKeys.MARK), mark.encode());
-      commit(batch, state, changes, mark);
+      rocks.write(withoutLog, batch);
+      state.tombstones().written(changes);
+      hold(state, mark, BufferedRows.NONE);
+      errors.succeeded();
     }
-  }
-
-  private void commit(WriteBatch batch, TableState state, List<RowChange> changes, TableMark mark)
-      throws RocksDBException {
-    rocks.write(withoutLog, batch);
-    state.tombstones().written(changes);
-    hold(state, mark, BufferedRows.NONE);
-    errors.succeeded();
   }
 
   private static void add(TableId table, List<RowChange> changes, WriteBatch batch)
