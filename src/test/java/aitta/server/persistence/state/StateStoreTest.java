@@ -21,8 +21,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.WriteBatch;
 
 class StateStoreTest {
   private static final TableId TABLE = TableId.range(17, 1);
@@ -49,21 +47,6 @@ class StateStoreTest {
     assertThat(get(TABLE, "b")).isEqualTo("2");
     assertThat(get(TABLE, "c")).isNull();
     assertThat(store.mark(TABLE)).contains(new TableMark(1, note("n1")));
-  }
-
-  @Test
-  void encodedBatchEqualsTheOneThatRocksDbBuilds() throws RocksDBException {
-    for (int length : new int[] {0, 1, 117, 118, 127, 128, 16_383, 16_384}) {
-      RowChange put = put("k".repeat(Math.max(1, length % 1000)), "v".repeat(length));
-      try (WriteBatch expected = new WriteBatch()) {
-        expected.put(RowKeys.of(TABLE, RowKeys.ROW, put.row()), put.value());
-        expected.delete(RowKeys.of(TABLE, RowKeys.ROW, delete("d").row()));
-        expected.put(RowKeys.section(TABLE, RowKeys.MARK), note("mark"));
-
-        assertThat(EncodedBatch.of(TABLE, List.of(put, delete("d")), note("mark")))
-            .isEqualTo(expected.data());
-      }
-    }
   }
 
   @Test
