@@ -117,10 +117,10 @@ public final class SpaceReclaimer {
       }
     }
     try {
-      // A second of credit lets small steps follow each other at once.
-      while (!steps.isEmpty()
-          && nextStepNanos - nanos.getAsLong() < 1_000_000_000
-          && !waitsForScan()) {
+      // A second of credit lets small steps follow each other at once. It counts from now, so that
+      // slow steps cannot keep this method from returning and learning of new sizes or a full disk.
+      long now = nanos.getAsLong();
+      while (!steps.isEmpty() && nextStepNanos - now < 1_000_000_000 && !waitsForScan()) {
         runPaced(steps.remove());
       }
     } catch (RuntimeException e) {

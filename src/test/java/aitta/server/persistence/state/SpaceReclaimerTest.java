@@ -179,6 +179,17 @@ class SpaceReclaimerTest {
   }
 
   @Test
+  void roundWithSlowStepsIsSpreadOverSeveralCalls() {
+    reclaimer = new SpaceReclaimer(store, () -> nanos += 60_000_000_000L);
+    fill(BLOB);
+    remove(i -> i % 4 != 0, null);
+    reclaimer.run(live, false);
+    assertThat(usedBytes()).isGreaterThan(TOTAL);
+    runForTwoMinutes(false);
+    assertThat(usedBytes()).isLessThan(TOTAL * 3L / 10);
+  }
+
+  @Test
   void overwritesUnderLoadStartNoRound() {
     fill(BLOB);
     store.apply(TABLES.get(0), ++events, List.of(RowChange.delete(row(0))), new byte[0]);
