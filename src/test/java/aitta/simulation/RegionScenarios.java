@@ -23,7 +23,7 @@ final class RegionScenarios {
   private final Script script;
 
   private RegionScenarios(SplittableRandom random, int keyCount) {
-    String bucket = List.of("plain", "next to", "latest").get(random.nextInt(3));
+    String bucket = List.of("plain", "beside", "latest").get(random.nextInt(3));
     int range = random.nextInt(SimulatedCluster.RANGES);
     this.random = random;
     this.keys =
