@@ -166,6 +166,9 @@ final class ReachableStates {
   /**
    * Completes a forwarded write that was prepared earlier. An overwrite is replicated unchanged,
    * and any other write is rebuilt on the current siblings.
+   *
+   * <p>The writer requires that the current siblings include the base. This model collects
+   * tombstones at once, even on an owner that is catching up, so it has to add the base again.
    */
   private void finishPrepared(Owner owner) {
     if (owner.prepared.isEmpty()) {
@@ -175,7 +178,7 @@ final class ReachableStates {
     if (late.write().replacesAll()) {
       cases.add(Case.PREPARED_OVERWRITE_SENT_LATE);
       replicate(late.version());
-    } else if (owner.writer.isStorable(owner.held, late.version())
+    } else if (owner.writer.isStorable(owner.held.join(owner.base()), late.version())
         && owner.writer.prepareAgain(owner.base(), late.write(), late.version())
             instanceof AssignedVersion again) {
       note(Case.PREPARED_VERSION_STORED_LATE, !again.equals(late.version()));
