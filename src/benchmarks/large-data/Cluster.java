@@ -30,7 +30,7 @@ final class Cluster {
     Files.writeString(CONFIG, String.join("\n", settings) + "\n" + System.getenv().getOrDefault("NODE_CONFIG", ""));
     Runtime.getRuntime().addShutdownHook(new Thread(this::destroy));
     for (int i = 0; i < 3; i++) {
-      add().start(true);
+      add().start();
     }
     for (Node node : nodes) {
       node.awaitReady();

@@ -85,7 +85,7 @@ final class LargeData {
     Thread.sleep(30_000);
     cluster.watchLinkTo(cluster.third(), setting("LINK_MBITS", UNLIMITED_MBITS));
     long start = System.nanoTime();
-    cluster.third().start(false);
+    cluster.third().start();
     AtomicInteger markers = new AtomicInteger();
     // The node is healthy once a new write reaches it within a second.
     boolean hasFinished = Cluster.await(WAIT_SECONDS, () -> {
@@ -134,7 +134,7 @@ final class LargeData {
     cluster.third().loseDisk();
     cluster.watchLinkTo(cluster.third(), setting("LINK_MBITS", 20));
     long start = System.nanoTime();
-    cluster.third().start(false);
+    cluster.third().start();
     boolean hasFinished = Cluster.await(WAIT_SECONDS, () -> haveArrived(cluster, missing));
     double seconds = Cluster.secondsSince(start);
     long carried = cluster.linkBytes();
@@ -184,7 +184,7 @@ final class LargeData {
     Node third = cluster.third();
     third.loseDisk();
     cluster.watchLinkTo(third, setting("LINK_MBITS", UNLIMITED_MBITS));
-    third.start(false);
+    third.start();
     third.awaitReady();
     long start = System.nanoTime();
     double cpuBefore = cluster.cpuSeconds();
@@ -217,7 +217,7 @@ final class LargeData {
         () -> cluster.first().metric("aitta_hint_bytes") + cluster.nodes.get(1).metric("aitta_hint_bytes") == 0);
     cluster.watchLinkTo(third, setting("LINK_MBITS", UNLIMITED_MBITS));
     long comparedBefore = keysCompared(cluster);
-    third.start(false);
+    third.start();
     third.awaitReady();
     long start = System.nanoTime();
     double cpuBefore = cluster.cpuSeconds();

@@ -27,8 +27,7 @@ final class Node {
     this.directory = Cluster.DATA.resolve(name);
   }
 
-  /** Starts the process. Only a founder may create a cluster. */
-  void start(boolean isFounder) throws IOException {
+  void start() throws IOException {
     ProcessBuilder builder = new ProcessBuilder(program, "node", "--config", Cluster.CONFIG.toString());
     Map<String, String> environment = builder.environment();
     environment.put("JAVA_OPTS", System.getenv().getOrDefault("NODE_OPTS", "-Xmx512m"));
@@ -37,7 +36,6 @@ final class Node {
     environment.put("AITTA_DATA_DIR", directory.toString());
     environment.put("AITTA_BACKUP_DIR", Cluster.BACKUPS.toString());
     environment.put("AITTA_SEEDS", "127.0.0.11:7600,127.0.0.12:7600,127.0.0.13:7600");
-    environment.put("AITTA_INITIAL_NODES", isFounder ? "3" : "0");
     environment.put("AITTA_REDIS_PORT", Integer.toString(REDIS_PORT));
     File log = Cluster.WORK.resolve(name + ".log").toFile();
     process = builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(log)).start();

@@ -154,7 +154,7 @@ final class Soak {
   }
 
   private void startAndAwaitHealth(Node node) throws Exception {
-    node.start(false);
+    node.start();
     node.awaitReady();
     Cluster.require("a healthy cluster after the start of " + node.name, WAIT_SECONDS, cluster::isHealthy);
   }
