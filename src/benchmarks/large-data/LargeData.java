@@ -72,7 +72,7 @@ final class LargeData {
     int valueBytes = setting("VALUE_BYTES", 10_000);
     int keys = scaled(1.5e9 / valueBytes);
     Cluster cluster = new Cluster(program);
-    cluster.fill(REDIS, keys, valueBytes);
+    writeRandomValues(cluster, REDIS, keys, valueBytes, "");
     AtomicLong written = new AtomicLong();
     cluster.third().stop();
     long stopped = System.nanoTime();
@@ -128,7 +128,7 @@ final class LargeData {
     int keys = scaled(50e6 / valueBytes);
     Cluster cluster = new Cluster(program);
     cluster.createBucket(BUCKET, true);
-    cluster.fill(BUCKET, keys, valueBytes);
+    writeRandomValues(cluster, BUCKET, keys, valueBytes, "");
     Deque<String> missing = oneKeyPerRange(cluster, keys);
     int samples = missing.size();
     cluster.third().loseDisk();
