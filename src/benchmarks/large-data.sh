@@ -18,7 +18,7 @@
 # These environment variables change a case. Variables that begin with AITTA_ reach the nodes.
 #
 #   VALUE_BYTES       the size of the values, except in the soak
-#   WAIT_SECONDS      how long to wait for the result (default 300; in the soak, 1800 for each operation)
+#   WAIT_SECONDS      how long to wait for the result (default 300; in the soak, how long it may overrun)
 #   STRONG            if set, refill, delete and expiry use a strong bucket
 #   BATCHES           if set, refill loads its keys in batches, which is faster than one request per key
 #   LINK_MBITS        the speed of the link to the third node while it recovers
@@ -26,8 +26,8 @@
 #   NODE_CONFIG       further settings, in the syntax of a configuration file
 #
 # The exit code is 1 if the result did not arrive in time or a write was lost. The script needs Linux, a JDK, and the
-# programs unshare, ip and tc. It runs in a network namespace of its own. The nodes' logs remain in target/large-data,
-# and their data is deleted.
+# programs unshare, ip and tc. It runs in a network namespace of its own. The nodes' logs remain in
+# target/large-data/CASE, and their data is deleted.
 set -eu -o pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 [ $# = 3 ] || [ $# = 4 ] || { sed -n '2,30s/^# \?//p' "$0" >&2; exit 2; }
@@ -40,4 +40,4 @@ fi
 export PATH=$PATH:/usr/sbin:/sbin
 exec unshare --map-root-user --net sh -c 'ip link set lo up && exec "$@"' - \
   java -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dhttp.maxConnections=32 -Dfile.encoding=UTF-8 -cp $classes \
-  LargeData "$program" "${@:2}"
+  -Dcase="$2" LargeData "$program" "${@:2}"

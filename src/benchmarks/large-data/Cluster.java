@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /** The nodes under test, with the means to load them, to observe them and to slow a link. */
 final class Cluster {
-  static final Path WORK = Path.of("target", "large-data").toAbsolutePath();
+  static final Path WORK = Path.of("target", "large-data", System.getProperty("case").replaceAll("[^a-z]", "-")).toAbsolutePath();
   static final Path DATA = WORK.resolve("data");
   static final Path BACKUPS = DATA.resolve("backups");
   static final Path CONFIG = WORK.resolve("node.conf");

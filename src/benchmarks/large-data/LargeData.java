@@ -16,6 +16,8 @@ import java.util.concurrent.atomic.AtomicLong;
 final class LargeData {
   private static final String BUCKET = "data";
   private static final String REDIS = "redis-0";
+  private static final String KEYS_COMPARED = "aitta_antientropy_keys_compared_total";
+  private static final String COMPACTION_READS = "aitta_storage_compaction_read_bytes_total";
   private static final int UNLIMITED_MBITS = 100_000;
   private static final int WAIT_SECONDS = setting("WAIT_SECONDS", 300);
   private static final boolean IS_STRONG = System.getenv("STRONG") != null;
@@ -210,31 +212,45 @@ final class LargeData {
     writeInBatches(cluster, keys, valueBytes);
     Node third = cluster.third();
     Cluster.require("all keys on n3", WAIT_SECONDS, () -> third.metric("aitta_replica_keys") == keys);
+    awaitEndOfCompactions(cluster);
     third.stop();
     // The new values are one byte longer, so the size of a replica shows how many of them it has.
     writeInBatches(cluster, missed, valueBytes + 1);
     Cluster.require("the hints to expire", WAIT_SECONDS,
         () -> cluster.first().metric("aitta_hint_bytes") + cluster.nodes.get(1).metric("aitta_hint_bytes") == 0);
     cluster.watchLinkTo(third, setting("LINK_MBITS", UNLIMITED_MBITS));
-    long comparedBefore = keysCompared(cluster);
+    long comparedBefore = sum(cluster, KEYS_COMPARED);
     third.start();
     third.awaitReady();
     long start = System.nanoTime();
     double cpuBefore = cluster.cpuSeconds();
     long readBefore = cluster.nodes.stream().mapToLong(Node::readBytes).sum();
+    long compactedBefore = sum(cluster, COMPACTION_READS);
     long expectedBytes = (long) keys * valueBytes + missed;
     boolean hasFinished = Cluster.await(WAIT_SECONDS, () -> third.metric("aitta_replica_bytes") == expectedBytes);
     print("repair of %d of %d keys of %d bytes: %s %.1f s after the node was ready; %.1f s of CPU time; "
-            + "the nodes read %.1f MB and compared %d keys; the link carried %.1f MB",
+            + "the nodes read %.1f MB (%.1f MB in finished compactions) and compared %d keys; the link carried %.1f MB",
         missed, keys, valueBytes, outcome(hasFinished), Cluster.secondsSince(start), cluster.cpuSeconds() - cpuBefore,
         (cluster.nodes.stream().mapToLong(Node::readBytes).sum() - readBefore) / 1e6,
-        keysCompared(cluster) - comparedBefore, cluster.linkBytes() / 1e6);
+        (sum(cluster, COMPACTION_READS) - compactedBefore) / 1e6,
+        sum(cluster, KEYS_COMPARED) - comparedBefore, cluster.linkBytes() / 1e6);
     return hasFinished;
+  }
+
+  /** Keeps the compactions that follow a load out of a measurement. */
+  private static void awaitEndOfCompactions(Cluster cluster) throws Exception {
+    Cluster.await(WAIT_SECONDS, () -> {
+      long before = sum(cluster, COMPACTION_READS);
+      Thread.sleep(10_000);
+      return sum(cluster, COMPACTION_READS) == before;
+    });
   }
 
   /** Writes random values through the first two nodes. Batches cost the nodes less than the requests of {@code aitta load}. */
   private static void writeInBatches(Cluster cluster, int keys, int valueBytes) throws Exception {
     int batchKeys = Math.max(1, Math.min(500, 500_000 / valueBytes));
+    // Every running node must store each key, because the case "repair" lets hints expire.
+    long running = cluster.nodes.stream().filter(Node::isRunning).count();
     Soak.inParallel(6, worker -> {
       byte[] value = new byte[valueBytes];
       for (int first = worker * batchKeys; first < keys; first += 6 * batchKeys) {
@@ -245,19 +261,19 @@ final class LargeData {
           batch.add("{\"op\":\"put\",\"bucket\":\"" + BUCKET + "\",\"key\":\"" + Cluster.key(key) + "\",\"value\":\""
               + Base64.getEncoder().encodeToString(value) + "\"}");
         }
-        String url = cluster.nodes.get(worker % 2).url + "/v1/batch";
+        String url = cluster.nodes.get(worker % 2).url + "/v1/batch?timeout=15s&w=" + running;
         Cluster.require("a batch of writes", WAIT_SECONDS,
             () -> Cluster.matches("\"status\":20", Http.json("POST", url, batch.toString()).text()).count() == count);
       }
     });
   }
 
-  private static long keysCompared(Cluster cluster) throws IOException {
-    long compared = 0;
+  private static long sum(Cluster cluster, String metric) throws IOException {
+    long sum = 0;
     for (Node node : cluster.nodes) {
-      compared += node.isRunning() ? node.metric("aitta_antientropy_keys_compared_total") : 0;
+      sum += node.isRunning() ? node.metric(metric) : 0;
     }
-    return compared;
+    return sum;
   }
 
   /** Measures the largest data directory after its data was removed, without any further write. */

@@ -78,6 +78,14 @@ final class Node {
     return sumOf(line -> line.startsWith(metric + " ") || line.startsWith(metric + "{"));
   }
 
+  /** Returns the size of the live values in all the node's replicas. */
+  long liveBytes() throws IOException {
+    String report = Http.get(url + "/v1/cluster").successful().text();
+    return Cluster.matches("\"id\":\"" + name + "\"[^}]*\"bytes\":(\\d+)", report)
+        .mapToLong(match -> Long.parseLong(match.group(1)))
+        .sum();
+  }
+
   long oldGenerationBytes() throws IOException {
     return sumOf(line -> line.startsWith("jvm_memory_used_bytes{") && line.matches(".*(Old|Tenured) Gen.*"));
   }

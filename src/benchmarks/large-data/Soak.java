@@ -3,6 +3,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionService;
@@ -23,8 +24,11 @@ import java.util.concurrent.atomic.LongAdder;
  */
 final class Soak {
   private static final int WORKERS = 16;
+  // Loading and verifying use more threads, so that the nodes have work while they wait for the disk.
+  private static final int BULK_WORKERS = 32;
+  private static final int MAX_UNAVAILABLE_SECONDS = 900;
   private static final int OPERATIONS_PER_SECOND = 80;
-  private static final int WAIT_SECONDS = LargeData.setting("WAIT_SECONDS", 1800);
+  private static final int WAIT_SECONDS = LargeData.setting("WAIT_SECONDS", 300);
   private static final double MEAN_VALUE_BYTES = 0.5 * 200 + 0.3 * 4096 + 0.17 * 65_536 + 0.03 * 1_000_000;
   private static final long MIN_FREE_DISK_BYTES = 2L << 30;
   private static final int PAGE_BYTES = 4096;
@@ -49,6 +53,7 @@ final class Soak {
   private final Map<String, Long> retriesByCause = new ConcurrentSkipListMap<>();
   private final DoubleAccumulator slowestSeconds = new DoubleAccumulator(Math::max, 0);
   private final LongAdder wrong = new LongAdder();
+  private double loadedAt; // In seconds since the start. Only the operator's thread uses it.
   private volatile String phase = "loading";
   private volatile boolean isOver;
   private volatile boolean hasOperationFailed;
@@ -61,9 +66,8 @@ final class Soak {
     this.expiresFrom = new double[versions.length];
     this.expiresUntil = new double[versions.length];
     new SplittableRandom(0).nextBytes(sharedPages);
-    // Nodes that share a machine are always busy, so they throttle these rates to 32 MiB/s.
-    this.cluster = new Cluster(program, "aitta.tombstone.grace = " + ttlSeconds + "s", "aitta.repair.rate = 1GiB",
-        "aitta.repair.concurrency = 8", "aitta.handoff.rate = 1GiB");
+    // With the default grace period of a day, the soak would end before any tombstone is collected.
+    this.cluster = new Cluster(program, "aitta.tombstone.grace = " + ttlSeconds + "s");
   }
 
   /** Runs the work in several threads, and throws as soon as one of them fails. */
@@ -119,59 +123,68 @@ final class Soak {
 
   // The operator
 
-  /** Spreads the operations over the first 60 % of the time, so that the rest shows whether the nodes stay level. */
+  /** Starts the operations in the first 40 % of the time, so that the rest shows whether the nodes stay level. */
   private void operate() throws Exception {
-    long loaded = System.nanoTime();
+    loadedAt = now();
     enter("backup");
     String schedule = String.format("{\"name\":\"soak\",\"every\":\"%ds\",\"keep\":\"%ds\"}",
         (int) Math.max(5, seconds / 60), ttlSeconds);
-    Cluster.require("the backup to start", WAIT_SECONDS,
+    Cluster.require("the backup to start", secondsLeft(),
         () -> Http.json("POST", cluster.first().url + "/v1/cluster/backup", schedule).status() / 100 == 2);
+    // A restart would discard an unfinished full backup, but the other operations need their time too.
+    boolean isSaved = Cluster.await(0.2 * seconds, this::isBackedUp);
+    LargeData.print("%6.0f s  the full backup %s", now(), isSaved ? "is complete" : "is still running");
 
-    steadyUntil(loaded, 0.12);
+    steadyUntil(0.1);
     for (Node node : cluster.nodes) {
       enter("restart " + node.name);
       node.stop();
       startAndAwaitHealth(node);
     }
 
-    steadyUntil(loaded, 0.25);
+    steadyUntil(0.2);
     enter("replace disk");
     cluster.third().loseDisk();
     startAndAwaitHealth(cluster.third());
 
-    steadyUntil(loaded, 0.45);
+    steadyUntil(0.4);
     enter("new node");
     Node added = cluster.add();
     startAndAwaitHealth(added);
     // The cluster also looks healthy between two transfers, so wait until the new node has about its share.
-    Cluster.require("the new node's share", WAIT_SECONDS,
+    Cluster.require("the new node's share", secondsLeft(),
         () -> added.metric("aitta_ring_ranges_owned") >= 0.9 * cluster.first().metric("aitta_ring_ranges_owned")
             && cluster.isHealthy());
 
-    steadyUntil(loaded, 1);
-    Cluster.require("a recent backup on every node", WAIT_SECONDS, this::isBackedUp);
+    steadyUntil(1);
+    Cluster.require("a recent backup on every node", secondsLeft(), this::isBackedUp);
+  }
+
+  /** All operations share one deadline, which bounds the length of the soak. */
+  private double secondsLeft() {
+    return Math.max(1, loadedAt + seconds + WAIT_SECONDS - now());
   }
 
   private void startAndAwaitHealth(Node node) throws Exception {
     node.start();
     node.awaitReady();
-    Cluster.require("a healthy cluster after the start of " + node.name, WAIT_SECONDS, cluster::isHealthy);
+    Cluster.require("a healthy cluster after the start of " + node.name, secondsLeft(), cluster::isHealthy);
   }
 
   private boolean isBackedUp() throws IOException {
     for (Node node : cluster.nodes) {
-      String metrics = Http.get(node.url + "/metrics").successful().text();
-      if (metrics.contains("aitta_backup_age_seconds NaN") || node.metric("aitta_backup_age_seconds") > ttlSeconds) {
+      if (node.metric("aitta_backup_age_seconds") > ttlSeconds) {
         return false;
       }
     }
-    return true;
+    // Until a node's first backup is complete, the age counts from the start of that backup.
+    String report = Http.get(cluster.first().url + "/v1/cluster/backup/soak").successful().text();
+    return Cluster.matches("\"saved\":", report).count() == cluster.nodes.size();
   }
 
-  private void steadyUntil(long loaded, double fraction) throws InterruptedException {
+  private void steadyUntil(double fraction) throws InterruptedException {
     enter("steady");
-    Thread.sleep((long) Math.max(0, 1000 * (fraction * seconds - Cluster.secondsSince(loaded))));
+    Thread.sleep((long) Math.max(0, 1000 * (loadedAt + fraction * seconds - now())));
   }
 
   private void enter(String next) {
@@ -183,7 +196,7 @@ final class Soak {
 
   private void forEachKey(Work work) throws Exception {
     AtomicInteger next = new AtomicInteger();
-    inParallel(WORKERS, worker -> {
+    inParallel(BULK_WORKERS, worker -> {
       for (int key = next.getAndIncrement(); key < versions.length; key = next.getAndIncrement()) {
         work.run(key);
       }
@@ -257,7 +270,7 @@ final class Soak {
   private Http request(int key, String query, Request request) throws Exception {
     long began = System.nanoTime();
     String failure = "";
-    while (Cluster.secondsSince(began) < WAIT_SECONDS) {
+    while (Cluster.secondsSince(began) < MAX_UNAVAILABLE_SECONDS) {
       List<Node> running = cluster.nodes.stream().filter(Node::isRunning).toList();
       if (running.isEmpty()) {
         throw new IllegalStateException("all nodes have exited; see their logs in " + Cluster.WORK);
@@ -271,6 +284,9 @@ final class Soak {
         }
         failure = response.text();
         retriesByCause.merge(Integer.toString(response.status()), 1L, Long::sum);
+        if (response.status() == 500) {
+          LargeData.print("%6.0f s  INTERNAL ERROR on %s: %s", now(), node.name, failure.strip());
+        }
         if (response.status() < 500 && response.status() != 408 && response.status() != 429) {
           throw new IllegalStateException("a request for " + Cluster.key(key) + " was rejected: " + failure);
         }
@@ -280,7 +296,8 @@ final class Soak {
       }
       Thread.sleep(100);
     }
-    throw new IOException(bucket(key) + "/" + Cluster.key(key) + " was unavailable for " + WAIT_SECONDS + " s: " + failure);
+    throw new IOException(
+        bucket(key) + "/" + Cluster.key(key) + " was unavailable for " + MAX_UNAVAILABLE_SECONDS + " s: " + failure);
   }
 
   // The data. A key's size, bucket and time to live depend on different digits of its number.
@@ -340,18 +357,26 @@ final class Soak {
   }
 
   private void report() throws Exception {
-    List<String> columns = new ArrayList<>();
+    StringBuilder lines = new StringBuilder();
     for (Node node : cluster.nodes) {
-      String memory;
-      try {
-        memory = node.residentBytes() / 1_000_000 + "/" + node.oldGenerationBytes() / 1_000_000;
-      } catch (IOException | RuntimeException e) {
-        memory = "down";
-      }
-      columns.add(node.name + " " + Cluster.diskBytes(node.directory) / 1_000_000 + "/" + memory);
+      lines.append("\n          ").append(node.name).append(": ").append(describe(node));
     }
-    LargeData.print("%6.0f s  %-12s writes %d, reads %d, retries %s, slowest %.1f s; MB on disk/resident/old generation: %s; backups %d",
-        now(), phase, writes.sum(), reads.sum(), retriesByCause, slowestSeconds.getThenReset(), String.join(", ", columns),
-        Cluster.diskBytes(Cluster.BACKUPS) / 1_000_000);
+    LargeData.print("%6.0f s  %-12s writes %d, reads %d, retries %s, slowest %.1f s; backups %d MB, free %d MB%s",
+        now(), phase, writes.sum(), reads.sum(), retriesByCause, slowestSeconds.getThenReset(),
+        Cluster.diskBytes(Cluster.BACKUPS) / 1_000_000, Cluster.DATA.toFile().getUsableSpace() / 1_000_000, lines);
+  }
+
+  private static String describe(Node node) throws Exception {
+    long disk = Cluster.diskBytes(node.directory);
+    try {
+      long live = node.liveBytes();
+      return String.format(Locale.ROOT,
+          "disk %d MB, live %d MB (%.2f times), journal %d MB; resident %d MB, old generation %d MB; CPU %.0f s; backup age %d s",
+          disk / 1_000_000, live / 1_000_000, 1.0 * disk / live, Cluster.diskBytes(node.directory.resolve("journal")) / 1_000_000,
+          node.residentBytes() / 1_000_000, node.oldGenerationBytes() / 1_000_000, node.cpuSeconds(),
+          node.metric("aitta_backup_age_seconds"));
+    } catch (IOException | RuntimeException e) {
+      return "disk " + disk / 1_000_000 + " MB; " + (node.isRunning() ? "not responding" : "down");
+    }
   }
 }
