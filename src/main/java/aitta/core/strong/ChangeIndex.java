@@ -30,6 +30,12 @@ public final class ChangeIndex {
   static final int MAX_DELETED = 100_000;
 
   /**
+   * Maximum number of deletions that a range retains for a backup, about 1 GB. A backup that has
+   * missed a deletion saves the whole range.
+   */
+  static final int MAX_DELETED_FOR_BACKUP = 5_000_000;
+
+  /**
    * The history against which change feed cursors are validated while the range has had no change.
    */
   private static final KnownFeedPositions UNCHANGED = KnownFeedPositions.NONE.started(1, 0);
@@ -45,12 +51,15 @@ public final class ChangeIndex {
   /**
    * How long the index keeps a deletion.
    *
-   * @param minMillis the time that applies to any number of deletions
+   * @param minMillis the time that applies to the newest {@link #MAX_DELETED_FOR_BACKUP} deletions
    * @param graceMillis the time that applies to the newest {@link #MAX_DELETED} deletions, if it is
    *     longer
    */
   public record Keep(long minMillis, long graceMillis) {
     private long millisOfOldest(long deletions) {
+      if (deletions > MAX_DELETED_FOR_BACKUP) {
+        return 0;
+      }
       return deletions > MAX_DELETED ? minMillis : Math.max(minMillis, graceMillis);
     }
   }

@@ -2,10 +2,12 @@ package aitta.core.strong;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.core.codec.Output;
 import aitta.core.feed.FeedPosition;
 import aitta.core.model.Key;
 import aitta.core.quorum.ListRequest.Show;
 import aitta.core.strong.request.Cleaner;
+import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Transaction;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -75,7 +77,7 @@ class ChangeIndexTest {
 
   @ParameterizedTest
   @ValueSource(longs = {GRACE / 2, 2 * GRACE})
-  void anyNumberOfDeletionsIsKeptUntilABackupHasHadTimeToSaveThem(long forBackup) {
+  void manyDeletionsAreKeptUntilABackupHasHadTimeToSaveThem(long forBackup) {
     ChangeIndex.Keep keep = new ChangeIndex.Keep(forBackup, GRACE);
     for (int i = 0; i <= ChangeIndex.MAX_DELETED; i++) {
       Key key = Key.of("barn", "k" + i);
@@ -87,6 +89,15 @@ class ChangeIndexTest {
 
     assertThat(ChangeIndex.nextCleanupMillis(decided, keep)).isEqualTo(++decided.millis);
     decided.run(objects -> new Cleaner(objects).forget(keep, 10));
+    assertThat(ChangeIndex.isCompleteSince(decided, 0)).isFalse();
+  }
+
+  @Test
+  void deletionsBeyondTheLimitForBackupsAreDroppedAtOnce() {
+    byte[] count = new Output(10).putVarint(ChangeIndex.MAX_DELETED_FOR_BACKUP).toBytes();
+    decided.rows.put(Layout.DELETES, count);
+    decided.run(objects -> ChangeIndex.note(objects.rows(), Key.of("barn", "k"), null, null));
+    decided.run(objects -> new Cleaner(objects).forget(new ChangeIndex.Keep(GRACE, GRACE), 10));
     assertThat(ChangeIndex.isCompleteSince(decided, 0)).isFalse();
   }
 
