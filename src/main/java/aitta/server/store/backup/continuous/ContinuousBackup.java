@@ -46,6 +46,9 @@ public final class ContinuousBackup implements AutoCloseable {
 
   private static final long COMPACTION_INTERVAL_SECONDS = 60;
 
+  /** A backup is abandoned if it makes no progress between two checks at this interval. */
+  private static final long STALL_CHECK_MINUTES = 10;
+
   /** The check of earlier files may take one tenth of each interval. */
   private static final int INTERVAL_PER_CHECK_TIME = 10;
 
@@ -93,6 +96,7 @@ public final class ContinuousBackup implements AutoCloseable {
   private final Clock clock;
   private final ScheduledExecutorService backupThread = thread("aitta-backup-saving");
   private final ScheduledExecutorService compactionThread = thread("aitta-backup-compaction");
+  private final ScheduledExecutorService watchdogThread = thread("aitta-backup-watchdog");
   private final Instant started;
   private volatile Progress progress; // Null while no continuous backup is scheduled.
 
@@ -111,8 +115,8 @@ public final class ContinuousBackup implements AutoCloseable {
   private String compactedName; // The name of the backup that was compacted last.
   // The backup's sequence number at the last compaction. Only the compaction thread uses it.
   private long compacted;
-  // Null until the folder has been read. Only the backup thread uses saver and due.
-  private IncrementSaver saver;
+  // Null until the folder has been read. Only the backup thread changes saver and due.
+  private volatile IncrementSaver saver;
   private Instant due = Instant.EPOCH;
 
   /**
@@ -144,6 +148,15 @@ public final class ContinuousBackup implements AutoCloseable {
     scheduleNextPoll();
     compactionThread.scheduleWithFixedDelay(
         this::compact, COMPACTION_INTERVAL_SECONDS, COMPACTION_INTERVAL_SECONDS, TimeUnit.SECONDS);
+    watchdogThread.scheduleWithFixedDelay(
+        this::abandonIfStalled, STALL_CHECK_MINUTES, STALL_CHECK_MINUTES, TimeUnit.MINUTES);
+  }
+
+  private void abandonIfStalled() {
+    IncrementSaver current = saver;
+    if (current != null) {
+      current.abandonIfStalled();
+    }
   }
 
   private void scheduleNextPoll() {
@@ -335,5 +348,6 @@ public final class ContinuousBackup implements AutoCloseable {
   public void close() {
     backupThread.shutdownNow();
     compactionThread.shutdownNow();
+    watchdogThread.shutdownNow();
   }
 }

@@ -85,6 +85,7 @@ final class IncrementSaver {
   private final IncrementFolder folder;
   private final Source source;
   private final Clock clock;
+  private final OpenSnapshots snapshots = new OpenSnapshots();
   private long number; // The sequence number of the last backup that wrote a file.
   private Map<Integer, SavedPosition> places = Map.of(); // How far each replica is backed up.
   private Instant savedUntil; // The time of the last backup. The files contain no later write.
@@ -273,6 +274,7 @@ final class IncrementSaver {
     Map<Integer, SavedPosition> before = hasBase ? places : Map.of();
     Instant begun = clock.instant(); // The replicas contain every write before this time.
     List<LiveReplica> replicas = source.changed(before);
+    snapshots.hold(replicas);
     try {
       Instant now = clock.instant(); // The replicas contain no write after this time.
       Map<Integer, SavedPosition> next = new TreeMap<>(before);
@@ -280,7 +282,7 @@ final class IncrementSaver {
       List<Change> changes = new ArrayList<>();
       for (LiveReplica replica : replicas) {
         SavedPosition place = replica.position();
-        Change change = change(replica, before.get(place.part()));
+        Change change = snapshots.read(() -> change(replica, before.get(place.part())));
         next.put(place.part(), place);
         if (change != null) {
           changes.add(change);
@@ -298,8 +300,13 @@ final class IncrementSaver {
       startedAt = begun;
       hasBase = true;
     } finally {
-      replicas.forEach(LiveReplica::close);
+      snapshots.close();
     }
+  }
+
+  /** See {@link OpenSnapshots#closeIfStalled}. Any thread may call this method. */
+  void abandonIfStalled() {
+    snapshots.closeIfStalled();
   }
 
   private boolean isSoonAfterLastFile(Instant now) {
@@ -385,16 +392,17 @@ final class IncrementSaver {
   }
 
   /** Looks up the changes again, because those of all replicas together might not fit in memory. */
-  private static void write(Change change, IncrementWriter writer) throws IOException {
+  private void write(Change change, IncrementWriter writer) throws IOException {
     LiveReplica replica = change.replica();
-    SavedRounds rounds = roundsAfter(change.savedRound(), replica);
+    SavedRounds rounds = snapshots.read(() -> roundsAfter(change.savedRound(), replica));
     writer.begin(change.section(), rounds);
     if (change.saved() == null) {
-      replica.visit(null, writer::write);
+      snapshots.visit(replica, null, writer::write);
     } else {
       CollectedKeysWriter merged =
           new CollectedKeysWriter(writer, rounds.rowsAfter(change.savedRound()));
-      replica.visit(replica.changedSince(change.saved()), merged::write);
+      Iterable<byte[]> names = snapshots.read(() -> replica.changedSince(change.saved()));
+      snapshots.visit(replica, names, merged::write);
       merged.writeCollectedBefore(null);
     }
     writer.end();
