@@ -15,10 +15,10 @@ final class ThrottledRate {
   static final long FLOOR = 1L << 20;
 
   /**
-   * Load reduces the configured rate by at most this factor. An operator can therefore speed up the
-   * recovery of a node that is always busy, by raising the setting.
+   * Load reduces the configured rate by at most this factor. Transfers restore redundancy, so they
+   * must finish in a predictable time even on a node that is always busy.
    */
-  private static final int MAX_REDUCTION = 32;
+  private static final int MAX_REDUCTION = 4;
 
   private static final double SECOND = TimeUnit.SECONDS.toNanos(1);
   private static final double DECREASE_FACTOR = 0.7;

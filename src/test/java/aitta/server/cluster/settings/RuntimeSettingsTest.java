@@ -15,14 +15,14 @@ class RuntimeSettingsTest {
     List<Map<String, String>> notifications = new ArrayList<>();
     RuntimeSettings runtimeSettings =
         new RuntimeSettings(Settings.load(Optional.empty(), Map.of()), notifications::add);
-    assertThat(runtimeSettings.bytesPerSecond(RuntimeSetting.REPAIR_RATE)).isEqualTo(16L << 20);
+    assertThat(runtimeSettings.bytesPerSecond(RuntimeSetting.REPAIR_RATE)).isEqualTo(64L << 20);
     assertThat(runtimeSettings.number(RuntimeSetting.HINT_BATCH_COUNT)).isEqualTo(256);
     Map<String, String> changes = Map.of("repair.rate", "2MiB", "log.level", "debug");
     runtimeSettings.publish(changes);
     assertThat(runtimeSettings.bytesPerSecond(RuntimeSetting.REPAIR_RATE)).isEqualTo(2L << 20);
     runtimeSettings.publish(changes);
     runtimeSettings.publish(Map.of());
-    assertThat(runtimeSettings.bytesPerSecond(RuntimeSetting.REPAIR_RATE)).isEqualTo(16L << 20);
+    assertThat(runtimeSettings.bytesPerSecond(RuntimeSetting.REPAIR_RATE)).isEqualTo(64L << 20);
     assertThat(notifications)
         .extracting(values -> values.get("log.level"))
         .containsExactly("debug", "info");

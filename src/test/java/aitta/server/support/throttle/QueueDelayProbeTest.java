@@ -44,7 +44,7 @@ class QueueDelayProbeTest {
     ticks(10, 0);
     requests = 1;
     ticks(10, 2 * MILLI);
-    assertThat(rate.bytesPerSecond()).isEqualTo(MIB);
+    assertThat(rate.bytesPerSecond()).isEqualTo(8 * MIB);
   }
 
   @Test
@@ -66,7 +66,7 @@ class QueueDelayProbeTest {
       probe.tick();
     }
     assertThat(served).hasSize(1);
-    assertThat(rate.bytesPerSecond()).isEqualTo(MIB);
+    assertThat(rate.bytesPerSecond()).isEqualTo(8 * MIB);
   }
 
   private long probes;

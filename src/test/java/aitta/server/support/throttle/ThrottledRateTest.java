@@ -20,8 +20,8 @@ class ThrottledRateTest {
 
   @Test
   void backgroundTransfersRunAtFullRateWhenThereAreNoClientRequests() {
-    // The rate stays at its minimum of 1 MiB/s until the first load sample.
-    assertThat(rate.bytesPerSecond()).isEqualTo(MIB);
+    // The rate stays at its minimum until the first load sample.
+    assertThat(rate.bytesPerSecond()).isEqualTo(8 * MIB);
     rate.update(QUIET);
     assertThat(rate.bytesPerSecond()).isEqualTo(32 * MIB);
   }
@@ -51,19 +51,19 @@ class ThrottledRateTest {
   @Test
   void overloadReducesTheRateLimitToBelowTheMeasuredThroughput() {
     rate.update(QUIET);
-    rate.sent(10 * MIB * SAMPLE_NANOS / 1_000_000_000);
+    rate.sent(20 * MIB * SAMPLE_NANOS / 1_000_000_000);
     rate.update(OVERLOADED);
-    assertThat(rate.bytesPerSecond()).isBetween(6 * MIB, 7 * MIB);
+    assertThat(rate.bytesPerSecond()).isBetween(13 * MIB, 14 * MIB);
   }
 
   @Test
-  void rateStaysAtItsMinimumUnderSustainedOverload() {
+  void aQuarterOfTheRateRemainsUnderSustainedOverload() {
     rate.update(QUIET);
     for (int i = 0; i < 100; i++) {
       use(1);
       rate.update(OVERLOADED);
     }
-    assertThat(rate.bytesPerSecond()).isEqualTo(MIB);
+    assertThat(rate.bytesPerSecond()).isEqualTo(8 * MIB);
   }
 
   @Test
@@ -73,7 +73,7 @@ class ThrottledRateTest {
       use(1);
       rate.update(OVERLOADED);
     }
-    assertThat(rate.bytesPerSecond()).isEqualTo(16 * MIB);
+    assertThat(rate.bytesPerSecond()).isEqualTo(128 * MIB);
   }
 
   @Test
@@ -145,7 +145,7 @@ class ThrottledRateTest {
 
   /** Simulates a machine on which requests are delayed once transfers exceed a certain rate. */
   @ParameterizedTest
-  @ValueSource(longs = {3, 6, 12, 24})
+  @ValueSource(longs = {10, 12, 18, 24})
   void transferRateConvergesToWhatTheMachineSustainsWithoutDelayingRequests(long limitMib) {
     rate.update(QUIET);
     double sum = 0;
