@@ -24,8 +24,6 @@ import java.util.concurrent.atomic.LongAdder;
  */
 final class Soak {
   private static final int WORKERS = 16;
-  // Loading and verifying use more threads, so that the nodes have work while they wait for the disk.
-  private static final int BULK_WORKERS = 32;
   private static final int MAX_UNAVAILABLE_SECONDS = 900;
   private static final int OPERATIONS_PER_SECOND = 80;
   private static final int WAIT_SECONDS = LargeData.setting("WAIT_SECONDS", 300);
@@ -196,7 +194,7 @@ final class Soak {
 
   private void forEachKey(Work work) throws Exception {
     AtomicInteger next = new AtomicInteger();
-    inParallel(BULK_WORKERS, worker -> {
+    inParallel(WORKERS, worker -> {
       for (int key = next.getAndIncrement(); key < versions.length; key = next.getAndIncrement()) {
         work.run(key);
       }
