@@ -28,8 +28,8 @@ import java.util.function.LongSupplier;
  * <p>The oldest request runs first for as long as that serves everyone. In a long queue, however,
  * every request would start shortly before its timeout and then fail, so the newest request runs
  * first: Maurer, <em>Fail at Scale</em>, 2015, "adaptive LIFO". The newest request also runs first
- * during a {@link RetryStorm}. The clients that cause the storm are then refused before they give
- * up, because a refusal costs a fraction of the CPU time of a new connection.
+ * during a {@link RetryStorm}. The node then serves as many connections as it can, and lets the
+ * other clients time out before it has set up their connections.
  */
 public final class AdmissionQueue {
   /**
@@ -41,7 +41,7 @@ public final class AdmissionQueue {
     private volatile boolean isAbandoned;
     // The following fields are guarded by the queue's monitor.
     private long maxWaitNanos = Long.MAX_VALUE;
-    private boolean isImpatient;
+
     private long admittedNanos;
     private State state = State.OVER;
     private int ownExtraSlots;
@@ -65,20 +65,8 @@ public final class AdmissionQueue {
       }
     }
 
-    /**
-     * Declares that the client probably takes part in retry storms. During a storm, the request is
-     * refused after half of the clients' estimated timeout.
-     */
-    public void markImpatient() {
-      synchronized (AdmissionQueue.this) {
-        isImpatient = true;
-      }
-    }
-
     private boolean isOverdue(long now) {
-      long age = now - sinceNanos;
-      return age > maxWaitNanos
-          || isImpatient && storm.isActive(now) && age > storm.clientTimeoutNanos() / 2;
+      return now - sinceNanos > maxWaitNanos;
     }
 
     /** Returns whether the request has used more than two thirds of its maximum wait. */
@@ -205,10 +193,13 @@ public final class AdmissionQueue {
   static final int REFUSED = 16;
 
   /**
-   * During a retry storm, admissions follow a cycle of this length. Two turns are reserved for
-   * patient clients and one for the newest request, and the others prefer established connections.
+   * During a retry storm, one of this many admissions goes to the newest request even if its
+   * connection needs setup. Each such turn costs a setup and displaces an established connection.
    */
-  static final int STORM_CYCLE = 8;
+  static final int STORM_CYCLE = 32;
+
+  /** During a retry storm, one of this many admissions is reserved for patient clients. */
+  static final int PATIENT_CYCLE = 4;
 
   /**
    * The sampling interval for measuring the dispatcher delay: one in this many immediately admitted
@@ -442,7 +433,7 @@ public final class AdmissionQueue {
     stormTurn = (stormTurn + 1) % STORM_CYCLE;
     // A client is patient if it has waited clearly longer than the clients that leave.
     boolean isPatient = now - oldest.sinceNanos > timeout + timeout / 4;
-    if (isPatient && stormTurn % (STORM_CYCLE / 2) == 0) {
+    if (isPatient && stormTurn % PATIENT_CYCLE == 0) {
       return oldest;
     }
     Slot cheap = stormTurn == 1 ? null : newestOf(established);

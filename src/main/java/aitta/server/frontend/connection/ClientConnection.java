@@ -23,6 +23,9 @@ public final class ClientConnection {
   /** The maximum number of bytes buffered for the protocol layer. One read may exceed it. */
   private static final int MAX_UNREAD = 64 << 10;
 
+  /** How long a retry storm may delay the setup of a connection whose client stays. */
+  static final Duration MAX_SETUP_DELAY = Duration.ofSeconds(2);
+
   private static final Runnable NOTHING = () -> {};
   private static final IntConsumer NO_WATCHER = bytes -> {};
 
@@ -68,7 +71,9 @@ public final class ClientConnection {
   // whether the request line and headers have begun to arrive but are incomplete
   private boolean awaitsHead;
   private long headNanos; // when the protocol layer received the first byte of the request
-  private volatile boolean isFromStorm;
+  // The slot for setting up the protocol layer during a retry storm, or null.
+  private volatile AdmissionQueue.Slot setup;
+  private boolean isDeferred; // whether the protocol layer will be materialized on the first input
   private volatile long usedNanos = System.nanoTime();
   private volatile long sentNanos = usedNanos; // when the socket last accepted output
 
@@ -152,11 +157,13 @@ public final class ClientConnection {
    *
    * @param layer materializes the protocol layer; must not block
    */
-  public synchronized void deferUntilInput(Runnable layer) {
+  synchronized void deferUntilInput(Runnable layer) {
     starved = true;
+    isDeferred = true;
     wake =
         () -> {
           wake = NOTHING;
+          isDeferred = false;
           if (!channel.isOpen()) {
             return;
           }
@@ -169,31 +176,60 @@ public final class ClientConnection {
   }
 
   /**
-   * Notes whether the connection was opened during a retry storm, in which case its client has
-   * probably just given up on another connection. Call this method before the first request.
+   * Materializes the protocol layer on the first input, for a protocol whose requests cannot be
+   * recognized without that layer. During a retry storm, the setup itself waits for admission, so a
+   * client that gives up meanwhile has cost neither a stream nor a TLS handshake.
+   *
+   * @param layer materializes the protocol layer; must not block
    */
-  public void noteRetryStorm(AdmissionQueue queue) {
-    isFromStorm = queue.isRetryStorm();
+  public void setUpWhenAdmitted(AdmissionQueue queue, Runnable layer) {
+    deferUntilInput(
+        () -> {
+          if (unread.isEmpty() || !queue.isRetryStorm()) {
+            layer.run();
+            return;
+          }
+          AdmissionQueue.Slot slot = queue.enter(true);
+          setup = slot;
+          slot.refuseAfter(MAX_SETUP_DELAY);
+          awaitAdmission(slot);
+          slot.thenRun(
+              () -> {
+                if (!channel.isOpen()) {
+                  return;
+                }
+                if (hasNotGivenUp()) {
+                  layer.run();
+                } else {
+                  close();
+                }
+              });
+        });
+  }
+
+  /** Releases the slot for the setup, which lasts until the first input has been processed. */
+  private void endSetup() {
+    AdmissionQueue.Slot slot = setup;
+    if (slot != null) {
+      setup = null;
+      slot.leave();
+    }
   }
 
   /**
    * Enters a request of this client into the admission queue. If the client gives up before the
    * request starts, the request is refused and the connection closes.
-   *
-   * @param isPatient whether the request keeps its full maximum wait during a retry storm
    */
-  public AdmissionQueue.Slot enter(AdmissionQueue queue, boolean isPatient) {
+  public AdmissionQueue.Slot enter(AdmissionQueue queue) {
     AdmissionQueue.Slot slot = queue.enter();
     if (!slot.isDone()) {
-      awaitAdmission(slot, isPatient);
+      awaitAdmission(slot);
     }
+    endSetup();
     return slot;
   }
 
-  synchronized void awaitAdmission(AdmissionQueue.Slot slot, boolean isPatient) {
-    if (isFromStorm && !isPatient) {
-      slot.markImpatient();
-    }
+  synchronized void awaitAdmission(AdmissionQueue.Slot slot) {
     delayed.removeIf(AdmissionQueue.Slot::isOver);
     delayed.add(slot);
     if (abandonIfClientGaveUp()) {
@@ -459,6 +495,13 @@ public final class ClientConnection {
    */
   synchronized void endIfOverdue(long nowNanos, Duration headTimeout, Duration idleTimeout) {
     admission.sweep();
+    AdmissionQueue.Slot settingUp = setup;
+    if (settingUp != null && settingUp.ageNanos() > MAX_SETUP_DELAY.toNanos()) {
+      endSetup();
+    }
+    if (isLasting && isDeferred && nowNanos - usedNanos >= MAX_SETUP_DELAY.toNanos()) {
+      wake.run(); // Only the protocol layer can enforce its deadline for authentication.
+    }
     boolean isStuck = key.isValid() && (key.interestOps() & SelectionKey.OP_WRITE) != 0;
     // A client is slow only while the node waits for it, not while the node itself is behind.
     if (pauses.hasJustResumed() || !(starved || isStuck)) {
@@ -498,7 +541,7 @@ public final class ClientConnection {
    * Returns the time since a byte was last sent or received, or 0 while a request is in progress.
    */
   synchronized long idleNanos(long nowNanos) {
-    return isAnswering || admission.isPending() ? 0 : nowNanos - usedNanos;
+    return isAnswering || admission.isPending() || setup != null ? 0 : nowNanos - usedNanos;
   }
 
   // Methods called by the protocol layer
@@ -520,6 +563,9 @@ public final class ClientConnection {
     unread = ByteString.emptyByteString();
     starved = bytes.isEmpty();
     watcher.accept(bytes.size());
+    if (starved) {
+      endSetup(); // The layer has processed the first input.
+    }
     if (!starved && !isAnswering && !isLasting && !awaitsHead) {
       awaitsHead = true;
       headNanos = System.nanoTime();
@@ -553,6 +599,7 @@ public final class ClientConnection {
    */
   ByteString send(ByteString bytes) throws IOException {
     ByteBuffer buffer = BUFFER.get();
+    endSetup();
     ByteString rest = bytes;
     usedNanos = System.nanoTime();
     while (!rest.isEmpty()) {
@@ -588,6 +635,7 @@ public final class ClientConnection {
       unread = ByteString.emptyByteString(); // The request must not run without its slot.
     }
     admission.leave(); // The slot is still held if the input contained no valid request.
+    endSetup();
     endings.forEach(Runnable::run);
     endings.clear();
     try {

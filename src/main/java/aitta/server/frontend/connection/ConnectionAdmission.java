@@ -16,9 +16,6 @@ public final class ConnectionAdmission {
     /** Returns how long the request may wait. */
     Duration maxWait(String head);
 
-    /** Returns whether the request keeps its full maximum wait during a retry storm. */
-    boolean isPatient(String head);
-
     /**
      * Returns the error response for a request that has waited too long for admission, on a
      * connection without an HTTP layer. The request is never parsed.
@@ -68,8 +65,7 @@ public final class ConnectionAdmission {
     Duration maxWait =
         isFirst && queue.hasLongBacklog() ? Duration.ofNanos(whole.toNanos() / 2) : whole;
     current.refuseAfter(maxWait);
-    // Only a refusal that bypasses the HTTP layer is much cheaper than the reconnect it prevents.
-    connection.awaitAdmission(current, !isFirst || heads.isPatient(head));
+    connection.awaitAdmission(current);
     current.thenRun(() -> onCompleted(current, isFirst ? head : null, maxWait));
   }
 

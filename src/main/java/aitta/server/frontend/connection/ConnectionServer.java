@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Flow;
@@ -50,8 +51,11 @@ public final class ConnectionServer {
    * @param head the timeout for receiving the request line and headers, counted from their first
    *     byte
    * @param idle how long a connection may be without traffic between two requests
+   * @param isRetryStorm whether a retry storm is in progress. No connection is replaced then,
+   *     because the clients that give up make room anyway, and a replaced client would only
+   *     reconnect
    */
-  public record Limits(int max, Duration head, Duration idle) {}
+  public record Limits(int max, Duration head, Duration idle, BooleanSupplier isRetryStorm) {}
 
   /** Receives each new connection and the flow that carries its bytes. Must not block. */
   public interface Handler
@@ -159,7 +163,7 @@ public final class ConnectionServer {
           forAll(connection -> connection.endIfOverdue(now, limits.head(), limits.idle()));
         }
         if (isAtLimit && !hasRoom()) {
-          isBusy = isBusy || !endIdlest(now);
+          isBusy = isBusy || limits.isRetryStorm().getAsBoolean() || !endIdlest(now);
         } else if (listening.isValid() && !isFailing) {
           isAtLimit = false;
           listening.interestOps(SelectionKey.OP_ACCEPT);

@@ -14,10 +14,7 @@ final class RetryStorm {
   /** A storm begins when this many requests beyond that ratio have been abandoned. */
   static final int EVIDENCE = 16;
 
-  /**
-   * How long a storm lasts without new evidence. Early refusals keep clients from leaving, so only
-   * the end of a storm shows whether they would still leave.
-   */
+  /** How long a storm lasts without new evidence. */
   static final long HOLD_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   /** A storm is forgotten once no request has been queued for this long. */
@@ -25,11 +22,17 @@ final class RetryStorm {
 
   private static final int MAX_PRESSURE = EVIDENCE * ADMITTED_PER_ABANDONED;
 
-  /** A new observation changes the estimated timeout by one part in this many. */
-  private static final int SMOOTHING = 8;
+  /** A longer wait than estimated changes the estimated timeout by one part in this many. */
+  private static final int RISE = 8;
 
-  /** The ceiling falls by one per slow request, so it settles where a fifth of them are slow. */
-  private static final double CEILING_GROWTH = 0.25;
+  /**
+   * A shorter wait changes it by only one part in this many, because the request may have spent the
+   * rest of its timeout unseen, in the operating system's accept queue.
+   */
+  private static final int FALL = 512;
+
+  /** The ceiling falls by one per slow request, so it settles where about 3 % of them are slow. */
+  private static final double CEILING_GROWTH = 1.0 / 32;
 
   private int pressure;
   private boolean hasBegun;
@@ -78,7 +81,8 @@ final class RetryStorm {
   void onAbandoned(long ageNanos, long nowNanos) {
     long observed = Math.max(ageNanos, ClientConnection.AT_ONCE.toNanos());
     boolean isFirst = pressure == 0 && !hasBegun;
-    clientTimeoutNanos += (observed - clientTimeoutNanos) / (isFirst ? 1 : SMOOTHING);
+    int smoothing = observed > clientTimeoutNanos ? RISE : FALL;
+    clientTimeoutNanos += (observed - clientTimeoutNanos) / (isFirst ? 1 : smoothing);
     pressure = Math.min(MAX_PRESSURE, pressure + ADMITTED_PER_ABANDONED);
     if (pressure == MAX_PRESSURE) {
       hasBegun = true;
@@ -93,10 +97,10 @@ final class RetryStorm {
    * @param running the number of requests that are still running
    */
   void onFinished(long runNanos, int running, long nowNanos) {
-    if (isActive(nowNanos) && runNanos > clientTimeoutNanos / 3) {
+    if (isActive(nowNanos) && runNanos > clientTimeoutNanos / 4) {
       ceiling = Math.max(AdmissionQueue.USUAL, Math.min(ceiling - 1, running));
     } else {
-      ceiling += CEILING_GROWTH;
+      ceiling += isActive(nowNanos) ? CEILING_GROWTH : 1;
     }
   }
 }

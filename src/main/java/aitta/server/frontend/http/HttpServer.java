@@ -137,9 +137,11 @@ public final class HttpServer {
           ConnectionServer.bind(
               new InetSocketAddress(settings.host(), settings.port()),
               new ConnectionServer.Limits(
-                  settings.maxConnections(), settings.headTimeout(), settings.idleTimeout()),
+                  settings.maxConnections(),
+                  settings.headTimeout(),
+                  settings.idleTimeout(),
+                  admission::isRetryStorm),
               (client, bytes) -> {
-                client.noteRetryStorm(admission);
                 Runnable layer =
                     () -> system.dispatcher().execute(() -> serve.accept(client, bytes));
                 if (protection.tls() == null) {
@@ -148,7 +150,7 @@ public final class HttpServer {
                   // With TLS, the request is still encrypted here, so admission control can
                   // inspect it only after the HTTP layer has been built.
                   client.expectTls();
-                  client.deferUntilInput(layer);
+                  client.setUpWhenAdmitted(admission, layer);
                 }
               });
       system.registerOnTermination(server::close);

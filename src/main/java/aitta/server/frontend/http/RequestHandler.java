@@ -174,11 +174,6 @@ final class RequestHandler implements ConnectionAdmission.Heads {
   }
 
   @Override
-  public boolean isPatient(String head) {
-    return new UnparsedRequest(head).isPatient();
-  }
-
-  @Override
   public ByteString refusal(String head, Duration waited, boolean isLast) {
     UnparsedRequest request = new UnparsedRequest(head);
     String origin = cors.isEnabled() ? request.origin() : null;

@@ -44,14 +44,6 @@ record UnparsedRequest(String head) {
     return ApiCall.maxWait(query.lookingAt() ? query.group(1) : null, defaultTimeout);
   }
 
-  /** See {@link ApiCall#isPatient}. */
-  boolean isPatient() {
-    Matcher line = METHOD_AND_PATH.matcher(head);
-    Matcher query = QUERY.matcher(head);
-    return line.lookingAt()
-        && ApiCall.isPatient(line.group(2), query.lookingAt() ? query.group(1) : null);
-  }
-
   /** Returns whether the request asks for a change feed in the server-sent events format. */
   boolean isEventStream() {
     Matcher line = METHOD_AND_PATH.matcher(head);

@@ -102,23 +102,28 @@ public final class RedisServer {
             new ConnectionServer.Limits(
                 settings.memory().maxConnections(),
                 settings.http().idleTimeout(),
-                settings.http().idleTimeout()),
+                settings.http().idleTimeout(),
+                admission::isRetryStorm),
             (client, bytes) -> {
               // Redis connection pools expect idle connections to stay open.
               client.disableTimeouts();
-              client.noteRetryStorm(admission);
+
               if (protection.tls() != null) {
                 client.expectTls();
               }
-              system
-                  .dispatcher()
-                  .execute(
-                      () ->
-                          commands(
-                                  new CommandStage(runner, open, traffic, client, protection),
-                                  protection)
-                              .join(bytes)
-                              .run(materializer));
+              Runnable serve =
+                  () ->
+                      commands(
+                              new CommandStage(runner, open, traffic, client, protection),
+                              protection)
+                          .join(bytes)
+                          .run(materializer);
+              Runnable layer = () -> system.dispatcher().execute(serve);
+              if (admission.isRetryStorm()) {
+                client.setUpWhenAdmitted(admission, layer);
+              } else {
+                layer.run(); // CLIENT LIST also shows a client that has sent nothing yet.
+              }
             });
     Supplier<TokenTable> tokens = protection.tokens();
     AtomicReference<TokenTable> known = new AtomicReference<>();

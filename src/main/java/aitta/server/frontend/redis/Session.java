@@ -120,7 +120,7 @@ final class Session {
 
   /** Enters a command into the admission queue, which it leaves if the client gives up. */
   AdmissionQueue.Slot enter(AdmissionQueue queue) {
-    return client.enter(queue, false);
+    return client.enter(queue);
   }
 
   RedisTraffic traffic() {

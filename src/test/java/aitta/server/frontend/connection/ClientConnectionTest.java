@@ -22,6 +22,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClientConnectionTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
@@ -36,11 +38,6 @@ class ClientConnectionTest {
     @Override
     public Duration maxWait(String head) {
       return maxWait;
-    }
-
-    @Override
-    public boolean isPatient(String head) {
-      return false;
     }
 
     @Override
@@ -486,5 +483,64 @@ class ClientConnectionTest {
   private long slowNanos() {
     nowNanos += SECOND.toNanos();
     return nowNanos;
+  }
+
+  private AdmissionQueue stormyQueue(List<Runnable> tasks, List<AdmissionQueue.Slot> running) {
+    AdmissionQueue queue = new AdmissionQueue(tasks::add, sweeps::add, () -> nowNanos, 1, 1);
+    running.add(queue.enter());
+    Stream.generate(queue::enter).limit(RetryStorm.EVIDENCE).forEach(AdmissionQueue.Slot::abandon);
+    return queue;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void setupDuringAStormWaitsForAdmissionAndIsSkippedIfTheClientLeaves(boolean leaves)
+      throws IOException {
+    List<Runnable> tasks = new ArrayList<>();
+    List<AdmissionQueue.Slot> running = new ArrayList<>();
+    AdmissionQueue queue = stormyQueue(tasks, running);
+    AtomicInteger layers = new AtomicInteger();
+    connection.setUpWhenAdmitted(queue, layers::incrementAndGet);
+    send("PING\r\n");
+    Awaitility.await().until(() -> connection.isWaiting() && queue.queued() == 1);
+    assertThat(layers).hasValue(0);
+
+    if (leaves) {
+      giveUp();
+    }
+    running.get(0).leave();
+    while (!tasks.isEmpty()) {
+      tasks.remove(0).run();
+    }
+
+    assertThat(layers).hasValue(leaves ? 0 : 1);
+    assertThat(queue.usedSlots()).isEqualTo(leaves ? 0 : 1);
+    connection.take();
+    connection.take();
+    assertThat(queue.usedSlots()).as("after the layer has processed its input").isZero();
+  }
+
+  @Test
+  void clientThatOutwaitsTheSetupDelayGetsItsProtocolLayer() throws IOException {
+    AdmissionQueue queue = stormyQueue(new ArrayList<>(), new ArrayList<>());
+    AtomicInteger layers = new AtomicInteger();
+    connection.setUpWhenAdmitted(queue, layers::incrementAndGet);
+    send("PING\r\n");
+    Awaitility.await().until(() -> connection.isWaiting() && queue.queued() == 1);
+
+    nowNanos += ClientConnection.MAX_SETUP_DELAY.toNanos() + 1;
+    sweeps.remove(0).run();
+
+    assertThat(layers).hasValue(1);
+  }
+
+  @Test
+  void silentClientWithoutAnIdleTimeoutGetsTheLayerThatEnforcesAuthentication() {
+    AtomicInteger layers = new AtomicInteger();
+    connection.disableTimeouts();
+    connection.setUpWhenAdmitted(
+        stormyQueue(new ArrayList<>(), new ArrayList<>()), layers::incrementAndGet);
+    assertThat(isEndedAfterAnHour()).isFalse();
+    assertThat(layers).hasValue(1);
   }
 }

@@ -22,13 +22,14 @@ class ConnectionServerTest {
 
   private final BlockingQueue<ClientConnection> opened = new LinkedBlockingQueue<>();
   private ConnectionServer server;
+  private volatile boolean isRetryStorm;
 
   @BeforeEach
   void bind() throws IOException {
     server =
         ConnectionServer.bind(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-            new ConnectionServer.Limits(2, HOUR, HOUR),
+            new ConnectionServer.Limits(2, HOUR, HOUR, () -> isRetryStorm),
             2, // The connection limit and the eviction must span both selector threads.
             (connection, bytes) -> opened.add(connection));
   }
@@ -94,6 +95,21 @@ class ConnectionServerTest {
         assertThat(gone.getInputStream().read()).isEqualTo(-1);
         assertThat(second.getInputStream().available()).isZero();
       }
+    }
+  }
+
+  @Tag("extended")
+  @Test
+  void idleConnectionIsNotEvictedUntilARetryStormEnds() throws Exception {
+    isRetryStorm = true;
+    try (Socket first = connect();
+        Socket second = connect();
+        Socket newcomer = connect()) {
+      assertThat(next().address()).isEqualTo(first.getLocalSocketAddress());
+      assertThat(next().address()).isEqualTo(second.getLocalSocketAddress());
+      assertThat(opened.poll(3, TimeUnit.SECONDS)).isNull();
+      isRetryStorm = false;
+      assertThat(next().address()).isEqualTo(newcomer.getLocalSocketAddress());
     }
   }
 }

@@ -138,26 +138,7 @@ class RetryStormTest {
     pass(CLIENT_TIMEOUT_MILLIS * 3 / 2);
     List<AdmissionQueue.Slot> all = new ArrayList<>(many(100, queue::enter));
     all.add(patient);
-    assertThat(many(AdmissionQueue.STORM_CYCLE / 2, () -> next(all))).contains(patient);
-  }
-
-  @Test
-  void impatientClientIsRefusedAfterHalfItsTimeoutOnlyDuringAStorm() {
-    AdmissionQueue.Slot before = queue.enter();
-    before.markImpatient();
-    pass(CLIENT_TIMEOUT_MILLIS);
-    assertThat(before).isNotDone();
-    before.leave();
-
-    clientsGiveUp(RetryStorm.EVIDENCE);
-    AdmissionQueue.Slot other = queue.enter();
-    AdmissionQueue.Slot impatient = queue.enter();
-    impatient.markImpatient();
-    pass(CLIENT_TIMEOUT_MILLIS / 2);
-    assertThat(impatient).isNotDone();
-    pass(SWEEP_MILLIS);
-    assertThat(impatient).isCompletedWithValue(false);
-    assertThat(other).isNotDone();
+    assertThat(many(AdmissionQueue.PATIENT_CYCLE, () -> next(all))).contains(patient);
   }
 
   @Test
@@ -236,5 +217,15 @@ class RetryStormTest {
       runTasks();
     }
     assertThat(servedInTime).isGreaterThan(millis * 9 / 10);
+  }
+
+  @Test
+  void waitsThatBeganUnseenHardlyLowerTheEstimatedTimeout() {
+    long timeout = TimeUnit.MILLISECONDS.toNanos(CLIENT_TIMEOUT_MILLIS);
+    RetryStorm storm = new RetryStorm();
+    for (int i = 0; i < 1000; i++) {
+      storm.onAbandoned(i % 5 == 0 ? timeout : timeout / 3, 0);
+    }
+    assertThat(storm.clientTimeoutNanos()).isBetween(timeout / 10 * 9, timeout);
   }
 }

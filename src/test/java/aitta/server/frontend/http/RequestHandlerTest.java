@@ -60,7 +60,7 @@ class RequestHandlerTest {
     ConnectionServer server =
         ConnectionServer.bind(
             new InetSocketAddress("127.0.0.1", 0),
-            new ConnectionServer.Limits(9, HOUR, HOUR),
+            new ConnectionServer.Limits(9, HOUR, HOUR, () -> false),
             (opened, bytes) -> client.complete(opened));
     try {
       new RawConnection(server.address()).close();

@@ -56,11 +56,4 @@ class UnparsedRequestTest {
                 .utf8String())
         .endsWith("\r\n\r\n");
   }
-
-  @Test
-  void operatorsAndClientsThatStateATimeoutCountAsPatient() {
-    assertThat(new UnparsedRequest("GET /v1/cluster HTTP/1.1\r\n\r\n").isPatient()).isTrue();
-    assertThat(new UnparsedRequest("GET /v1/a?timeout=2s HTTP/1.1\r\n\r\n").isPatient()).isTrue();
-    assertThat(new UnparsedRequest("GET /v1/a?r=1 HTTP/1.1\r\n\r\n").isPatient()).isFalse();
-  }
 }

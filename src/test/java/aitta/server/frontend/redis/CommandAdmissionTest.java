@@ -53,7 +53,7 @@ class CommandAdmissionTest {
     server =
         ConnectionServer.bind(
             new InetSocketAddress("127.0.0.1", 0),
-            new ConnectionServer.Limits(9, HOUR, HOUR),
+            new ConnectionServer.Limits(9, HOUR, HOUR, () -> false),
             (client, bytes) -> {
               client.disableTimeouts();
               Flow.fromGraph(

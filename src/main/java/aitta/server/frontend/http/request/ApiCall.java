@@ -288,17 +288,7 @@ public final class ApiCall {
 
   /** Enters the request into the admission queue, which it leaves if its client gives up. */
   public AdmissionQueue.Slot enter(AdmissionQueue queue) {
-    return client.enter(queue, isPatient(target.path(), target.query()));
-  }
-
-  /**
-   * Returns whether a request keeps its full maximum wait during a retry storm, because it states
-   * its timeout or comes from an operator.
-   *
-   * @param query the raw query, or null if there is none
-   */
-  public static boolean isPatient(String path, String query) {
-    return path.startsWith("/v1/cluster") || Query.timeoutIn(query, null) != null;
+    return client.enter(queue);
   }
 
   /**
