@@ -18,7 +18,7 @@ import org.rocksdb.WriteOptions;
  *
  * @param heldWeight the total size of the rows that all tables buffer in memory; see {@link
  *     BufferedRows}
- * @param maxHeldWeight the total size above which Raft logs get no larger buffers than other tables
+ * @param maxHeldWeight the total size up to which tables get enlarged buffers
  */
 record BatchWriter(
     RocksDB rocks,
@@ -52,7 +52,7 @@ record BatchWriter(
   }
 
   private boolean mayHold(TableId table, TableState state, BufferedRows rows, int tables) {
-    return !rows.exceedsLimit(tables)
+    return !rows.exceedsLimit(tables, maxHeldWeight)
         || table.kind() == TableId.RAFT_LOG
             && rows.fitsRaftLogLimit(heldWeight.get() - state.buffered().weight(), maxHeldWeight);
   }

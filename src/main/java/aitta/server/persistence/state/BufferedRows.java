@@ -11,9 +11,9 @@ import java.util.List;
  * written to RocksDB in one batch. Reads check this buffer before RocksDB. A crash loses the
  * buffer, like RocksDB's memtable, and replaying the event journal restores the rows.
  *
- * <p>Writes are spread over all ranges, so most events change a single key. Writing a dozen events
- * as one sorted batch needs only one native call, one update of the {@code TableMark}, and one
- * search for the insert position in the memtable.
+ * <p>Writes are spread over all ranges, so most events change a single key. Writing many events as
+ * one sorted batch needs only one native call, one update of the {@code TableMark}, and one search
+ * for the insert position in the memtable.
  */
 final class BufferedRows {
   static final BufferedRows NONE = new BufferedRows(List.of(), null, 0);
@@ -27,10 +27,10 @@ final class BufferedRows {
 
   /**
    * The maximum size of one table's write buffer, in bytes. Each row counts with its key, its value
-   * and a fixed overhead of {@link #ROW_WEIGHT} bytes. The buffer therefore holds at most 128 rows,
-   * or about 15 client writes of 1 KiB, each of which changes several rows.
+   * and a fixed overhead of {@link #ROW_WEIGHT} bytes. The buffer therefore holds at most 256 rows,
+   * or about 30 client writes of 1 KiB, each of which changes several rows.
    */
-  private static final int MAX_WEIGHT = 32 << 10;
+  private static final int MAX_WEIGHT = 64 << 10;
 
   /**
    * The approximate size limit for the buffers of all tables together. The buffers of Raft logs may
@@ -75,9 +75,13 @@ final class BufferedRows {
   /**
    * Returns whether this buffer is too large for one table. The memory limit of the store is
    * divided equally among its {@code tables} tables.
+   *
+   * @param maxTotal the memory that the node can spare. A small node gets half of {@link
+   *     #MAX_WEIGHT}
    */
-  boolean exceedsLimit(int tables) {
-    return weight > Math.min(MAX_WEIGHT, MAX_STORE_WEIGHT / tables);
+  boolean exceedsLimit(int tables, long maxTotal) {
+    long affordable = Math.min(MAX_WEIGHT, Math.max(MAX_WEIGHT / 2, maxTotal / tables));
+    return weight > Math.min(affordable, MAX_STORE_WEIGHT / tables);
   }
 
   /**

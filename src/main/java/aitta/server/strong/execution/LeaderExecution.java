@@ -411,7 +411,12 @@ public final class LeaderExecution {
   public void redirectExpired(long nowNanos) {
     sweptAtNanos = nowNanos;
     redirectSlowIf(request -> request.isLate(nowNanos), null);
-    for (Deque<LeaderRequest> requests : List.of(waiting, held)) {
+    redirectExpired(waiting, nowNanos);
+    redirectExpired(held, nowNanos);
+  }
+
+  private static void redirectExpired(Deque<LeaderRequest> requests, long nowNanos) {
+    if (!requests.isEmpty()) {
       requests.removeIf(
           request -> {
             boolean isLate = request.isLate(nowNanos);

@@ -13,7 +13,16 @@ import java.util.Map;
  * is thread-safe.
  */
 public final class RaftSizes {
-  private record Measured(long seqNr, BucketSize size) {}
+  /** A table that keeps changing is scanned in only one of this many calls. */
+  private static final int BUSY_PERIOD = 4;
+
+  /**
+   * The last known size of a table.
+   *
+   * @param seqNr the table's last event at the previous call
+   * @param changes the number of consecutive calls that have found the table changed
+   */
+  private record Measured(long seqNr, long changes, BucketSize size) {}
 
   private final RaftTables tables;
   private volatile Map<TableId, Measured> last = Map.of();
@@ -22,7 +31,10 @@ public final class RaftSizes {
     this.tables = tables;
   }
 
-  /** Returns the total size of the given ranges. Only tables that have changed are scanned. */
+  /**
+   * Returns the total size of the given ranges. The size of a table may be three calls old while
+   * the table keeps changing, and is exact once it has stopped.
+   */
   public BucketSize measure(Collection<Integer> ranges) {
     Map<TableId, Measured> next = new HashMap<>();
     long keys = 0;
@@ -32,13 +44,16 @@ public final class RaftSizes {
       TableId table = tables.of(range);
       long seqNr = tables.store().mark(table).orElse(TableMark.NONE).seqNr();
       Measured known = last.get(table);
-      if (known == null || known.seqNr() != seqNr) {
-        known = new Measured(seqNr, tables.size(List.of(range)));
-      }
-      next.put(table, known);
-      keys += known.size().keys();
-      bytes += known.size().bytes();
-      expiring += known.size().expiring();
+      long changes = known == null || known.seqNr() == seqNr ? 0 : known.changes() + 1;
+      boolean hasStopped = known != null && changes == 0 && known.changes() > 1;
+      BucketSize size =
+          known == null || hasStopped || changes % BUSY_PERIOD == 1
+              ? tables.size(List.of(range))
+              : known.size();
+      next.put(table, new Measured(seqNr, changes, size));
+      keys += size.keys();
+      bytes += size.bytes();
+      expiring += size.expiring();
     }
     last = next;
     return new BucketSize(keys, bytes, expiring);

@@ -18,7 +18,9 @@ class BufferedRowsTest {
 
   private static int eventsThatFit(List<RowChange> event, int tables) {
     int events = 0;
-    for (BufferedRows held = BufferedRows.NONE.with(event); !held.exceedsLimit(tables); events++) {
+    for (BufferedRows held = BufferedRows.NONE.with(event);
+        !held.exceedsLimit(tables, 0);
+        events++) {
       held = held.with(event);
     }
     return events;

@@ -259,6 +259,10 @@ class RaftTableTest {
       long after = sizes.measure(ranges).bytes();
       assertThat(after).isGreaterThan(before);
       assertThat(sizes.liveBytes()).containsEntry(TABLE, after);
+
+      execute(store, TABLE, 3, objects -> enqueue(objects, 3));
+      assertThat(sizes.measure(ranges).bytes()).as("while the table is busy").isEqualTo(after);
+      assertThat(sizes.measure(ranges).bytes()).as("once it has stopped").isGreaterThan(after);
     }
   }
 
