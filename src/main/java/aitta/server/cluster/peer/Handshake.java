@@ -33,6 +33,9 @@ final class Handshake {
    */
   private static final int MAX_RESPONSES = 50;
 
+  /** A round trip that takes longer than this is attributed to congestion instead of distance. */
+  private static final int MAX_DISTANCE_MILLIS = 500;
+
   /** The maximum number of outstanding handshake requests. Older ones are forgotten. */
   private static final int MAX_OUTSTANDING = 50;
 
@@ -89,6 +92,14 @@ final class Handshake {
    */
   long likelyOverestimate() {
     return isAnswered ? quickestRoundTrip / 2 : 0;
+  }
+
+  /**
+   * Returns the estimated delay, in milliseconds, that the distance to the peer explains. Even a
+   * message that is on time appears to be late by a whole round trip.
+   */
+  long expectedDelay() {
+    return quickestRoundTrip <= MAX_DISTANCE_MILLIS ? quickestRoundTrip : 0;
   }
 
   /**

@@ -27,8 +27,8 @@ public final class MessageDelayEstimate {
   private static final int MAX_STARTS = 4;
 
   /**
-   * If a message appears to be delayed by at least this much, the handshake is repeated to check
-   * whether the peer's clock was paused.
+   * If a message appears to be delayed by this much more than expected, the handshake is repeated
+   * to check whether the peer's clock was paused.
    */
   private static final long SUSPICIOUS_MILLIS = 100;
 
@@ -116,7 +116,7 @@ public final class MessageDelayEstimate {
     History history =
         starts.computeIfAbsent(startMillis, start -> new History(difference, receivedMillis));
     long late = history.of(difference, sentMillis, receivedMillis);
-    if (late >= SUSPICIOUS_MILLIS) {
+    if (late - history.handshake.expectedDelay() >= SUSPICIOUS_MILLIS) {
       history.handshake.renew();
     }
     return late;

@@ -63,4 +63,32 @@ class MessageDelayEstimateTest {
     assertThat(delay.of(0, 1_000, 1_150)).isEqualTo(300);
     assertThat(delay.handshake(0).likelyOverestimate()).isEqualTo(150);
   }
+
+  @Test
+  void handshakeWithADistantPeerIsRepeatedOnlyForAnUnusualDelay() {
+    long now = completeHandshake(300);
+    delay.of(0, now, now + 150);
+    assertThat(delay.handshake(0).isComplete()).isTrue();
+    delay.of(0, now, now + 250);
+    assertThat(delay.handshake(0).isComplete()).isFalse();
+  }
+
+  @Test
+  void handshakeOverACongestedLinkIsRepeatedToTightenItsBound() {
+    long now = completeHandshake(800);
+    delay.of(0, now, now + 1);
+    assertThat(delay.handshake(0).isComplete()).isFalse();
+  }
+
+  /** Runs a handshake with a peer whose clock equals this node's, and returns the time after it. */
+  private long completeHandshake(long roundTrip) {
+    long now = roundTrip / 2;
+    delay.of(0, 0, now);
+    for (; delay.handshake(0).ask(now, now); now += roundTrip) {
+      PeerMessage reply = new PeerMessage.Proceed(now);
+      delay.replied(
+          new Envelope(new NodeId("peer"), 0, now + roundTrip / 2, 0, reply), now + roundTrip);
+    }
+    return now;
+  }
 }
