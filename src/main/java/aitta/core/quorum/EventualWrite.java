@@ -139,6 +139,11 @@ public final class EventualWrite {
     return route.isOwner(self) && route.epoch() != sealedEpoch;
   }
 
+  /** Returns the owners for which the coordinator stores hints if it acts as a fallback node. */
+  public List<NodeId> hintTargets() {
+    return WriteRound.Plan.of(self, route, w(), request.strict(), 0).hintTargets();
+  }
+
   /** Returns whether the write is still in its first phase, in which no version has been sent. */
   public boolean isPreparing() {
     return phase instanceof Preparing;

@@ -94,6 +94,15 @@ public final class WriteRound {
           route.remote());
     }
 
+    /** Returns the owners for which a coordinator that acts as a fallback node must hold hints. */
+    List<NodeId> hintTargets() {
+      return owners.stream().filter(owner -> !isHintOptional(owner)).toList();
+    }
+
+    private boolean isHintOptional(NodeId owner) {
+      return remote.contains(owner) && (strict || localAmong(owners) >= w);
+    }
+
     private int localAmong(Collection<NodeId> nodes) {
       return (int) nodes.stream().filter(node -> !remote.contains(node)).count();
     }
@@ -177,7 +186,7 @@ public final class WriteRound {
     return List.of(
         isOwner
             ? new SendStore(plan.self())
-            : new SendHint(plan.self(), Set.copyOf(plan.owners())));
+            : new SendHint(plan.self(), Set.copyOf(plan.hintTargets())));
   }
 
   /**
@@ -233,20 +242,27 @@ public final class WriteRound {
     return sends;
   }
 
-  /** Starts the replication of a version that the coordinator holds as a hint for every owner. */
+  /**
+   * Starts the replication of a version that the coordinator holds as hints for the {@link
+   * Plan#hintTargets}.
+   */
   List<Send> startAsFallback() {
     List<Send> sends = new ArrayList<>();
-    plan.owners().forEach(owner -> deliveries.put(owner, Delivery.HINTED));
-    hinted.put(plan.self(), Set.copyOf(plan.owners()));
+    List<NodeId> targets = plan.hintTargets();
+    targets.forEach(owner -> deliveries.put(owner, Delivery.HINTED));
+    hinted.put(plan.self(), Set.copyOf(targets));
     storingHints.add(plan.self());
     for (NodeId owner : plan.owners()) {
       // The owner was too slow to coordinate the write, but may still store the version.
       if (plan.reachable().contains(owner)) {
+        deliveries.putIfAbsent(owner, Delivery.SENT);
         storing.add(owner);
         sends.add(new SendStore(owner));
+      } else if (!targets.contains(owner)) {
+        hintIfThereIsSpace(owner, sends);
       }
     }
-    for (NodeId owner : plan.owners()) {
+    for (NodeId owner : targets) {
       if (storingHints.size() < plan.w()) {
         spread(owner, sends);
       }
@@ -332,8 +348,7 @@ public final class WriteRound {
   }
 
   private void hint(NodeId owner, List<Send> sends) {
-    if (plan.remote().contains(owner)
-        && (plan.strict() || plan.localAmong(plan.owners()) >= plan.w())) {
+    if (plan.isHintOptional(owner)) {
       hintIfThereIsSpace(owner, sends);
       return;
     }

@@ -300,7 +300,7 @@ class WriteCoordinator implements Coordinator {
       VersionRequester waiting = awaitVersion();
       shared
           .assigner()
-          .assign(new HintStore.AssignVersion(write.route().owners(), request, replaced, waiting));
+          .assign(new HintStore.AssignVersion(write.hintTargets(), request, replaced, waiting));
     }
   }
 

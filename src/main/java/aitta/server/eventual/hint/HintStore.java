@@ -112,8 +112,8 @@ public final class HintStore
   }
 
   /**
-   * Creates the next version of a key while no owner is reachable, and stores a hint for each
-   * owner. Responds with {@link VersionRequester.Assigned} at once, and with {@link
+   * Creates the next version of a key while no owner is reachable, and stores a hint for each of
+   * the given owners. Responds with {@link VersionRequester.Assigned} at once, and with {@link
    * VersionRequester.Stored} when the hints are durable.
    *
    * @param replaced the causal context of further versions to supersede, which this node's hints

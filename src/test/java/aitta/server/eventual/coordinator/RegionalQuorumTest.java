@@ -166,6 +166,23 @@ class RegionalQuorumTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "g"})
+  void sealedOrFallbackCoordinatorKeepsHintsForAnotherRegionOnlyWhileItHasSpace(String at) {
+    cluster.node("h").region = "eu";
+    cluster.node("a").sealed = true;
+    each("abcdef".replace(at, "")).forEach(cluster::takeAway);
+    write(at, put("kept"));
+    cluster.node(at).hasSpaceForOptionalHints = false;
+    write(at, put("skipped"));
+    cluster.settle();
+    assertThat(hint(at, "b")).containsExactly("skipped");
+    for (String remote : each("def")) {
+      assertThat(hint(at, remote)).containsExactly("kept");
+      assertThat(hint("h", remote)).isEmpty();
+    }
+  }
+
   @Test
   void fallbackNodeCountsForARemoteOwnerIfTheRegionHasFewerThanWOwners() {
     each("defh").forEach(cluster::takeAway);
