@@ -29,7 +29,7 @@ public final class ArteryTransport implements PeerTransport {
    * The maximum size of a message that is sent in one piece; larger messages are split into {@link
    * Chunk}s. The limit is half the frame size of Artery's ordinary channel.
    */
-  private static final int MAX_WHOLE_BYTES = 128 * 1024;
+  public static final int MAX_WHOLE_BYTES = 128 * 1024;
 
   /**
    * The maximum size of a message that bypasses the {@link SendWindow}. Acknowledgements, votes and

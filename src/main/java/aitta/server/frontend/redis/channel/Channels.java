@@ -31,9 +31,10 @@ public final class Channels {
 
   /**
    * How long the reply to a transaction or script is delayed, at most, while the messages that it
-   * published travel to the other nodes.
+   * published travel to the other nodes. This covers their own batch and the one in flight before
+   * it.
    */
-  private static final int PUBLISH_TIMEOUT_MILLIS = 200;
+  private static final int PUBLISH_TIMEOUT_MILLIS = 2 * PeerLink.TIMEOUT_MILLIS;
 
   private final Peers peers;
   private final Supplier<Map<NodeId, Long>> others;

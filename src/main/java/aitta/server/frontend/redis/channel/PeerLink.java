@@ -2,6 +2,7 @@ package aitta.server.frontend.redis.channel;
 
 import aitta.core.model.NodeId;
 import aitta.core.strong.row.Notice;
+import aitta.server.cluster.peer.ArteryTransport;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.ChannelMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
@@ -20,9 +21,11 @@ import java.util.concurrent.TimeUnit;
 final class PeerLink {
   /**
    * The maximum size of a batch in bytes, and so the most that the link carries per round trip. A
-   * larger message is sent as a batch of its own.
+   * larger message is sent as a batch of its own. With its envelope, a batch fits the ordinary
+   * channel. On the channel for large messages, a batch that has timed out could be overtaken by
+   * the next one.
    */
-  private static final int MAX_BATCH_BYTES = 512 << 10;
+  private static final int MAX_BATCH_BYTES = ArteryTransport.MAX_WHOLE_BYTES - 1024;
 
   /** The maximum size of the queue in bytes. Messages beyond it are dropped. */
   private static final long MAX_WAITING = 16 << 20;
@@ -33,7 +36,7 @@ final class PeerLink {
    * How long to wait for the other node to acknowledge a batch. After a timeout, publishers stop
    * waiting for that node until it responds again.
    */
-  private static final int TIMEOUT_MILLIS = 500;
+  static final int TIMEOUT_MILLIS = 500;
 
   /** The receiving node drops a batch that was delayed in transit for longer than this. */
   private static final int MAX_DELAY_MILLIS = 10_000;

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -143,6 +144,19 @@ class ChannelsTest {
               publish(0, "news", "again");
               assertThat(cut.all).contains("again");
             });
+  }
+
+  @Test
+  void scriptWaitsForASlowNodeUntilOrdinaryPublishersWouldSkipIt() {
+    listen(1, Kind.CHANNEL, "news");
+    listen(2, Kind.CHANNEL, "news");
+    nodes.cut(2);
+    nodes.cut(1);
+    Notice.Published message = new Notice.Published(BUCKET, false, ascii("news"), ascii("1"));
+    CompletableFuture<Void> reply = new CompletableFuture<>();
+    nodes.of(0).tell(List.of(message), () -> reply.complete(null));
+    join(reply);
+    assertThat(nodes.of(0).publish(message)).isDone();
   }
 
   @Test
