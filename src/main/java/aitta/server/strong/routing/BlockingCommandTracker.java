@@ -291,7 +291,7 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
       end(blocked, outcome);
       return;
     }
-    int quorum = routes.of(blocked.key()).owners().size() / 2 + 1;
+    int quorum = routes.of(blocked.key()).quorum(true);
     end(
         blocked,
         new Outcome.QuorumNotMet(

@@ -40,6 +40,13 @@ final class LeaderCoordinator implements Coordinator {
   private static final Duration SUSPECT_AFTER = Duration.ofMillis(500);
 
   /**
+   * Replaces {@link #SUSPECT_AFTER} for the first response if the cluster has several regions. That
+   * response can need three round trips between regions: one to the leader, one for the batch in
+   * flight, and one for the request's own batch.
+   */
+  private static final Duration SUSPECT_ACROSS_REGIONS_AFTER = Duration.ofSeconds(1);
+
+  /**
    * The longer timeout that is used instead of {@link #SUSPECT_AFTER} while the leader still
    * responds to other requests, and is therefore probably just busy. It is capped at half of the
    * request's remaining time, because the request may have been lost.
@@ -294,8 +301,8 @@ final class LeaderCoordinator implements Coordinator {
       this.isKnownLeader = isKnownLeader;
       this.wasReachable = route.reachable().contains(asked);
       long now = shared.clock().nanos();
-      this.suspectAtNanos =
-          now + (wasReachable ? SUSPECT_AFTER : SUSPECT_UNREACHABLE_AFTER).toNanos();
+      Duration timeout = route.remote().isEmpty() ? SUSPECT_AFTER : SUSPECT_ACROSS_REGIONS_AFTER;
+      this.suspectAtNanos = now + (wasReachable ? timeout : SUSPECT_UNREACHABLE_AFTER).toNanos();
       this.busyUntilNanos =
           now + Math.min(SUSPECT_BUSY_AFTER.toNanos(), (lastAttemptNanos - now) / 2);
       this.patientUntilNanos = now + transferNanos(asked);
@@ -389,8 +396,7 @@ final class LeaderCoordinator implements Coordinator {
               + " was still working on this request or on earlier large ones at the timeout";
       return request.isRead()
           ? new Outcome.Busy(why)
-          : new Outcome.QuorumNotMet(
-              route.owners().size() / 2 + 1, 0, why + "; it may have been done");
+          : new Outcome.QuorumNotMet(route.quorum(true), 0, why + "; it may have been done");
     }
 
     private boolean isBusy(long now) {
@@ -436,7 +442,7 @@ final class LeaderCoordinator implements Coordinator {
 
   private Outcome notMet(String why, boolean mayHaveTakenEffect) {
     Route route = phase.route;
-    int majority = route.owners().size() / 2 + 1;
+    int majority = route.quorum(true);
     String detail = "the owners " + route.owners() + " of range " + route.range() + " " + why;
     return mayHaveTakenEffect
         ? new Outcome.QuorumNotMet(majority, 0, detail + "; it may have been done")

@@ -53,7 +53,7 @@ public final class LeaderRouter extends RequestActor {
   protected Coordinator begin(Request request, RunningRequest running) {
     if (unanswered() > maxWaiting) {
       Route route = shared.routes().of(request.key());
-      int majority = route.owners().size() / 2 + 1;
+      int majority = route.quorum(true);
       if (route.owners().stream().filter(route.reachable()::contains).count() < majority) {
         String why =
             "this node cannot reach a majority of the owners "

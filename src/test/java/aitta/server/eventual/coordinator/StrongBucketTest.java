@@ -216,6 +216,18 @@ class StrongBucketTest {
   }
 
   @Test
+  void readIsNotResentWithinThreeRoundTripsBetweenRegions() {
+    d.region = "us";
+    cluster.node("c").region = "us";
+    List<PeerMessage> requests = holdRequests();
+    CompletableFuture<Outcome> outcome = d.submit(read(STRONG_KEY, TIMEOUT));
+    cluster.pass(Duration.ofMillis(3 * 300));
+    cluster.network.release();
+    assertThat(cluster.get(outcome)).isEqualTo(LEADERS_OUTCOME);
+    assertThat(requests).hasSize(1);
+  }
+
+  @Test
   void requestThatTriggeredABugInTheLeaderIsNotResent() {
     List<PeerMessage> requests = holdRequests();
     CompletableFuture<Outcome> outcome = d.submit(read(STRONG_KEY, TIMEOUT));
