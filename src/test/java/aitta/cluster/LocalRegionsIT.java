@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,6 +50,32 @@ class LocalRegionsIT {
     } finally {
       process.destroy();
       assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
+    }
+  }
+
+  /** Follows the steps of the guide, with fewer nodes. */
+  @Test
+  void regionCanBeAddedToARunningClusterAndDroppedAgain() {
+    try (TestCluster cluster =
+        TestCluster.of("add-region", 2).with("AITTA_REPLICAS", "2").start()) {
+      TestNode first = cluster.node(0);
+      String path = Paths.key("barn", "rye");
+      cluster.awaitNewestFeatureLevel();
+      first.client().putWithoutSiblings(path, "x");
+
+      first.run("replicas *=2,us=0 --wait 2m");
+      TestNode added = cluster.addNode("n3");
+      added.env().put("AITTA_ZONE", "us-east-1a");
+      added.startAndAwaitReady();
+      cluster.awaitAllUp();
+      first.run("replicas *=2,us=1 --wait 2m");
+      RingChecks.awaitAtTarget(added, Set.of("n1", "n2", "n3"), 3);
+      assertThat(RingChecks.getWhenAvailable(added, path + "?r=one").text()).isEqualTo("x");
+
+      first.run("replicas *=2,us=0 --wait 2m");
+      first.run("leave n3 --wait 2m");
+      RingChecks.awaitAtTarget(first, Set.of("n1", "n2"), 2);
+      assertThat(RingChecks.getWhenAvailable(first, path).text()).isEqualTo("x");
     }
   }
 

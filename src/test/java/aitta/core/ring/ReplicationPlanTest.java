@@ -126,6 +126,22 @@ class ReplicationPlanTest {
   }
 
   @Test
+  void addingAndDroppingARegionMovesNoReplicaOfTheOtherNodes() {
+    Ring before = ring("3", "a1 a2 a3 a4 c1");
+    ReplicationPlan announced = ReplicationPlan.parse("*=3,b=0");
+    Ring ring = before.withPlan(announced);
+    for (String id : List.of("b1", "b2", "b3")) {
+      ring = ring.withMember(member(id));
+      assertThat(ring.target()).isEqualTo(before.target());
+    }
+    Consumer<ReplicaSet> keepsOwners =
+        step -> assertThat(step.owners()).containsAll(before.target().get(step.range()));
+    ring = moved(ring.withPlan(ReplicationPlan.parse("*=3,b=3")), keepsOwners);
+    assertThat(ring.rangesOwnedBy(B1)).hasSize(ring.ranges());
+    assertThat(moved(ring.withPlan(announced), keepsOwners).rangesOwnedBy(B1)).isEmpty();
+  }
+
+  @Test
   void removedOwnerIsNotReplacedFromAnotherRegion() {
     Ring ring =
         ring("a=3,b=3,c=1", "a1 a2 a3 b1 b2 b3 c1").withMember(member("a4")).withoutMember(B1);
