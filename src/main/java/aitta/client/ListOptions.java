@@ -62,8 +62,9 @@ public record ListOptions(
   }
 
   /**
-   * Makes the listing reflect all previously acknowledged writes, which requires a quorum of each
-   * range. Otherwise a listing of an eventual bucket may lag by a few seconds.
+   * Makes the listing reflect all writes that a majority of the owners has acknowledged, which
+   * requires a quorum of each range. Otherwise a listing of an eventual bucket may lag by a few
+   * seconds.
    */
   public ListOptions strictly() {
     return new ListOptions(prefix, after, include, pageSize, timeout, true);
