@@ -43,7 +43,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
  * One process of a simulated node, from its start until it is killed. It runs the production {@link
- * EngineWiring} on a simulated clock, network, disk and topology.
+ * EngineWiring} on a simulated clock, network, disk and metadata.
  */
 final class SimulatedProcess {
   private static final long READY_POLL_NANOS = 50_000_000;
@@ -60,7 +60,7 @@ final class SimulatedProcess {
   private final Peers peers;
   private final SharedContext shared;
   private final SimulatedStorage storage;
-  private final SimulatedTopology topology;
+  private final SimulatedMetadata metadata;
   private final SplittableRandom random;
   private final NodeState state;
   private ActorRef<Void> root;
@@ -114,7 +114,7 @@ final class SimulatedProcess {
     this.storage =
         new SimulatedStorage(
             node, cluster, disk, new TableDropper(disk, writes, cluster.timeline(), node::run));
-    this.topology = new SimulatedTopology(node, cluster);
+    this.metadata = new SimulatedMetadata(node, cluster);
     this.random = random;
     this.state = new NodeState(node, shared, () -> parts, disk);
     StrongHandoff handoff = new StrongHandoff(owners, this::request);
@@ -161,7 +161,7 @@ final class SimulatedProcess {
                 context,
                 shared,
                 storage,
-                topology,
+                metadata,
                 ScaledLimits.of(
                     cluster.limits(),
                     cluster.maxHintBytes(),
@@ -399,7 +399,7 @@ final class SimulatedProcess {
   }
 
   void tellReachable() {
-    topology.changed();
+    metadata.changed();
   }
 
   void flush() {

@@ -20,7 +20,7 @@ import aitta.server.eventual.ReplicaRouter;
 import aitta.server.node.EngineDisk;
 import aitta.server.node.EngineSetup;
 import aitta.server.node.EngineWiring;
-import aitta.server.node.MembershipTopology;
+import aitta.server.node.MembershipMetadata;
 import aitta.server.node.Part;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.store.PeerRequests;
@@ -111,7 +111,7 @@ final class WholeNodeData implements Part {
                 parent,
                 new SharedContext(node.clock, random.split(), peers, owners),
                 new Storage(context.directory()),
-                new MembershipTopology(parent, context, run::anyNodeHasRaftLogs),
+                new MembershipMetadata(parent, context, run::anyNodeHasRaftLogs),
                 ScaledLimits.ofWholeNode(),
                 (request, objects, n) -> new ObjectRequestExecutor(objects, n).run(request),
                 new Unsupervised(parent) {

@@ -378,7 +378,7 @@ final class DataWiring {
             guardian,
             shared,
             storage,
-            new MembershipTopology(guardian, node, reports::anyNodeHasRaftLogs),
+            new MembershipMetadata(guardian, node, reports::anyNodeHasRaftLogs),
             EngineLimits.of(node, throttling, storage),
             new CombinedExecutor(commands, channels),
             Instrumentation.NONE));

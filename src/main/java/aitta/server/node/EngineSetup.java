@@ -23,7 +23,7 @@ public record EngineSetup(
     ActorContext<?> guardian,
     SharedContext shared,
     EngineDisk disk,
-    Topology topology,
+    ClusterMetadata metadata,
     EngineLimits limits,
     RequestExecutor executor,
     Instrumentation instrumentation) {
@@ -51,7 +51,7 @@ public record EngineSetup(
   Retention retention() {
     return new Retention(
         limits.replicas().tombstones().grace(),
-        () -> topology.backupInterval().filter(every -> !disk.isFull()),
-        () -> topology.view().level().number() >= FeatureLevel.SECOND.number());
+        () -> metadata.backupInterval().filter(every -> !disk.isFull()),
+        () -> metadata.view().level().number() >= FeatureLevel.SECOND.number());
   }
 }

@@ -41,9 +41,9 @@ public final class EngineWiring {
   /** Starts all actors. Call this constructor in the actor that {@code setup} names as guardian. */
   public EngineWiring(EngineSetup setup) {
     this.setup = setup;
-    Topology topology = setup.topology();
+    ClusterMetadata metadata = setup.metadata();
     Owners owners = setup.shared().owners();
-    routes = new RouteTable(topology::view, owners, topology::spreadOf);
+    routes = new RouteTable(metadata::view, owners, metadata::spreadOf);
     local = new EventualWiring(setup, this::mayVote);
     lostLogs = setup.disk().lostLogs(owners);
     logs = StrongWiring.start(setup, lostLogs, logStatistics, local.signals());
@@ -59,7 +59,7 @@ public final class EngineWiring {
    */
   private boolean mayVote(int range) {
     boolean haveLogs =
-        logs != null && !logs.running().isEmpty() || setup.topology().anyNodeHasRaftLogs();
+        logs != null && !logs.running().isEmpty() || setup.metadata().anyNodeHasRaftLogs();
     return setup
         .instrumentation()
         .mayVote(!haveLogs || logs != null && logs.isSettled(setup.shared().owners(), range));
@@ -74,8 +74,8 @@ public final class EngineWiring {
         instrumentation.requestActors(Spawner.restarting(setup.guardian())),
         setup.guardian().getSystem(),
         new Engines.Setup(
-            setup.topology()::isStrong,
-            setup.topology()::isClosed,
+            setup.metadata()::isStrong,
+            setup.metadata()::isClosed,
             limits.maxForwarded(),
             limits.writeWindowBytes(),
             limits.actors()),

@@ -100,7 +100,7 @@ public final class EventualWiring {
   private void startReplicas() {
     boolean isFresh = storage.isFresh();
     Set<Integer> kept = storage.replicaRanges();
-    for (int range : setup.topology().ranges().toArray()) {
+    for (int range : setup.metadata().ranges().toArray()) {
       ReplicaSet replicaSet = shared.owners().replicaSet(range);
       if (replicaSet.isOwner(shared.self()) || kept.contains(range)) {
         // The id of a range's first table contains the ownership epoch in which this node became an

@@ -98,7 +98,7 @@ public final class RepairWiring {
   private ActorRef<TombstoneCollector.Command> startCollection(EngineSetup setup) {
     TombstoneSettings settings = setup.limits().replicas().tombstones();
     BooleanSupplier isSupported =
-        () -> setup.topology().view().level().number() >= FeatureLevel.SECOND.number();
+        () -> setup.metadata().view().level().number() >= FeatureLevel.SECOND.number();
     EngineLimits.Repair limits = setup.limits().repair();
     int pages = (int) (limits.backlogBytes() / TombstoneCollector.Backlog.PAGE_BYTES);
     setup.spawn(
@@ -146,7 +146,7 @@ public final class RepairWiring {
         replicaSet -> {
           supervisor.tell(new ReplicaSupervisor.Learn(replicaSet));
           logs.learn(owners, replicaSet.range());
-          setup.topology().decided(replicaSet);
+          setup.metadata().decided(replicaSet);
         };
     owners.setListener(set -> setup.instrumentation().learned(set, () -> notify.accept(set)));
     setup.spawn(

@@ -60,7 +60,7 @@ final class StrongWiring {
     // Start the Raft replicas eagerly. A replica that has lost data must recover while the other
     // owners are still available, not after one of them has failed.
     setup.disk().raftRanges(lost).forEach(logs::begin);
-    setup.topology().watch(view -> logs.viewChanged(shared.owners(), reachable(view)));
+    setup.metadata().watch(view -> logs.viewChanged(shared.owners(), reachable(view)));
     return logs;
   }
 

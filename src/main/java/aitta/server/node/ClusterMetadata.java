@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
  * The cluster, as the storage engines see it: the ring, the reachable nodes and the properties of
  * buckets. Implementations are thread-safe.
  */
-public interface Topology {
+public interface ClusterMetadata {
   /** Returns the latest view, which always has a ring. */
   ClusterView view();
 

@@ -16,13 +16,14 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * The topology that a node's membership, ring and settings actors maintain.
+ * The metadata that a node's membership, ring and settings actors maintain.
  *
  * @param guardian the context of the node's guardian actor, which alone may call {@link #watch}
  * @param hasRaftLogs returns whether any node is known to run a Raft replica
  */
-public record MembershipTopology(
-    ActorContext<?> guardian, NodeContext node, BooleanSupplier hasRaftLogs) implements Topology {
+public record MembershipMetadata(
+    ActorContext<?> guardian, NodeContext node, BooleanSupplier hasRaftLogs)
+    implements ClusterMetadata {
   @Override
   public ClusterView view() {
     return node.view().get();

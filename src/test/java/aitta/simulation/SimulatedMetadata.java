@@ -3,22 +3,22 @@ package aitta.simulation;
 import aitta.core.model.Spread;
 import aitta.core.ring.ReplicaSet;
 import aitta.server.cluster.membership.view.ClusterView;
-import aitta.server.node.Topology;
+import aitta.server.node.ClusterMetadata;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * The topology of a process in a run that starts with a ring. The plan controls which nodes this
+ * The metadata of a process in a run that starts with a ring. The plan controls which nodes this
  * process believes to be reachable, and a {@link RingRegister} holds the ring.
  */
-final class SimulatedTopology implements Topology {
+final class SimulatedMetadata implements ClusterMetadata {
   private final SimulatedNode node;
   private final SimulatedCluster cluster;
   private Consumer<ClusterView> listener = view -> {};
 
-  SimulatedTopology(SimulatedNode node, SimulatedCluster cluster) {
+  SimulatedMetadata(SimulatedNode node, SimulatedCluster cluster) {
     this.node = node;
     this.cluster = cluster;
   }
