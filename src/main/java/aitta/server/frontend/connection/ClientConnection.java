@@ -24,7 +24,10 @@ public final class ClientConnection {
   private static final int MAX_UNREAD = 64 << 10;
 
   /** How long a retry storm may delay the setup of a connection whose client stays. */
-  static final Duration MAX_SETUP_DELAY = Duration.ofSeconds(2);
+  static final Duration MAX_SETUP_DELAY = Duration.ofSeconds(1);
+
+  /** A connection without an idle timeout is set up after this time even if it has sent nothing. */
+  private static final Duration MAX_SILENT_DEFERRAL = Duration.ofSeconds(3);
 
   private static final Runnable NOTHING = () -> {};
   private static final IntConsumer NO_WATCHER = bytes -> {};
@@ -377,7 +380,15 @@ public final class ClientConnection {
     if (count != 0) {
       feed();
     }
+    endSetupIfBufferIsFull();
     return count;
+  }
+
+  /** A close that follows a full buffer is invisible, so such input must not wait for the setup. */
+  private void endSetupIfBufferIsFull() {
+    if (unread.size() >= MAX_UNREAD) {
+      endSetup();
+    }
   }
 
   private void discardIfOutdated() {
@@ -466,6 +477,7 @@ public final class ClientConnection {
     if (!unread.isEmpty()) {
       discardIfOutdated();
       feed();
+      endSetupIfBufferIsFull();
     }
     await(SelectionKey.OP_READ);
   }
@@ -499,7 +511,7 @@ public final class ClientConnection {
     if (settingUp != null && settingUp.ageNanos() > MAX_SETUP_DELAY.toNanos()) {
       endSetup();
     }
-    if (isLasting && isDeferred && nowNanos - usedNanos >= MAX_SETUP_DELAY.toNanos()) {
+    if (isLasting && isDeferred && nowNanos - usedNanos >= MAX_SILENT_DEFERRAL.toNanos()) {
       wake.run(); // Only the protocol layer can enforce its deadline for authentication.
     }
     boolean isStuck = key.isValid() && (key.interestOps() & SelectionKey.OP_WRITE) != 0;
@@ -563,8 +575,9 @@ public final class ClientConnection {
     unread = ByteString.emptyByteString();
     starved = bytes.isEmpty();
     watcher.accept(bytes.size());
-    if (starved) {
-      endSetup(); // The layer has processed the first input.
+    if (starved && closingBytes == 0) {
+      // The layer has processed the first input. TLS reads ahead, so only its output shows that.
+      endSetup();
     }
     if (!starved && !isAnswering && !isLasting && !awaitsHead) {
       awaitsHead = true;

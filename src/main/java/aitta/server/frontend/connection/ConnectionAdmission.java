@@ -60,10 +60,14 @@ public final class ConnectionAdmission {
     AdmissionQueue.Slot current = slot;
     String head = bytes.take(length).decodeString(StandardCharsets.ISO_8859_1);
     // Under overload, the first request of a connection may wait only half as long, because it has
-    // already spent an unknown time in the operating system's accept queue.
+    // already spent an unknown time in the operating system's accept queue. During a storm, it
+    // needs
+    // the whole time to prove that its client is patient.
     Duration whole = heads.maxWait(head);
     Duration maxWait =
-        isFirst && queue.hasLongBacklog() ? Duration.ofNanos(whole.toNanos() / 2) : whole;
+        isFirst && queue.hasLongBacklog() && !queue.isRetryStorm()
+            ? Duration.ofNanos(whole.toNanos() / 2)
+            : whole;
     current.refuseAfter(maxWait);
     connection.awaitAdmission(current);
     current.thenRun(() -> onCompleted(current, isFirst ? head : null, maxWait));

@@ -40,6 +40,9 @@ public final class ConnectionServer {
    */
   private static final Duration LEAST_IDLE = Duration.ofSeconds(1);
 
+  /** Applies during a retry storm, when the node can least afford further reconnects. */
+  private static final Duration LEAST_IDLE_IN_STORM = Duration.ofSeconds(5);
+
   /** The length of the operating system's queue of connections that are waiting to be accepted. */
   private static final int BACKLOG = 1024;
 
@@ -51,9 +54,8 @@ public final class ConnectionServer {
    * @param head the timeout for receiving the request line and headers, counted from their first
    *     byte
    * @param idle how long a connection may be without traffic between two requests
-   * @param isRetryStorm whether a retry storm is in progress. No connection is replaced then,
-   *     because the clients that give up make room anyway, and a replaced client would only
-   *     reconnect
+   * @param isRetryStorm whether a retry storm is in progress, during which only a connection that
+   *     has been idle for longer is replaced
    */
   public record Limits(int max, Duration head, Duration idle, BooleanSupplier isRetryStorm) {}
 
@@ -163,7 +165,7 @@ public final class ConnectionServer {
           forAll(connection -> connection.endIfOverdue(now, limits.head(), limits.idle()));
         }
         if (isAtLimit && !hasRoom()) {
-          isBusy = isBusy || limits.isRetryStorm().getAsBoolean() || !endIdlest(now);
+          isBusy = isBusy || !endIdlest(now);
         } else if (listening.isValid() && !isFailing) {
           isAtLimit = false;
           listening.interestOps(SelectionKey.OP_ACCEPT);
@@ -207,7 +209,9 @@ public final class ConnectionServer {
    */
   private boolean endIdlest(long nowNanos) {
     ClientConnection[] idlest = {null};
-    long[] longest = {LEAST_IDLE.toNanos()};
+    long[] longest = {
+      (limits.isRetryStorm().getAsBoolean() ? LEAST_IDLE_IN_STORM : LEAST_IDLE).toNanos()
+    };
     forAll(
         connection -> {
           long idle = connection.idleNanos(nowNanos);

@@ -543,4 +543,16 @@ class ClientConnectionTest {
     assertThat(isEndedAfterAnHour()).isFalse();
     assertThat(layers).hasValue(1);
   }
+
+  @Test
+  void inputThatWouldHideACloseDoesNotWaitForTheSetup() throws IOException {
+    AtomicInteger layers = new AtomicInteger();
+    connection.setUpWhenAdmitted(
+        stormyQueue(new ArrayList<>(), new ArrayList<>()), layers::incrementAndGet);
+    for (int i = 0; i < 64; i++) {
+      send("x".repeat(1024));
+      connection.ready();
+    }
+    Awaitility.await().until(() -> connection.isWaiting() && layers.get() == 1);
+  }
 }

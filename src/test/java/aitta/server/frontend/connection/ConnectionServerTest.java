@@ -100,15 +100,14 @@ class ConnectionServerTest {
 
   @Tag("extended")
   @Test
-  void idleConnectionIsNotEvictedUntilARetryStormEnds() throws Exception {
+  void idleConnectionIsEvictedEvenIfAnotherPortHasARetryStorm() throws Exception {
     isRetryStorm = true;
     try (Socket first = connect();
         Socket second = connect();
         Socket newcomer = connect()) {
       assertThat(next().address()).isEqualTo(first.getLocalSocketAddress());
       assertThat(next().address()).isEqualTo(second.getLocalSocketAddress());
-      assertThat(opened.poll(3, TimeUnit.SECONDS)).isNull();
-      isRetryStorm = false;
+
       assertThat(next().address()).isEqualTo(newcomer.getLocalSocketAddress());
     }
   }
