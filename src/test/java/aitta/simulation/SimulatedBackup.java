@@ -162,6 +162,10 @@ final class SimulatedBackup implements AutoCloseable {
     return !of(node).mayCollect(approve.range(), approve.number());
   }
 
+  long backedUpRound(SimulatedNode node, int range) {
+    return of(node).backedUpRound(range);
+  }
+
   /**
    * Saves the remaining changes on all nodes but one, restores the backup, and compares the result
    * with the owners' data.

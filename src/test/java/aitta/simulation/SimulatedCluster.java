@@ -281,6 +281,10 @@ final class SimulatedCluster {
     return backup != null && backup.needs(node, approve);
   }
 
+  long backedUpRound(SimulatedNode node, int range) {
+    return backup == null ? Long.MAX_VALUE : backup.backedUpRound(node, range);
+  }
+
   /** Called when node {@code by} learns that this replica set was decided. */
   void learned(SimulatedNode by, ReplicaSet replicaSet) {
     ReplicaSet before = decidedSets.newest(replicaSet.range());

@@ -70,9 +70,16 @@ final class SimulatedMetadata implements ClusterMetadata {
     return SimulatedCluster.spreadOf(bucket);
   }
 
-  /** Reports no backup, so that replicas forget deletions before some backups have saved them. */
+  /**
+   * Reports no backup, so that Raft replicas forget deletions before some backups have saved them.
+   */
   @Override
   public Optional<Duration> backupInterval() {
     return Optional.empty();
+  }
+
+  @Override
+  public long backedUpRound(int range) {
+    return cluster.backedUpRound(node, range);
   }
 }

@@ -111,7 +111,8 @@ final class WholeNodeData implements Part {
                 parent,
                 new SharedContext(node.clock, random.split(), peers, owners),
                 new Storage(context.directory()),
-                new MembershipMetadata(parent, context, run::anyNodeHasRaftLogs),
+                new MembershipMetadata(
+                    parent, context, run::anyNodeHasRaftLogs, range -> Long.MAX_VALUE),
                 ScaledLimits.ofWholeNode(),
                 (request, objects, n) -> new ObjectRequestExecutor(objects, n).run(request),
                 new Unsupervised(parent) {

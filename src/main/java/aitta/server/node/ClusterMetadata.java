@@ -37,4 +37,10 @@ public interface ClusterMetadata {
 
   /** Returns the interval of the continuous backup, if one is scheduled. */
   Optional<Duration> backupInterval();
+
+  /**
+   * Returns the round of tombstone garbage collection after which this node's continuous backup
+   * still needs all rounds of a range, or {@link Long#MAX_VALUE} if it needs none.
+   */
+  long backedUpRound(int range);
 }

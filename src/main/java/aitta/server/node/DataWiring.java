@@ -378,7 +378,8 @@ final class DataWiring {
             guardian,
             shared,
             storage,
-            new MembershipMetadata(guardian, node, reports::anyNodeHasRaftLogs),
+            new MembershipMetadata(
+                guardian, node, reports::anyNodeHasRaftLogs, this::backedUpRound),
             EngineLimits.of(node, throttling, storage),
             new CombinedExecutor(commands, channels),
             Instrumentation.NONE));
@@ -527,6 +528,11 @@ final class DataWiring {
 
   RepairReports repairs() {
     return repairs;
+  }
+
+  /** The engines start before the backups, and keep all their rounds until then. */
+  private long backedUpRound(int range) {
+    return backups == null ? 0 : backups.continuous().backedUpRound(range);
   }
 
   Backups backups() {

@@ -52,6 +52,7 @@ public record EngineSetup(
     return new Retention(
         limits.replicas().tombstones().grace(),
         () -> metadata.backupInterval().filter(every -> !disk.isFull()),
+        metadata::backedUpRound,
         () -> metadata.view().level().number() >= FeatureLevel.SECOND.number());
   }
 }

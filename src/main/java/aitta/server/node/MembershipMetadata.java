@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -22,7 +23,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * @param hasRaftLogs returns whether any node is known to run a Raft replica
  */
 public record MembershipMetadata(
-    ActorContext<?> guardian, NodeContext node, BooleanSupplier hasRaftLogs)
+    ActorContext<?> guardian,
+    NodeContext node,
+    BooleanSupplier hasRaftLogs,
+    IntToLongFunction backedUpRounds)
     implements ClusterMetadata {
   @Override
   public ClusterView view() {
@@ -76,5 +80,10 @@ public record MembershipMetadata(
   @Override
   public Optional<Duration> backupInterval() {
     return Optional.ofNullable(node.runtimeSettings().backupSchedule()).map(BackupSchedule::every);
+  }
+
+  @Override
+  public long backedUpRound(int range) {
+    return backedUpRounds.applyAsLong(range);
   }
 }

@@ -228,7 +228,11 @@ public final class ExchangeRound {
    */
   private void catchUp(ExchangeSide behind, long applied, ReplicaStatus ahead) {
     if (!ahead.hasRoundsAfter(applied)) {
-      requests.end(oldReplica(behind));
+      requests.end(
+          ahead.isCatchingUp()
+              ? new ExchangeStep.Failed(
+                  "one replica must first get rounds of tombstone garbage collection from another owner")
+              : oldReplica(behind));
       return;
     }
     requests.request(

@@ -8,8 +8,9 @@ import java.util.concurrent.TimeUnit;
  * lagging owner can fetch them. The kept rounds are consecutive and end with the last one. Not
  * thread-safe.
  *
- * <p>A round is kept for one to two retention periods. A restart begins a new period, because the
- * other owners may have been restored from older disk snapshots at the same time.
+ * <p>A round is kept for one to two retention periods, and in any case until the continuous backup
+ * has saved it. A restart begins a new period, because the other owners may have been restored from
+ * older disk snapshots at the same time.
  */
 final class KeptRounds {
   private final Retention retention;
@@ -42,10 +43,10 @@ final class KeptRounds {
   }
 
   /** Drops the rounds that have been kept for long enough, and returns whether there were any. */
-  boolean dropExpired(long last, long nowNanos) {
+  boolean dropExpired(int range, long last, long nowNanos) {
     long before = oldest;
     if (TimeUnit.NANOSECONDS.toMillis(nowNanos - periodStartNanos) >= retention.ofRoundsMillis()) {
-      dropUpTo(lastBeforePeriod);
+      dropUpTo(Math.min(lastBeforePeriod, retention.backedUpRound().applyAsLong(range)));
       lastBeforePeriod = last;
       periodStartNanos = nowNanos;
     }

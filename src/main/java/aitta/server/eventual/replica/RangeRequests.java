@@ -134,7 +134,9 @@ final class RangeRequests {
     RangeMessage.Compared compared = reads.compare(compare, status, statistics.keys(), feed.end());
     long theirs = compare.mine().collections();
     if (!compare.mine().hasRoundsAfter(collections)) {
-      missedCollections(theirs);
+      if (tracker.hasOnlyNewWrites() || !compare.mine().isCatchingUp()) {
+        missedCollections(theirs);
+      }
       replyTo.tell(compared);
       return;
     }
@@ -322,7 +324,7 @@ final class RangeRequests {
   }
 
   void dropExpiredRounds() {
-    if (kept.dropExpired(collections, setup.clock().nanos())) {
+    if (kept.dropExpired(table.id().range(), collections, setup.clock().nanos())) {
       pending.markChanged();
     }
   }

@@ -241,6 +241,13 @@ class ExchangeRoundTest {
   }
 
   @Test
+  void replicaIsNotOutdatedBecauseAPeerThatLostItsDiskLacksTheRounds() {
+    peer.collections = 5;
+    peer.caughtUp = false;
+    assertThat(driver().run()).isInstanceOf(ExchangeStep.Failed.class);
+  }
+
+  @Test
   void replicaIsReportedAsOutdatedAfterMissingTwoRoundsOfTombstoneGarbageCollection() {
     fillAlike(KEYS);
     peer.collections = 5;

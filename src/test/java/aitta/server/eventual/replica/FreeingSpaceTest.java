@@ -19,9 +19,7 @@ import aitta.server.eventual.replica.table.RangeStatistics;
 import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.eventual.replica.table.StoredSiblings;
 import aitta.testing.DirectRef;
-import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -204,18 +202,28 @@ class FreeingSpaceTest extends ReplicaFixture {
   }
 
   @Test
-  void keptRoundsSurviveARestartAndAreDroppedWithoutFurtherWrites() {
+  void replicaIsNotRebuiltBecauseAPeerThatLostItsDiskLacksTheRounds() {
+    get(replica.store(KEY, Writes.set(PEER, 1, "kept")));
+    ReplicaStatus refilled = new ReplicaStatus(77, 9, 5, false, 1, AcceptorState.NONE);
+    get(replica.ask(new RangeMessage.Compare(2, RANGE, refilled, 1)));
+    applyRounds(1, 5);
+    assertThat(Writes.values(replica.fetch(KEY))).containsExactly("kept");
+  }
+
+  @Test
+  void keptRoundsSurviveARestartAndAreDroppedOnceTheBackupHasThem() {
     applyRounds(1, 3);
     restart();
     applyRounds(4, 5);
-    replica.backupInterval = Optional.of(Duration.ofDays(1));
+    replica.backedUpRound = 0;
     discardExpired(0);
     assertThat(compare().theirs().keptFrom()).isEqualTo(1);
     assertThat(fetchRound(1)).isEqualTo(1);
 
-    replica.backupInterval = Optional.empty();
+    replica.backedUpRound = 3;
     discardExpired(0);
     assertThat(List.of(fetchRound(1), fetchRound(3), fetchRound(4))).containsExactly(5L, 5L, 4L);
+    replica.backedUpRound = 5;
     discardExpired(0);
     assertThat(fetchRound(4)).isEqualTo(5);
     assertThat(compare().theirs().hasRoundsAfter(3)).isFalse();

@@ -88,7 +88,7 @@ class RangeReplicaEventsTest {
             clock,
             new SecureRandom(),
             SiblingLimits.NONE,
-            new Retention(Duration.ZERO, Optional::empty, () -> false),
+            new Retention(Duration.ZERO, Optional::empty, range -> Long.MAX_VALUE, () -> false),
             new ReplicaSetup.Ownership(
                 SELF,
                 128,

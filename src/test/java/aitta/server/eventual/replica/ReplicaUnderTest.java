@@ -59,7 +59,7 @@ public final class ReplicaUnderTest {
   final Queue<Integer> compared = new ConcurrentLinkedQueue<>();
   final Permit budget;
   volatile boolean keepsRounds = true;
-  volatile Optional<Duration> backupInterval = Optional.empty();
+  volatile long backedUpRound = Long.MAX_VALUE;
   public final CountedRows rows;
   public final ActorRef<ReplicaGuardian.Command> actor;
   private final Behavior<ReplicaGuardian.Command> behavior;
@@ -105,7 +105,8 @@ public final class ReplicaUnderTest {
             clock,
             new SecureRandom(),
             limits,
-            new Retention(Duration.ZERO, () -> backupInterval, () -> keepsRounds),
+            new Retention(
+                Duration.ZERO, Optional::empty, range -> backedUpRound, () -> keepsRounds),
             new ReplicaSetup.Ownership(
                 SELF,
                 128,

@@ -193,7 +193,7 @@ public final class RaftReplicaUnderTest {
             states,
             room,
             new RaftTransfers(storing, 16 << 10, 1 << 20),
-            new Retention(Duration.ofDays(1), Optional::empty, () -> true),
+            new Retention(Duration.ofDays(1), Optional::empty, range -> Long.MAX_VALUE, () -> true),
             new LogStarts(SELF, Dot.drawWriter(new Random())),
             statistics,
             new ChangeSignals());

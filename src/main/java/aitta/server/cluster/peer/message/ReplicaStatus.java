@@ -44,4 +44,12 @@ public record ReplicaStatus(
   public boolean hasRoundsAfter(long number) {
     return collections <= number + 1 || (keptFrom != 0 && keptFrom <= number + 1);
   }
+
+  /**
+   * Returns whether this replica is new or known to have lost data. It may have skipped rounds of
+   * garbage collection that other owners still keep, so no replica is dropped on its account.
+   */
+  public boolean isCatchingUp() {
+    return !caughtUp && incarnation != 0;
+  }
 }

@@ -287,17 +287,37 @@ public final class ContinuousBackup implements AutoCloseable {
    * @param collection the sequence number that the new round would have
    */
   public boolean mayCollect(int range, long collection) {
-    if (schedules.get() == null) {
-      return true;
-    }
-    Progress now = progress;
-    Instant last = now == null ? started : now.unsavedFrom();
-    SavedPosition saved = now == null ? null : now.places().get(SavedPosition.part(range, false));
+    SavedPosition saved = savedPosition(range);
     if (saved != null && collection - saved.collections() >= SavedRounds.MAX) {
       isAwaited = true;
     }
-    return saved != null && collection - saved.collections() <= SavedRounds.maxAt(source.level())
-        || clock.instant().isAfter(last.plus(MAX_COLLECTION_DELAY));
+    return !needsRounds()
+        || saved != null && collection - saved.collections() <= SavedRounds.maxAt(source.level());
+  }
+
+  /**
+   * Returns the round of tombstone garbage collection after which a replica must keep all rounds
+   * for this backup, or {@link Long#MAX_VALUE}. {@link #mayCollect} bounds their number. Never
+   * blocks.
+   */
+  public long backedUpRound(int range) {
+    if (!needsRounds()) {
+      return Long.MAX_VALUE;
+    }
+    SavedPosition saved = savedPosition(range);
+    return saved == null ? 0 : saved.collections();
+  }
+
+  private boolean needsRounds() {
+    Progress now = progress;
+    Instant last = now == null ? started : now.unsavedFrom();
+    return schedules.get() != null && !clock.instant().isAfter(last.plus(MAX_COLLECTION_DELAY));
+  }
+
+  /** Returns how far the eventual data of a range is backed up, or null if that is unknown. */
+  private SavedPosition savedPosition(int range) {
+    Progress now = progress;
+    return now == null ? null : now.places().get(SavedPosition.part(range, false));
   }
 
   /**

@@ -445,4 +445,17 @@ class ContinuousBackupTest {
     passes(Duration.ofSeconds(2));
     assertThat(backup.age()).isEqualTo(Duration.ofSeconds(2));
   }
+
+  @Test
+  void roundsOfTombstoneGcAreNeededUntilTheyAreSaved() {
+    TableId table = SavedNode.table(KEY);
+    assertThat(backup.backedUpRound(table.range())).isEqualTo(Long.MAX_VALUE);
+    schedule = BackupSchedule.parse("shop every 1h keep 7d");
+    node.put(KEY, siblings(1));
+    passes(Duration.ZERO);
+    node.collected(table, 3, List.of());
+    assertThat(backup.backedUpRound(table.range())).isZero();
+    passes(Duration.ofHours(1));
+    assertThat(backup.backedUpRound(table.range())).isEqualTo(3);
+  }
 }
