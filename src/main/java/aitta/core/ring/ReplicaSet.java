@@ -74,6 +74,19 @@ public record ReplicaSet(int range, int epoch, List<NodeId> owners, List<NodeId>
     return before.size() > n() && n() % 2 == 0;
   }
 
+  /**
+   * Returns whether the last change gave a sole owner a second one. Until the second owner has
+   * caught up, the first still holds the only complete copy.
+   */
+  public boolean hasGrownFromOne() {
+    return before.size() == 1 && n() > 1;
+  }
+
+  /** Returns whether the last change added {@code node} to the owners. */
+  public boolean isNewOwner(NodeId node) {
+    return isOwner(node) && !before.isEmpty() && !before.contains(node);
+  }
+
   public boolean isOwner(NodeId node) {
     return owners.contains(node);
   }

@@ -27,7 +27,7 @@ import java.util.function.Predicate;
  *       required as well.
  *   <li>If the data directory is a copy and no data loss is known, exchanges with all other owners
  *       are enough, even if those owners have not caught up. This lets a cluster recover after all
- *       its directories were copied.
+ *       its directories were copied. A new owner takes part if no other owner has a known loss.
  * </ul>
  */
 final class RecoveryExchanges {
@@ -66,6 +66,14 @@ final class RecoveryExchanges {
     private long pause = FIRST_PAUSE_MILLIS;
   }
 
+  /** What a replica was when its data directory was copied. */
+  private enum Copied {
+    /** The directory is no copy, or the replica is known to have lost data. */
+    NO,
+    CAUGHT_UP,
+    NEW_OWNER
+  }
+
   /**
    * The nodes from which one replica must catch up.
    *
@@ -73,14 +81,13 @@ final class RecoveryExchanges {
    * @param members the nodes with which an exchange must complete, whether or not they have caught
    *     up
    * @param predecessor the former owner that this node replaced, or null
-   * @param whole whether the replica is in a copied data directory and has no known data loss
    */
   private record Needs(
       long incarnation,
       List<NodeId> owners,
       List<NodeId> members,
       NodeId predecessor,
-      boolean whole) {
+      Copied copied) {
     private Needs {
       owners = List.copyOf(owners);
       members = List.copyOf(members);
@@ -122,7 +129,8 @@ final class RecoveryExchanges {
       long owners = needs.owners().stream().filter(caughtUp::contains).count();
       boolean enough =
           owners >= needed(needs.owners().size() + 1)
-              || needs.whole() && completed.containsAll(needs.owners());
+              || needs.copied() == Copied.CAUGHT_UP && completed.containsAll(needs.owners())
+              || needs.copied() == Copied.NEW_OWNER && unverified.containsAll(needs.owners());
       return enough && all || needs.predecessor() != null && hasAllOfFormerOwners();
     }
 
@@ -166,7 +174,7 @@ final class RecoveryExchanges {
    * @param predecessor a former owner that has everything the replica may lack, or null
    */
   void add(int range, long incarnation, List<NodeId> others, NodeId predecessor) {
-    add(range, new Needs(incarnation, others, List.of(), predecessor, false));
+    add(range, new Needs(incarnation, others, List.of(), predecessor, Copied.NO));
   }
 
   /**
@@ -174,7 +182,17 @@ final class RecoveryExchanges {
    * for lost writes.
    */
   void addCopied(int range, long incarnation, List<NodeId> others) {
-    add(range, new Needs(incarnation, others, List.of(), null, true));
+    add(range, new Needs(incarnation, others, List.of(), null, Copied.CAUGHT_UP));
+  }
+
+  /**
+   * Adds a new owner's replica that is catching up in a copied data directory.
+   *
+   * <p>Suppose that C has joined A and B, and all three directories are copied. A and B need C to
+   * confirm that they lost no writes, so C cannot wait for them to count as caught up.
+   */
+  void addCopiedNewOwner(int range, long incarnation, List<NodeId> others, NodeId predecessor) {
+    add(range, new Needs(incarnation, others, List.of(), predecessor, Copied.NEW_OWNER));
   }
 
   /**
@@ -184,7 +202,7 @@ final class RecoveryExchanges {
    * @param previous the other owners of the previous epoch that are still members of the ring
    */
   void addAfterShrinking(int range, long incarnation, List<NodeId> others, List<NodeId> previous) {
-    add(range, new Needs(incarnation, others, previous, null, false));
+    add(range, new Needs(incarnation, others, previous, null, Copied.NO));
   }
 
   private void add(int range, Needs needs) {

@@ -291,6 +291,9 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
           boolean isNewcomer = replica.canVerifyPeer() || replica.predecessor() != null;
           if (replica.recovery() == RecoveryState.UNVERIFIED) {
             exchanges.addCopied(range, replica.incarnation(), others);
+          } else if (setup.copied().getAsBoolean() && set.isNewOwner(owners.self())) {
+            exchanges.addCopiedNewOwner(
+                range, replica.incarnation(), others, replica.predecessor());
           } else if (!isNewcomer && RecoveryExchanges.mayLackWritesOfFormerOwner(set)) {
             List<NodeId> previous =
                 set.before().stream().filter(owners.otherMembers()::contains).toList();

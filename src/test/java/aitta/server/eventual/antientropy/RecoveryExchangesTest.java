@@ -171,4 +171,15 @@ class RecoveryExchangesTest {
     exchanges.retain(Set.of());
     assertThat(exchanges.isEmpty()).isTrue();
   }
+
+  @ParameterizedTest
+  @CsvSource({"ALL_OF_UNVERIFIED, true", "ALL, false", "NONE, false"})
+  void newOwnerInACopiedDirectoryCatchesUpFromAllOwnersIfNoneHasAKnownLoss(
+      Gain ofLast, boolean isEnough) {
+    exchanges.addCopiedNewOwner(7, 70, List.of(N2, N3), null);
+    exchanges.begin(0, ALL);
+    exchanges.ended(new Attempt(7, 70, N2), Gain.ALL_OF_UNVERIFIED, 0);
+    exchanges.ended(new Attempt(7, 70, N3), ofLast, 0);
+    assertThat(exchanges.hasCaughtUp(7)).isEqualTo(isEnough);
+  }
 }
