@@ -20,9 +20,11 @@ final class Operator {
 
   private final SimulatedCluster cluster;
   private final SimulatedFaults faults;
+  private final StrongClients strong;
   private SimulatedNode toRemove; // a lost node whose removal is pending, or null
 
-  Operator(SimulatedCluster cluster, SimulatedFaults faults) {
+  Operator(SimulatedCluster cluster, SimulatedFaults faults, StrongClients strong) {
+    this.strong = strong;
     this.cluster = cluster;
     this.faults = faults;
   }
@@ -136,7 +138,7 @@ final class Operator {
   private boolean mayBeLost(SimulatedNode node) {
     boolean may =
         !faults.hasLostDisk()
-            && faults.isReplicatedBeyond(node)
+            && faults.allRangesAreReplicated()
             && !node.isAbsent()
             && cluster.ring().members().size() > 2
             && hasRemainingMember(node);
@@ -196,6 +198,9 @@ final class Operator {
     DeparturePlan.Verdict verdict = DeparturePlan.evaluateRemoval(ring, node.id, reachable, force);
     if (verdict instanceof DeparturePlan.Granted granted) {
       node.onRemovedByOperator();
+      granted.forced().stream()
+          .filter(range -> ring.replicaSetOf(range).before().equals(List.of(node.id)))
+          .forEach(strong::acceptLoss);
       cluster.log(
           () ->
               node.id
@@ -247,7 +252,9 @@ final class Operator {
     for (int range : cluster.ranges()) {
       ReplicaSet replicaSet = cluster.decidedSets().newest(range);
       List<NodeId> target = ring.target().get(range);
-      if (!replicaSet.owners().equals(target) || replicaSet.hasShrunkToEven()) {
+      if (!replicaSet.owners().equals(target)
+          || replicaSet.hasShrunkToEven()
+          || replicaSet.hasGrownFromOne()) {
         return replicaSet + " is not at its target " + target;
       }
       for (SimulatedNode node : cluster.nodes()) {

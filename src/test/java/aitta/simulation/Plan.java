@@ -346,6 +346,10 @@ record Plan(
     return actions.stream().map(Action::kind).anyMatch(kinds::contains);
   }
 
+  boolean copiesDisks() {
+    return actions.stream().anyMatch(action -> action.kind() == Kind.COPY_DISKS);
+  }
+
   /** Whether single members join or leave. */
   boolean changesSingleMembers() {
     Set<Kind> kinds = EnumSet.range(Kind.JOIN, Kind.EXPEL);

@@ -1,5 +1,6 @@
 package aitta.simulation;
 
+import aitta.core.ring.ReplicaSet;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.strong.table.RaftTables;
@@ -161,7 +162,7 @@ final class RaftFaults {
       faults.atStep = () -> {};
       List<TableId> onlyCopies =
           faults.damaged.keySet().stream()
-              .filter(table -> cluster.ownersOf(table.range()).equals(List.of(node)))
+              .filter(table -> hasOnlyCopy(node, table.range()))
               .toList();
       onlyCopies.forEach(faults.damaged::remove);
       if (!node.isUp() || onlyCopies.isEmpty()) {
@@ -174,6 +175,11 @@ final class RaftFaults {
             .acceptLostLogs(range -> onlyCopies.stream().anyMatch(table -> table.range() == range));
       }
     }
+  }
+
+  private boolean hasOnlyCopy(SimulatedNode node, int range) {
+    ReplicaSet newest = cluster.decidedSets().newest(range);
+    return (newest.hasGrownFromOne() ? newest.before() : newest.owners()).equals(List.of(node.id));
   }
 
   private static boolean lacksEvents(SimulatedNode node, TableId table) {

@@ -276,7 +276,7 @@ final class SimulatedFaults {
    * write cannot survive more losses.
    */
   private void loseDisk(SimulatedNode node, long down) {
-    if (mayLoseDisk(node)) {
+    if (mayLoseDisk()) {
       replaceDisk(node, down);
     }
   }
@@ -295,7 +295,7 @@ final class SimulatedFaults {
             && DiskRollback.isDetectedByPeers(cluster, node);
     boolean sound =
         DiskRollback.isSafeFromClockSkew(node) && DiskRollback.consultsOtherOwners(cluster, node);
-    if (mayLoseDisk(node) && sound && node.restoreBackup(!silent)) {
+    if (mayLoseDisk() && sound && node.restoreBackup(!silent)) {
       recordDiskLoss();
       cluster.log(
           () -> node.id + " is restored from its backup" + (silent ? " without noticing it" : ""));
@@ -303,8 +303,8 @@ final class SimulatedFaults {
     }
   }
 
-  private boolean mayLoseDisk(SimulatedNode node) {
-    return !lostDisk && isReplicatedBeyond(node) && !logs.isRepairing();
+  private boolean mayLoseDisk() {
+    return !lostDisk && allRangesAreReplicated() && !logs.isRepairing();
   }
 
   /** Records that a disk is lost. No other disk may be lost in this run. */
@@ -312,24 +312,9 @@ final class SimulatedFaults {
     lostDisk = true;
   }
 
-  /** Whether every range has at least two owners, and no strong object is only on this node. */
-  boolean isReplicatedBeyond(SimulatedNode node) {
-    return IntStream.of(cluster.ranges())
-        .allMatch(range -> cluster.ownersOf(range).size() > 1 && !hasOnlyStrongCopy(node, range));
-  }
-
-  /** Whether the node was a range's only owner, and the second owner may still lack its objects. */
-  private boolean hasOnlyStrongCopy(SimulatedNode node, int range) {
-    if (!cluster.has(Option.STRONG_BUCKET)
-        || !cluster.decidedSets().newest(range).before().equals(List.of(node.id))) {
-      return false;
-    }
-    List<RaftRows> copies =
-        cluster.ownersOf(range).stream()
-            .filter(SimulatedNode::isUp)
-            .map(owner -> new RaftRows(owner.process().state().disk(), range))
-            .toList();
-    return copies.size() < 2 || copies.get(0).differenceTo(copies.get(1)) != null;
+  /** Whether every range has at least two owners. */
+  boolean allRangesAreReplicated() {
+    return IntStream.of(cluster.ranges()).allMatch(range -> cluster.ownersOf(range).size() > 1);
   }
 
   void heal() {

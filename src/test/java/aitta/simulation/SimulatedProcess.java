@@ -34,6 +34,7 @@ import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
@@ -443,6 +444,10 @@ final class SimulatedProcess {
         parts.logs().acceptLoss(range);
       }
     }
+  }
+
+  boolean isLogBlocked(int range) {
+    return IntStream.of(parts.logs().waiting()).anyMatch(waiting -> waiting == range);
   }
 
   /** Removes the row of a key without a journal event or tombstone. Used only by a planted bug. */

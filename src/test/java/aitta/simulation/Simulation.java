@@ -1,17 +1,14 @@
 package aitta.simulation;
 
 import aitta.core.model.Key;
-import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
-import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** Runs one plan, then heals all faults and checks that the cluster converges and becomes idle. */
 final class Simulation {
@@ -68,9 +65,9 @@ final class Simulation {
     this.plan = plan;
     this.cluster = new SimulatedCluster(world, plan, bug);
     this.faults = new SimulatedFaults(cluster);
-    this.operator = new Operator(cluster, faults);
     this.clients = new Clients(cluster, plan);
     this.strong = new StrongClients(cluster, plan.keys().get(0));
+    this.operator = new Operator(cluster, faults, strong);
     this.jobs = new JobClients(cluster, plan.keys().get(0));
     this.readers = new FeedReaders(cluster, plan);
     if (plan.has(Option.CONNECTED_READERS)) {
@@ -150,6 +147,9 @@ final class Simulation {
         plan.keys().forEach(clients::resolveExcessSiblings);
       }
       for (int range : cluster.ranges()) {
+        if (steps >= MAX_REST_STEPS / 3) {
+          acceptLossOfOnlyCopy(range);
+        }
         if (steps >= MAX_REST_STEPS / 3 && hasTooFewVerifyingOwners(range)) {
           present().stream()
               .filter(SimulatedNode::isUp)
@@ -190,12 +190,43 @@ final class Simulation {
   }
 
   /**
+   * Resumes a range whose owners changed from {A} to {A, B}, if A's disk was replaced before B had
+   * a Raft entry. No node then knows what A had committed on its own. Writes may be missing
+   * afterwards only if A did lose data, and has waited for the operator.
+   */
+  private void acceptLossOfOnlyCopy(int range) {
+    ReplicaSet newest = cluster.decidedSets().newest(range);
+    for (SimulatedNode node : present()) {
+      boolean hadOnlyCopy = newest.hasGrownFromOne() && newest.before().contains(node.id);
+      boolean isReplaced = node.hasLostDisk() || plan.copiesDisks();
+      if (hadOnlyCopy && isReplaced && node.isUp() && node.process().isLogBlocked(range)) {
+        if (node.hasLostDisk()) {
+          strong.acceptLoss(range);
+        }
+        node.process().acceptLostLogs(other -> other == range);
+      }
+    }
+  }
+
+  /**
    * Whether a range may need an operator because too few owners are left to confirm that each
-   * other's replicas have lost no data. This can happen in three cases: its owners were forced; an
-   * owner has lost its disk, in a run in which single members join or leave, or while at most two
-   * owners had the data; or the range has two owners, and one of them is new.
+   * other's replicas have lost no data. Unless single members join or leave, that takes forced
+   * owners, or the loss of a disk by one of two owners. A third owner does not count while it is
+   * new.
    */
   private boolean hasTooFewVerifyingOwners(int range) {
+    ReplicaSet newest = cluster.decidedSets().newest(range);
+    List<SimulatedNode> atRisk =
+        cluster.ownersOf(range).stream()
+            .filter(owner -> newest.n() <= 2 || !newest.isNewOwner(owner.id))
+            .toList();
+    return cluster.ring().forced().contains(range)
+        || atRisk.size() <= 2 && atRisk.stream().anyMatch(SimulatedNode::hasLostDisk)
+        || plan.changesSingleMembers() && hasLostVerifierWhileMembersChange(range);
+  }
+
+  /** Whether an owner has lost its disk, or the range has two owners and one of them is new. */
+  private boolean hasLostVerifierWhileMembersChange(int range) {
     boolean hasLostDisk =
         cluster.nodes().stream()
             .anyMatch(node -> node.hasLostDisk() && cluster.decidedSets().hasOwned(node.id, range));
@@ -205,14 +236,8 @@ final class Simulation {
             .anyMatch(owner -> !cluster.bootstrapped().replicaSetOf(range).isOwner(owner.id));
     boolean haveTwoRestarted =
         owners.size() == 2 && owners.stream().allMatch(owner -> owner.starts() > 1);
-    ReplicaSet newest = cluster.decidedSets().newest(range);
-    boolean hasJustAddedOwner =
-        !newest.before().isEmpty() && !newest.before().containsAll(newest.owners());
-    boolean hasNoSpareOwner = owners.size() <= 2 || owners.size() == 3 && hasJustAddedOwner;
     boolean startedWithTwo = plan.layout().initial().replicas() == 2 && owners.size() <= 2;
-    return cluster.ring().forced().contains(range)
-        || hasLostDisk && (plan.changesSingleMembers() || hasNoSpareOwner)
-        || hasNewOwner && (startedWithTwo || haveTwoRestarted);
+    return hasLostDisk || hasNewOwner && (startedWithTwo || haveTwoRestarted);
   }
 
   private List<SimulatedNode> present() {
@@ -287,27 +312,13 @@ final class Simulation {
         .isFullyConnected()) { // failure detectors must recover before a leader can be found
       world.timeline().runUntil(world.timeline().now() + SimulatedCluster.DETECTION_NANOS);
     }
-    IntPredicate mayNeedOperator =
-        range -> plan.mayNeedOperator() || hasOnlyFormerOwnerLostDisk(range);
-    if (cluster.audit().isClean() && IntStream.of(cluster.ranges()).anyMatch(mayNeedOperator)) {
+    if (cluster.audit().isClean() && plan.mayNeedOperator()) {
       clients.askLeaders(present());
-      present().forEach(node -> node.process().acceptLostLogs(mayNeedOperator));
+      present().forEach(node -> node.process().acceptLostLogs(range -> true));
     }
     if (cluster.audit().isClean()) {
       clients.requireLeaders(present());
     }
-  }
-
-  /**
-   * Whether the range's previous replica set had a single owner, and that owner lost its disk. For
-   * example, the owners change from {A} to {A, B}, and A loses its disk before B has received a
-   * Raft entry under the new replica set. No node then knows whether A had committed more entries
-   * on its own.
-   */
-  private boolean hasOnlyFormerOwnerLostDisk(int range) {
-    List<NodeId> before = cluster.decidedSets().newest(range).before();
-    return cluster.nodes().stream()
-        .anyMatch(one -> one.hasLostDisk() && before.equals(List.of(one.id)));
   }
 
   private Result result() {

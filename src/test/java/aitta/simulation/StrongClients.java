@@ -263,6 +263,15 @@ final class StrongClients {
     return null;
   }
 
+  /** Records that an operator has given up the only copy of a range's strong objects. */
+  void acceptLoss(int range) {
+    boolean hasObjects = range == sameRangeKey.range(SimulatedCluster.RANGES);
+    if (cluster.audit().exempts(Exemption.ACCEPTED_LOSS, hasObjects)) {
+      history.acceptLoss(executor.count());
+      seen.clear();
+    }
+  }
+
   private RaftRows rowsOf(SimulatedNode owner) {
     return new RaftRows(
         owner.process().state().disk(), sameRangeKey.range(SimulatedCluster.RANGES));

@@ -54,6 +54,7 @@ final class StrongHistory {
   private final Audit audit;
   private final Set<Integer> refused = new HashSet<>(); // requests that must never be executed
   private final Map<Integer, Lifetime> lifetimes = new HashMap<>();
+  private int lastRequestBeforeLoss;
   private String longest = "";
   private Known known = new Known(0, 0);
 
@@ -89,6 +90,16 @@ final class StrongHistory {
             stoppedNanos.getAsLong()));
   }
 
+  /**
+   * Starts a new history, because an operator has accepted the loss of the only copy. Requests that
+   * are in flight may belong to either history.
+   */
+  void acceptLoss(int lastRequest) {
+    longest = "";
+    known = new Known(0, 0);
+    lastRequestBeforeLoss = lastRequest;
+  }
+
   Known known() {
     return known;
   }
@@ -109,7 +120,8 @@ final class StrongHistory {
    * @return the model's state after the request
    */
   StrongModel checkResponse(
-      StrongRequest request, Known asked, String reportedWrites, LogTime time, String answer) {
+      StrongRequest request, Known whenSent, String reportedWrites, LogTime time, String answer) {
+    Known asked = request.number() > lastRequestBeforeLoss ? whenSent : new Known(0, 0);
     long millis = time.millis();
     List<Write> writes = check(reportedWrites);
     audit.require(

@@ -50,6 +50,11 @@ public record Members(
     return previousOwners.isEmpty() || isMajority(previousOwners, owners);
   }
 
+  /** Returns whether {@code node} could commit entries by itself in the previous epoch. */
+  public boolean wasSoleOwner(NodeId node) {
+    return previousOwners.equals(List.of(node));
+  }
+
   boolean hasMajority(Collection<NodeId> nodes) {
     return isMajority(owners, nodes);
   }

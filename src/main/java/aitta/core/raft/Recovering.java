@@ -212,8 +212,14 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
    * Returns whether the responses show that no data is missing, although so many replicas suspect a
    * loss that none can recover from the others. That happens if all data directories of a cluster
    * were copied, or if the range never had a Raft log.
+   *
+   * <p>The responses say nothing about entries that this replica committed as the sole owner. If
+   * {A} has just become {A,B} and A loses its disk, both logs are empty, whatever A had stored.
    */
   private boolean isNothingMissing(RaftProtocol raft) {
+    if (raft.members.wasSoleOwner(raft.self) && !raft.hasEntryOfCurrentEpoch()) {
+      return false;
+    }
     boolean isEmpty = raft.newest().equals(Position.START);
     return responses.values().stream()
         .map(PeerReport::body)

@@ -39,8 +39,9 @@ public final class NextReplicaSet {
    *
    * <p>No step adds a replica to a region that has as many as its target, because that could give
    * the region a majority of its own. After a range has {@linkplain ReplicaSet#hasShrunkToEven
-   * shrunk to an even size}, one more epoch follows. Like every step, it waits until the owners
-   * have synchronized, so it records that they no longer depend on the former owner.
+   * shrunk to an even size} or {@linkplain ReplicaSet#hasGrownFromOne grown from one owner}, one
+   * more epoch follows. Like every step, it waits until the owners have synchronized, so it records
+   * that a majority of them has every write.
    *
    * @param target the target owners in preference order
    * @param gone the nodes that are no longer members
@@ -50,7 +51,7 @@ public final class NextReplicaSet {
   static Optional<ReplicaSet> towards(
       ReplicaSet replicaSet, List<NodeId> target, Set<NodeId> gone, Function<NodeId, ?> regionOf) {
     List<NodeId> owners = replicaSet.owners();
-    if (owners.equals(target) && !replicaSet.hasShrunkToEven()) {
+    if (owners.equals(target) && !replicaSet.hasShrunkToEven() && !replicaSet.hasGrownFromOne()) {
       return Optional.empty();
     }
     List<NodeId> missing = target.stream().filter(node -> !owners.contains(node)).toList();

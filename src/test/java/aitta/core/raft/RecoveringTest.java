@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RecoveringTest {
   private static final NodeId A = new NodeId("a");
@@ -68,6 +70,32 @@ class RecoveringTest {
     raft.on(
         new Fact.Reconfigured(new Members(2, List.of(A, B, D), List.of(A, B, C), Set.of(C))), 0);
     assertThat(raft.isBlockedByDataLoss()).isTrue();
+  }
+
+  /** A was the sole owner, and loses its disk or returns to a backup before B has any entry. */
+  @ParameterizedTest
+  @CsvSource({"0, 0, true", "1, 6, true", "2, 8, false"})
+  void formerSoleOwnerWaitsForAnOperatorUnlessItsLogReachesTheCurrentEpoch(
+      int epoch, long index, boolean isBlocked) {
+    Position last = new Position(epoch, epoch, index);
+    PersistentState saved =
+        new PersistentState(
+            HardState.fresh().epoch(epoch).vote(epoch, null),
+            LogOutline.after(last),
+            index,
+            Map.of());
+    Members members = new Members(2, List.of(A, B), List.of(A));
+    RaftProtocol raft = LoadsAll.start(A, members, saved.lost(), () -> 1L << 33);
+    raft.on(Fact.Signal.TICK, 0);
+    long id = ((Recovering) raft.role).id();
+    RecoveryResponse empty = new RecoveryResponse(id, Position.START, Position.START, false, false);
+
+    receive(raft, B, empty);
+    assertThat(raft.isBlockedByDataLoss()).isEqualTo(isBlocked);
+
+    raft.on(Fact.Signal.LOSS_ACCEPTED, 0);
+    receive(raft, B, empty);
+    assertThat(raft.hasIntactStateMachine()).isTrue();
   }
 
   private static RaftProtocol emptyAmongEmptyOwners() {

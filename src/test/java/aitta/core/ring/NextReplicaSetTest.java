@@ -62,4 +62,13 @@ class NextReplicaSetTest {
       assertThat(replicaSet.owners()).isEqualTo(target);
     }
   }
+
+  @Test
+  void growthFromOneOwnerEndsWithAnEpochThatNeedsBothOwners() {
+    List<NodeId> both = nodes("a", "b");
+    ReplicaSet grown = new ReplicaSet(0, 2, both, nodes("a"));
+    ReplicaSet last = NextReplicaSet.unchanged(grown);
+    assertThat(NextReplicaSet.towards(grown, both, Set.of(), node -> "")).contains(last);
+    assertThat(NextReplicaSet.towards(last, both, Set.of(), node -> "")).isEmpty();
+  }
 }

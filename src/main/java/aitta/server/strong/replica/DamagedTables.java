@@ -1,6 +1,7 @@
 package aitta.server.strong.replica;
 
 import aitta.core.raft.HardState;
+import aitta.core.raft.Members;
 import aitta.server.persistence.Damage;
 import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.TableId;
@@ -88,6 +89,7 @@ final class DamagedTables {
         cause.getMessage());
     setup.lost().replace(table, next -> RaftTable.beginLost(next, setup.store()));
     setup.store().flush();
+    setup.states().noteDamage(range, false);
     return true;
   }
 
@@ -109,8 +111,13 @@ final class DamagedTables {
     setup.states().noteOpened(range, false);
   }
 
+  /**
+   * Returns whether no other owner is sure to have the table's data. When a sole owner gets a
+   * second one, only the following epoch shows that the second owner has its copy.
+   */
   boolean isOnlyCopy(TableId table) {
-    return setup.members().apply(table.range()).owners().equals(List.of(setup.self()))
+    Members members = setup.members().apply(table.range());
+    return (members.owners().equals(List.of(setup.self())) || members.wasSoleOwner(setup.self()))
         && RaftSalvage.exists(setup.store(), table)
         && !isPartialSnapshot(table);
   }

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * Copies the readable objects of a damaged table into a new table, one event at a time, and then
  * drops the damaged table. A salvage that is interrupted by a crash starts over.
  *
- * <p>Only the sole owner of a range may salvage, because other replicas would otherwise hold
- * different objects at the same log index. The methods block on disk I/O.
+ * <p>Only the holder of a range's only copy may salvage. The new log starts beyond all earlier
+ * entries, so a second owner needs a snapshot of the result. The methods block on disk I/O.
  */
 final class RaftSalvage {
   // The newest entries and terms may be unreadable. The new table skips this many indexes and terms

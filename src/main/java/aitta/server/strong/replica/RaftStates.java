@@ -129,8 +129,10 @@ public final class RaftStates {
     decided.merge(range, epoch, Math::max);
   }
 
+  /** A damaged only copy holds up a change of owners, because no new owner could copy it. */
   boolean isSettled(int range, int epoch) {
-    return settled.getOrDefault(range, 0) >= epoch || decided.getOrDefault(range, 0) > epoch;
+    return (settled.getOrDefault(range, 0) >= epoch && !isDamaged(range))
+        || decided.getOrDefault(range, 0) > epoch;
   }
 
   /**

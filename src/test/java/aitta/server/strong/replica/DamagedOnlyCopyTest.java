@@ -108,6 +108,35 @@ class DamagedOnlyCopyTest {
   }
 
   @Test
+  void knownDamageHoldsUpAChangeOfOwners() {
+    isDamaged = row -> row.matches("(?s)\0So.*oats");
+    start(TABLE);
+    replica.delete(key("oats"));
+    await().atMost(TIMEOUT).until(() -> replica.states.isDamaged(RANGE));
+    assertThat(replica.states.isSettled(RANGE, 1)).isFalse();
+
+    acceptLoss();
+
+    await().atMost(TIMEOUT).until(() -> replica.states.isSettled(RANGE, 1));
+  }
+
+  @Test
+  void tableIsStillTheOnlyCopyWhileASecondOwnerIsBeingAdded() {
+    members =
+        new Members(2, List.of(RaftReplicaUnderTest.SELF, new NodeId("second")), members.owners());
+    isDamaged = row -> row.equals("\0h");
+    start(TABLE);
+    await().atMost(TIMEOUT).until(() -> drops.get() > 0 || replica.states.isDamaged(RANGE));
+    assertThat(drops).hasValue(0);
+
+    acceptLoss();
+
+    await().atMost(TIMEOUT).until(() -> drops.get() > 0);
+    RaftTables tables = new RaftTables(system.store(), range -> TABLE.next());
+    await().atMost(TIMEOUT).until(() -> !tables.find(RANGE, key("oats")).versions().isEmpty());
+  }
+
+  @Test
   void interruptedRepairOfACorruptReplicaResumesAfterARestart() {
     isDamaged = row -> row.equals("\0h");
     canDrop = false;
