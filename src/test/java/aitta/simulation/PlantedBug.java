@@ -174,10 +174,7 @@ enum PlantedBug implements Supplier<BugHooks> {
       Check.QUORUM_OVERLAP,
       "owner-change:1000004036/4/36,-abbreviated-contexts"),
   /** A leaving node stops before the others know the newest replica sets. */
-  SILENT_DEPARTURE(
-      OwnerBugs::silentDeparture,
-      Check.COMES_TO_REST,
-      "membership:1000033413,-abbreviated-contexts"),
+  SILENT_DEPARTURE(OwnerBugs::silentDeparture, Check.COMES_TO_REST, "departure:57566"),
   /**
    * A new owner that is still catching up refuses to confirm that its peers' replicas have lost no
    * data.
