@@ -1,6 +1,7 @@
 package aitta.simulation;
 
 import aitta.core.ring.Owners;
+import aitta.server.node.EngineDisk;
 import aitta.server.node.EngineLimits;
 import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.TableId;
@@ -106,9 +107,7 @@ final class RaftStorage {
           isTrusted
               ? Set.of()
               : IntStream.of(cluster.ranges())
-                  .filter(
-                      range ->
-                          owners.owns(range) || owners.replicaSet(range).before().contains(node.id))
+                  .filter(EngineDisk.votingRanges(owners, this::mayHaveHadLog)::contains)
                   .boxed()
                   .collect(Collectors.toSet());
     }
@@ -138,6 +137,10 @@ final class RaftStorage {
       }
     }
     return ranges;
+  }
+
+  private boolean mayHaveHadLog(int range) {
+    return directory.isNew || disk.tables().contains(tableOf(disk, range));
   }
 
   private void keepLater(LostRaftLogs lost) {

@@ -293,7 +293,12 @@ final class WholeNodeData implements Part {
       SimulatedDisk kept = disk.disk();
       if (kept.lostLogs == null) {
         kept.loss = random.nextLong();
-        kept.lostLogs = directory.isTrusted() ? Set.of() : EngineDisk.votingRanges(owners);
+        kept.lostLogs =
+            directory.isTrusted()
+                ? Set.of()
+                : EngineDisk.votingRanges(
+                    owners,
+                    range -> directory.isNew() || rangesOf(TableId.RAFT_LOG).contains(range));
       }
       return new LostRaftLogs(kept.lostLogs, kept.loss, (ranges, loss) -> {}, TableId::next);
     }

@@ -22,7 +22,8 @@ import java.util.stream.Collectors;
  * only for A.
  *
  * <p>The replica usually waits only for the current owners, because former owners may have left
- * permanently. A sole owner needs no response.
+ * permanently. A sole owner needs no response, but waits for an operator if it has lost its whole
+ * log.
  *
  * @param id a random request id, which filters out responses to an earlier start
  * @param responses the responses received so far
@@ -153,9 +154,12 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
                 && awaited(raft).stream()
                     .allMatch(peer -> responses.containsKey(peer) || raft.isUnreachable(peer));
     if (isAlone) {
-      end(
-          raft,
-          raft.state.recovered(raft.state.term(), raft.state.vote(), raft.newest(), Table.WHOLE));
+      boolean hasLostAll = raft.state.isLost() && raft.newest().equals(Position.START);
+      if (isAccepted || !hasLostAll) {
+        end(
+            raft,
+            raft.state.recovered(raft.state.term(), raft.state.vote(), raft.newest(), Table.WHOLE));
+      }
     } else if (isAccepted) {
       if (isHeard) {
         accept(raft);

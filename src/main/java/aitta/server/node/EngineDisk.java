@@ -1,12 +1,15 @@
 package aitta.server.node;
 
+import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
 import aitta.server.eventual.replica.PeerPositions;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
+import aitta.server.strong.replica.RaftSetup;
 import aitta.server.strong.table.LostRaftLogs;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -70,12 +73,20 @@ public interface EngineDisk {
   /** Determines which Raft logs are lost or outdated. It is called once per actor system. */
   LostRaftLogs lostLogs(Owners owners);
 
-  /** Returns the ranges in whose Raft groups this node may have voted or stored entries. */
-  static Set<Integer> votingRanges(Owners owners) {
+  /**
+   * Returns the ranges in whose Raft groups this node may have voted or stored entries.
+   *
+   * @param mayHaveHadLog decides for a range without other voters, where no peer can tell. It holds
+   *     if the disk has a Raft log of the range, or replaces a lost disk
+   */
+  static Set<Integer> votingRanges(Owners owners, IntPredicate mayHaveHadLog) {
     return IntStream.range(0, owners.ranges())
         .filter(
-            range ->
-                owners.owns(range) || owners.replicaSet(range).before().contains(owners.self()))
+            range -> {
+              Set<NodeId> voters = RaftSetup.membersOf(owners, range).all();
+              return voters.contains(owners.self())
+                  && (voters.size() > 1 || mayHaveHadLog.test(range));
+            })
         .boxed()
         .collect(Collectors.toSet());
   }

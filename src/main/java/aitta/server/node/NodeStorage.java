@@ -273,7 +273,9 @@ final class NodeStorage implements EngineDisk {
       Optional<KeptLostLogs> recorded = directory.lostLogs();
       Set<Integer> lost = new HashSet<>(tables.droppedLogs());
       if (isSuspect() || !directory.isTrusted() && recorded.isEmpty()) {
-        lost.addAll(EngineDisk.votingRanges(owners));
+        Set<Integer> stored = Set.copyOf(tables.ranges(TableId.RAFT_LOG));
+        lost.addAll(
+            EngineDisk.votingRanges(owners, range -> directory.isNew() || stored.contains(range)));
       }
       // Each data loss gets a random id. A counter could repeat an id, because in a copied
       // directory the tables may be newer than the file that would store the counter.

@@ -98,6 +98,19 @@ class RecoveringTest {
     assertThat(raft.hasIntactStateMachine()).isTrue();
   }
 
+  /** The lost disk may also have held the only record that a second owner was added. */
+  @Test
+  void soleOwnerThatLostItsDiskWaitsForAnOperator() {
+    PersistentState saved = PersistentState.of(HardState.fresh()).lost();
+    RaftProtocol raft =
+        LoadsAll.start(A, new Members(1, List.of(A), List.of()), saved, () -> 1L << 33);
+    raft.on(Fact.Signal.TICK, 0);
+    assertThat(raft.isBlockedByDataLoss()).isTrue();
+
+    raft.on(Fact.Signal.LOSS_ACCEPTED, 0);
+    assertThat(raft.hasIntactStateMachine()).isTrue();
+  }
+
   private static RaftProtocol emptyAmongEmptyOwners() {
     Members members = new Members(2, List.of(A, B, D), List.of(A, B, C));
     PersistentState saved = PersistentState.of(HardState.fresh()).lost();

@@ -229,6 +229,7 @@ class RaftReplicaTest {
   @ParameterizedTest
   @CsvSource({"1, true", "2, false"})
   void restartedReplicaDoesNotRecoverTwiceFromTheSameDataLoss(long loss, boolean isWhole) {
+    replica.write(KEY, "11", 0);
     system.stop(replica.actor);
     replica = new RaftReplicaUnderTest(system, TABLE, lostBy(1));
     replica.write(KEY, "12", 0);
