@@ -250,7 +250,7 @@ final class Soak {
       }
       return samples.isEmpty();
     });
-    for (int key : samples) {
+    for (int key : samples.subList(0, Math.min(10, samples.size()))) {
       LargeData.print("INCOMPLETE: the owners of %s/%s have %s", bucket(key), Cluster.key(key), explain(key));
     }
     return samples.size();

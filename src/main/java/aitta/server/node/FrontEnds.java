@@ -136,6 +136,12 @@ public final class FrontEnds implements Part {
 
   @Override
   public void close() {
-    // There is nothing to release, because the actors stop with the actor system.
+    // The next actor system needs the ports even if this one has failed to terminate.
+    if (http != null) {
+      http.close();
+    }
+    if (redis != null) {
+      redis.close();
+    }
   }
 }

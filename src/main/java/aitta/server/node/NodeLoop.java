@@ -57,9 +57,10 @@ public final class NodeLoop {
 
   /**
    * How long to wait for an actor system to terminate before a restart. The wait is longer than
-   * when the process exits, because the next actor system reuses the port and the files.
+   * when the process exits, because the next actor system reuses the ports and the files. On a
+   * starved machine, a node that is still opening its data can need most of a minute.
    */
-  private static final Duration RESTART_TERMINATION_TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration RESTART_TERMINATION_TIMEOUT = Duration.ofMinutes(2);
 
   /**
    * The node exits once more than this many consecutive actor systems have each run for less than

@@ -1,22 +1,31 @@
 package aitta.server.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.join.JoinTimeouts;
 import aitta.server.support.config.InvalidSettingException;
 import aitta.server.support.config.Settings;
+import aitta.server.support.security.Credentials;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class NodeLoopTest {
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+
   @TempDir Path home;
 
   @ParameterizedTest
@@ -44,6 +53,60 @@ class NodeLoopTest {
           .hasMessageStartingWith("pekko = {")
           .hasMessageContaining(setting.substring(setting.lastIndexOf('.') + 1))
           .hasMessageContaining(value);
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void closedFrontEndsReleaseTheirPortsWhileTheActorSystemStillRuns() throws IOException {
+    List<Integer> ports = InProcessCluster.freePorts(3);
+    List<Integer> clientPorts = ports.subList(1, 3);
+    Settings settings =
+        Settings.load(
+            Optional.empty(),
+            Map.of(
+                "AITTA_DATA_DIR",
+                home.toString(),
+                "AITTA_RANGES",
+                "16",
+                "AITTA_PORT",
+                ports.get(0).toString(),
+                "AITTA_HTTP_PORT",
+                ports.get(1).toString(),
+                "AITTA_REDIS_PORT",
+                ports.get(2).toString()));
+    try (DataDirectory directory =
+        DataDirectory.open(
+            settings.node().dataDir(), settings.node().id(), settings.cluster().name())) {
+      Parts all = Parts.all(Credentials.NONE);
+      Part front = all.front().apply(settings, directory);
+      Parts parts = new Parts((s, d) -> front, all.dataPlane(), Optional.empty());
+      NodeLoop loop =
+          new NodeLoop(settings, directory, parts, JoinTimeouts.of(Duration.ofSeconds(1)));
+      new Thread(loop::run).start();
+      try {
+        await()
+            .atMost(LIMIT)
+            .until(() -> loop.context().filter(node -> node.readiness().get().ready()).isPresent());
+        assertThat(clientPorts).allMatch(NodeLoopTest::isListening);
+
+        front.close();
+
+        await()
+            .atMost(LIMIT)
+            .until(() -> clientPorts.stream().noneMatch(NodeLoopTest::isListening));
+      } finally {
+        loop.stop("end of test");
+        loop.awaitEnd(LIMIT);
+      }
+    }
+  }
+
+  private static boolean isListening(int port) {
+    try (Socket socket = new Socket("127.0.0.1", port)) {
+      return socket.isConnected();
+    } catch (IOException refused) {
+      return false;
     }
   }
 }

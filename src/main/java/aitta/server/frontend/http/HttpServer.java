@@ -238,6 +238,11 @@ public final class HttpServer {
     return mine;
   }
 
+  /** Closes the port and all connections, without a grace period. Idempotent. */
+  public void close() {
+    server.close();
+  }
+
   private CompletionStage<Done> drained(long deadline) {
     if (handler.open() == 0) {
       return CompletableFuture.completedFuture(Done.getInstance());

@@ -174,4 +174,9 @@ public final class RedisPorts {
     }
     return stopped;
   }
+
+  /** Closes the ports and all connections, without a grace period. Idempotent. */
+  public void close() {
+    servers.forEach(RedisServer::close);
+  }
 }

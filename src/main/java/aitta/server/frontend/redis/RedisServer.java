@@ -208,6 +208,11 @@ public final class RedisServer {
             });
   }
 
+  /** Closes the port and all connections, without a grace period. Idempotent. */
+  public void close() {
+    server.close();
+  }
+
   private CompletionStage<Done> answered(long deadlineNanos) {
     return open.running() == 0 || System.nanoTime() - deadlineNanos >= 0
         ? after(Duration.ZERO)
