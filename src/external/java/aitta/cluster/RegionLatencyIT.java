@@ -93,6 +93,8 @@ class RegionLatencyIT {
         new RegionalCluster(
             Paths.fresh("region-latency"),
             plan,
+            // A slow join must not move a node to a fallback port, which has no delay.
+            "aitta.cluster.join-timeout = 60s",
             "aitta.request.timeout = 5s",
             "aitta.request.fallback-after = " + Math.max(250, 2 * roundTripMillis) + "ms",
             "aitta.storage.raft-log-size = 16MiB");
