@@ -53,7 +53,11 @@ class OldReplicaIT {
     // Every read is expected to fail with 503.
     assertThat(readAll(node)).as("successful reads while no up-to-date owner is running").isZero();
     other.startAndAwaitReady();
-    readAll(node); // Each read must be correct or get a 503.
+    // Each read must be correct or get a 503. An overwrite can replace the third write only once
+    // the one owner that still has it responds.
+    await("every key to be readable again")
+        .atMost(TestCluster.HEAL_LIMIT)
+        .until(() -> readAll(node) == KEYS);
     writeAll(node, "fourth");
 
     faults.cluster().awaitAllUp();
