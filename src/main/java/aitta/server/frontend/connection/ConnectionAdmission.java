@@ -61,8 +61,7 @@ public final class ConnectionAdmission {
     String head = bytes.take(length).decodeString(StandardCharsets.ISO_8859_1);
     // Under overload, the first request of a connection may wait only half as long, because it has
     // already spent an unknown time in the operating system's accept queue. During a storm, it
-    // needs
-    // the whole time to prove that its client is patient.
+    // needs the whole time to prove that its client is patient.
     Duration whole = heads.maxWait(head);
     Duration maxWait =
         isFirst && queue.hasLongBacklog() && !queue.isRetryStorm()
