@@ -2,6 +2,7 @@ package aitta.server.frontend.connection;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -122,7 +123,7 @@ public final class AdmissionQueue {
 
     /**
      * Reports that the client has stopped waiting for the response. A request that has not started
-     * is refused. This method runs no dependent stage on the calling thread.
+     * is refused by the next sweep, so no dependent stage runs on the calling thread.
      *
      * @return whether the request will never start because of this call
      */
@@ -141,9 +142,9 @@ public final class AdmissionQueue {
           return !isDone();
         }
         become(State.OVER);
+        refused.add(this);
+        return true;
       }
-      executor.execute(() -> complete(false));
-      return true;
     }
 
     /**
@@ -165,6 +166,18 @@ public final class AdmissionQueue {
       }
       admitQueued();
     }
+  }
+
+  /** How a request has reached the queue, which decides its priority during a retry storm. */
+  enum Arrival {
+    /** Its connection is ready to process it. */
+    ESTABLISHED,
+    /** Its connection must be set up first, which takes extra CPU time. */
+    NEW,
+    /**
+     * It has waited in the operating system's accept queue, so its client may be about to leave.
+     */
+    DELAYED
   }
 
   private enum State {
@@ -198,6 +211,12 @@ public final class AdmissionQueue {
    */
   static final int STORM_CYCLE = 32;
 
+  /**
+   * During a retry storm, a request that will probably be too late starts only if fewer than this
+   * many are running. The CPU time is better spent on accepting connections.
+   */
+  static final int DOUBTFUL = 2;
+
   /** During a retry storm, one of this many admissions is reserved for patient clients. */
   static final int PATIENT_CYCLE = 4;
 
@@ -222,10 +241,12 @@ public final class AdmissionQueue {
   private final LongSupplier nanos;
   private final long longestNanos;
   private final int maxSlots;
-  // The queued requests in the order of their arrival, and those of them that need no setup.
-  // Requests that are no longer queued are removed from the ends, or by the next sweep.
+  // All queued requests in the order of their arrival, and two subsets of them. Requests that are
+  // no longer queued are removed from the ends, or by the next sweep.
   private final Deque<Slot> waiting = new ArrayDeque<>();
   private final Deque<Slot> established = new ArrayDeque<>();
+  private final Deque<Slot> undelayed = new ArrayDeque<>();
+  private List<Slot> refused = new ArrayList<>(); // the slots that the next sweep completes
   private final AtomicBoolean isMeasuring = new AtomicBoolean();
   private final RetryStorm storm = new RetryStorm();
   private int limit = LEAST;
@@ -233,7 +254,7 @@ public final class AdmissionQueue {
   private int running;
   private int extraSlots;
   private int refusing;
-  private int stormTurn;
+  private int turn;
   private int entered;
   private boolean isSweepDue;
 
@@ -271,19 +292,14 @@ public final class AdmissionQueue {
 
   /** Enqueues a request. The slot is already complete unless the request has to wait. */
   public Slot enter() {
-    return enter(false);
+    return enter(Arrival.ESTABLISHED);
   }
 
-  /**
-   * Enqueues a request.
-   *
-   * @param needsSetup whether its connection must be set up first, which takes extra CPU time
-   */
-  public Slot enter(boolean needsSetup) {
+  Slot enter(Arrival arrival) {
     long now = nanos.getAsLong();
     Slot slot = new Slot(now);
     synchronized (this) {
-      if (hasRoom()) {
+      if (hasRoom() && (arrival != Arrival.DELAYED || running < DOUBTFUL || !storm.isActive(now))) {
         slot.admit(now);
         entered++;
         slot.complete(true);
@@ -295,9 +311,12 @@ public final class AdmissionQueue {
         slot.complete(false);
       } else {
         slot.become(State.QUEUED);
-        storm.onQueued(now);
+        storm.onQueued(now, !isSweepDue);
         waiting.add(slot);
-        if (!needsSetup) {
+        if (arrival != Arrival.DELAYED) {
+          undelayed.add(slot);
+        }
+        if (arrival == Arrival.ESTABLISHED) {
           established.add(slot);
         }
         if (!isSweepDue) {
@@ -319,13 +338,20 @@ public final class AdmissionQueue {
     long now = nanos.getAsLong();
     List<Slot> late;
     synchronized (this) {
-      late = waiting.stream().filter(slot -> slot.isQueued() && slot.isOverdue(now)).toList();
-      late.forEach(slot -> slot.become(State.OVER));
+      late = refused;
+      refused = new ArrayList<>();
+      for (Slot slot : waiting) {
+        if (slot.isQueued() && slot.isOverdue(now)) {
+          slot.become(State.OVER);
+          late.add(slot);
+        }
+      }
       waiting.removeIf(slot -> !slot.isQueued());
+      undelayed.removeIf(slot -> !slot.isQueued());
       established.removeIf(slot -> !slot.isQueued());
       isSweepDue = !waiting.isEmpty();
       if (isSweepDue) {
-        storm.onQueued(now);
+        storm.onQueued(now, false);
         later.execute(this::sweep);
       }
     }
@@ -344,6 +370,16 @@ public final class AdmissionQueue {
   /** Returns whether clients are giving up on their queued requests. */
   public synchronized boolean isRetryStorm() {
     return storm.isActive(nanos.getAsLong());
+  }
+
+  /**
+   * Records that a client gave up in the operating system's accept queue, after at most {@code
+   * maxAgeNanos}.
+   */
+  synchronized void onAbandonedUnseen(long maxAgeNanos) {
+    long now = nanos.getAsLong();
+    storm.onQueued(now, !isSweepDue);
+    storm.onAbandonedUnseen(maxAgeNanos, now);
   }
 
   /** Returns the number of requests that wait for admission. */
@@ -379,8 +415,7 @@ public final class AdmissionQueue {
   private void onMeasured(long delayNanos) {
     isMeasuring.set(false);
     boolean hasGrown = adapt(delayNanos);
-    admitQueued();
-    if (hasGrown) {
+    if (admitQueued() && hasGrown) {
       measure(nanos.getAsLong());
     }
   }
@@ -407,11 +442,15 @@ public final class AdmissionQueue {
     return false;
   }
 
-  private void admitQueued() {
+  /** Admits as many queued requests as may run, and returns whether there were any. */
+  private boolean admitQueued() {
+    boolean hasAdmitted = false;
     for (Slot next = next(); next != null; next = next()) {
       Slot slot = next;
       executor.execute(() -> slot.complete(!slot.isAbandoned));
+      hasAdmitted = true;
     }
+    return hasAdmitted;
   }
 
   private synchronized Slot next() {
@@ -420,24 +459,39 @@ public final class AdmissionQueue {
     }
     long now = nanos.getAsLong();
     Slot next = chooseNext(now);
-    next.admit(now);
+    if (next != null) {
+      next.admit(now);
+      turn = (turn + 1) % STORM_CYCLE;
+    }
     return next;
   }
 
+  /** Returns the queued request that should run now, or null if none should. */
   private Slot chooseNext(long now) {
     Slot oldest = waiting.getFirst();
     if (!storm.isActive(now)) {
       return hasLongBacklog() && oldest.hasLittleTime() ? newestOf(waiting) : oldest;
     }
     long timeout = storm.clientTimeoutNanos();
-    stormTurn = (stormTurn + 1) % STORM_CYCLE;
+
     // A client is patient if it has waited clearly longer than the clients that leave.
     boolean isPatient = now - oldest.sinceNanos > timeout + timeout / 4;
-    if (isPatient && stormTurn % PATIENT_CYCLE == 0) {
+    if (isPatient && turn % PATIENT_CYCLE == 0) {
       return oldest;
     }
-    Slot cheap = stormTurn == 1 ? null : newestOf(established);
-    return cheap != null && now - cheap.sinceNanos < timeout / 2 ? cheap : newestOf(waiting);
+    if (turn == 1) {
+      return newestOf(waiting);
+    }
+    for (Deque<Slot> preferred : List.of(established, undelayed)) {
+      Slot newest = newestOf(preferred);
+      if (newest != null && now - newest.sinceNanos < timeout / 2) {
+        return newest;
+      }
+    }
+    if (isPatient) {
+      return oldest;
+    }
+    return running < DOUBTFUL ? newestOf(waiting) : null;
   }
 
   /** Returns the newest request that is still queued, or null if there is none. */

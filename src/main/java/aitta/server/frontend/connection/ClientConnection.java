@@ -3,6 +3,7 @@ package aitta.server.frontend.connection;
 import aitta.server.support.memory.Permit;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
@@ -12,6 +13,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntConsumer;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -22,9 +25,6 @@ import org.apache.pekko.util.ByteString;
 public final class ClientConnection {
   /** The maximum number of bytes buffered for the protocol layer. One read may exceed it. */
   private static final int MAX_UNREAD = 64 << 10;
-
-  /** How long a retry storm may delay the setup of a connection whose client stays. */
-  static final Duration MAX_SETUP_DELAY = Duration.ofSeconds(1);
 
   /** A connection without an idle timeout is set up after this time even if it has sent nothing. */
   private static final Duration MAX_SILENT_DEFERRAL = Duration.ofSeconds(3);
@@ -67,16 +67,17 @@ public final class ClientConnection {
   private boolean ended;
   private boolean endedAtOnce; // whether the client closed right after its last bytes
   private long heardNanos; // when bytes last arrived, or reading resumed after backpressure
-  private int closingBytes; // a read of up to this size may only announce the close
+  private boolean isTls;
+  private boolean isConfigured;
   private boolean isAnswering;
   private boolean isLasting;
   private boolean isUsed;
   // whether the request line and headers have begun to arrive but are incomplete
   private boolean awaitsHead;
   private long headNanos; // when the protocol layer received the first byte of the request
-  // The slot for setting up the protocol layer during a retry storm, or null.
-  private volatile AdmissionQueue.Slot setup;
-  private boolean isDeferred; // whether the protocol layer will be materialized on the first input
+
+  private boolean isDeferred; // whether the protocol layer will be attached on the next input
+  private Runnable attachLayer; // the argument of deferUntilInput, or null
   private volatile long usedNanos = System.nanoTime();
   private volatile long sentNanos = usedNanos; // when the socket last accepted output
 
@@ -92,6 +93,11 @@ public final class ClientConnection {
     this.localAddress = (InetSocketAddress) channel.getLocalAddress();
     this.key = key;
     this.pauses = pauses;
+  }
+
+  /** Returns a flow from the bytes for the client to the bytes from it. Materialize only one. */
+  public Flow<ByteString, ByteString, NotUsed> bytes() {
+    return Flow.fromGraph(new ConnectionStage(this));
   }
 
   public InetSocketAddress address() {
@@ -140,13 +146,14 @@ public final class ClientConnection {
    * {@link #hasNotGivenUp} must not mistake for the end of a request.
    */
   public synchronized void expectTls() {
-    closingBytes = MAX_TLS_ALERT;
+    isTls = true;
   }
 
   /**
    * Makes requests wait for admission before they are parsed; see {@link ConnectionAdmission}.
    *
-   * @param layer materializes the HTTP layer when the first request is admitted; must not block
+   * @param layer attaches an HTTP layer when a request is admitted and there is none; must not
+   *     block
    */
   public synchronized void queueIn(
       AdmissionQueue queue, Runnable layer, ConnectionAdmission.Heads heads) {
@@ -161,6 +168,7 @@ public final class ClientConnection {
    * @param layer materializes the protocol layer; must not block
    */
   synchronized void deferUntilInput(Runnable layer) {
+    attachLayer = layer;
     starved = true;
     isDeferred = true;
     wake =
@@ -179,44 +187,11 @@ public final class ClientConnection {
   }
 
   /**
-   * Materializes the protocol layer on the first input, for a protocol whose requests cannot be
-   * recognized without that layer. During a retry storm, the setup itself waits for admission, so a
-   * client that gives up meanwhile has cost neither a stream nor a TLS handshake.
-   *
-   * @param layer materializes the protocol layer; must not block
+   * Runs the setup of the protocol layer once it is admitted; see {@link
+   * ConnectionAdmission#admitSetup}.
    */
-  public void setUpWhenAdmitted(AdmissionQueue queue, Runnable layer) {
-    deferUntilInput(
-        () -> {
-          if (unread.isEmpty() || !queue.isRetryStorm()) {
-            layer.run();
-            return;
-          }
-          AdmissionQueue.Slot slot = queue.enter(true);
-          setup = slot;
-          slot.refuseAfter(MAX_SETUP_DELAY);
-          awaitAdmission(slot);
-          slot.thenRun(
-              () -> {
-                if (!channel.isOpen()) {
-                  return;
-                }
-                if (hasNotGivenUp()) {
-                  layer.run();
-                } else {
-                  close();
-                }
-              });
-        });
-  }
-
-  /** Releases the slot for the setup, which lasts until the first input has been processed. */
-  private void endSetup() {
-    AdmissionQueue.Slot slot = setup;
-    if (slot != null) {
-      setup = null;
-      slot.leave();
-    }
+  synchronized void setUpWhenAdmitted(AdmissionQueue queue, Runnable layer) {
+    admission.admitSetup(queue, layer);
   }
 
   /**
@@ -228,7 +203,7 @@ public final class ClientConnection {
     if (!slot.isDone()) {
       awaitAdmission(slot);
     }
-    endSetup();
+    admission.endSetup();
     return slot;
   }
 
@@ -368,7 +343,7 @@ public final class ClientConnection {
     if (count != 0) {
       usedNanos = System.nanoTime();
       endedAtOnce = ended && isAtOnce(usedNanos);
-      heardNanos = count > closingBytes ? usedNanos : heardNanos;
+      heardNanos = count > (isTls ? MAX_TLS_ALERT : 0) ? usedNanos : heardNanos;
     }
     discardIfOutdated();
     if (abandonIfClientGaveUp()) {
@@ -387,7 +362,7 @@ public final class ClientConnection {
   /** A close that follows a full buffer is invisible, so such input must not wait for the setup. */
   private void endSetupIfBufferIsFull() {
     if (unread.size() >= MAX_UNREAD) {
-      endSetup();
+      admission.endSetup();
     }
   }
 
@@ -408,8 +383,12 @@ public final class ClientConnection {
     if (ended || isAnswering || awaitsHead) {
       wake();
     } else {
-      admission.admit(unread, !isUsed);
+      admission.admit(unread, !isUsed, !isDeferred);
     }
+  }
+
+  boolean isClosed() {
+    return !channel.isOpen();
   }
 
   synchronized void wake() {
@@ -423,7 +402,7 @@ public final class ClientConnection {
 
   /**
    * Responds to the buffered request, bypassing the HTTP layer, and waits for the next request. The
-   * layer must not have been materialized, and the buffer must hold exactly one request.
+   * connection must have no layer, and the buffer must hold exactly one request.
    */
   synchronized void answerAndContinue(ByteString answer) {
     if (unread.size() >= MAX_UNREAD) {
@@ -472,6 +451,11 @@ public final class ClientConnection {
     return !isWaiting;
   }
 
+  /** Gives the buffered input the priority {@link AdmissionQueue.Arrival#DELAYED}. */
+  synchronized void markDelayed() {
+    admission.markDelayed();
+  }
+
   /** Makes the selector report input. Call this method once the connection is set up. */
   synchronized void startReading() {
     if (!unread.isEmpty()) {
@@ -507,10 +491,7 @@ public final class ClientConnection {
    */
   synchronized void endIfOverdue(long nowNanos, Duration headTimeout, Duration idleTimeout) {
     admission.sweep();
-    AdmissionQueue.Slot settingUp = setup;
-    if (settingUp != null && settingUp.ageNanos() > MAX_SETUP_DELAY.toNanos()) {
-      endSetup();
-    }
+
     if (isLasting && isDeferred && nowNanos - usedNanos >= MAX_SILENT_DEFERRAL.toNanos()) {
       wake.run(); // Only the protocol layer can enforce its deadline for authentication.
     }
@@ -553,7 +534,9 @@ public final class ClientConnection {
    * Returns the time since a byte was last sent or received, or 0 while a request is in progress.
    */
   synchronized long idleNanos(long nowNanos) {
-    return isAnswering || admission.isPending() || setup != null ? 0 : nowNanos - usedNanos;
+    return isAnswering || admission.isPending() || admission.isSettingUp()
+        ? 0
+        : nowNanos - usedNanos;
   }
 
   // Methods called by the protocol layer
@@ -567,6 +550,34 @@ public final class ClientConnection {
    */
   synchronized void open(Runnable wakes) {
     wake = wakes;
+    isDeferred = false;
+    if (!isConfigured) {
+      isConfigured = true;
+      configureSocket();
+    }
+  }
+
+  /** Sets the options that matter only once a connection is served. */
+  private void configureSocket() {
+    try {
+      channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+      // Detect dead peers on connections that have no idle timeout.
+      channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
+    } catch (IOException clientIsGone) {
+      // The next read or write fails too, which ends the connection.
+    }
+  }
+
+  /**
+   * Detaches an empty protocol layer, unless it has further input to process. Returns whether it
+   * did.
+   */
+  synchronized boolean tryDetach() {
+    if (ended || !unread.isEmpty()) {
+      return false;
+    }
+    deferUntilInput(attachLayer);
+    return true;
   }
 
   /** Removes and returns the buffered input, which may be empty. */
@@ -575,9 +586,8 @@ public final class ClientConnection {
     unread = ByteString.emptyByteString();
     starved = bytes.isEmpty();
     watcher.accept(bytes.size());
-    if (starved && closingBytes == 0) {
-      // The layer has processed the first input. TLS reads ahead, so only its output shows that.
-      endSetup();
+    if (starved) {
+      admission.endSetup(); // A slot must not wait for the client.
     }
     if (!starved && !isAnswering && !isLasting && !awaitsHead) {
       awaitsHead = true;
@@ -612,7 +622,7 @@ public final class ClientConnection {
    */
   ByteString send(ByteString bytes) throws IOException {
     ByteBuffer buffer = BUFFER.get();
-    endSetup();
+    admission.endSetup();
     ByteString rest = bytes;
     usedNanos = System.nanoTime();
     while (!rest.isEmpty()) {
@@ -648,14 +658,14 @@ public final class ClientConnection {
       unread = ByteString.emptyByteString(); // The request must not run without its slot.
     }
     admission.leave(); // The slot is still held if the input contained no valid request.
-    endSetup();
     endings.forEach(Runnable::run);
     endings.clear();
     try {
       channel.close();
     } catch (IOException e) {
-      return; // The channel is closed even if close() fails.
+      // The channel is closed even if close() fails.
     }
+    admission.endSetup();
     // The protocol layer may be waiting for input, for admission or to write. It holds its memory
     // until it notices the close.
     starved = false;

@@ -1,5 +1,6 @@
 package aitta.server.frontend.connection;
 
+import aitta.server.frontend.connection.AdmissionQueue.Arrival;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.apache.pekko.util.ByteString;
@@ -7,8 +8,9 @@ import org.apache.pekko.util.ByteString;
 /**
  * Queues the requests of one connection for admission before Pekko HTTP parses them, so that a
  * request that is refused or abandoned costs almost no CPU time. A request waits here only if its
- * path is under /v1/ and its request line and headers arrived in one read. All methods must be
- * called with the connection's lock held.
+ * path is under /v1/ and its request line and headers arrived in one read. For Redis and TLS, whose
+ * requests cannot be recognized here, the setup of the protocol layer may wait instead. All methods
+ * but {@link #endSetup} must be called with the connection's lock held.
  */
 public final class ConnectionAdmission {
   /** Inspects the head of a queued request: its request line and headers, in ISO 8859-1. */
@@ -25,12 +27,17 @@ public final class ConnectionAdmission {
     ByteString refusal(String head, Duration waited, boolean isLast);
   }
 
+  /** How long the setup of a connection waits for admission before it starts without. */
+  static final Duration MAX_SETUP_DELAY = Duration.ofSeconds(1);
+
   private final ClientConnection connection;
   private AdmissionQueue queue; // null if requests bypass admission control
   private Heads heads;
   private AdmissionQueue.Slot slot; // the next request's slot, or null
   // The granted slot that the previous call of sweep() saw, or null.
   private AdmissionQueue.Slot unclaimed;
+  private volatile AdmissionQueue.Slot setup; // the slot for setting up the protocol layer, or null
+  private boolean isDelayed;
 
   ConnectionAdmission(ClientConnection connection) {
     this.connection = connection;
@@ -41,17 +48,58 @@ public final class ConnectionAdmission {
     this.heads = heads;
   }
 
+  /** Records that the buffered input has waited in the operating system's accept queue. */
+  void markDelayed() {
+    isDelayed = true;
+  }
+
+  private Arrival arrivalOr(Arrival usual) {
+    Arrival arrival = isDelayed ? Arrival.DELAYED : usual;
+    isDelayed = false;
+    return arrival;
+  }
+
+  /**
+   * Runs {@code layer} once the queue admits it, or after {@link #MAX_SETUP_DELAY}. A client that
+   * gives up meanwhile has cost neither a stream nor a TLS handshake.
+   */
+  void admitSetup(AdmissionQueue in, Runnable layer) {
+    AdmissionQueue.Slot entered = in.enter(arrivalOr(Arrival.NEW));
+    setup = entered;
+    entered.refuseAfter(MAX_SETUP_DELAY);
+    connection.awaitAdmission(entered);
+    entered.thenRun(
+        () -> {
+          if (!connection.isClosed()) {
+            layer.run();
+          }
+        });
+  }
+
+  boolean isSettingUp() {
+    return setup != null;
+  }
+
+  /** Releases the slot for the setup, which lasts until the first input has been processed. */
+  void endSetup() {
+    AdmissionQueue.Slot held = setup;
+    if (held != null) {
+      setup = null;
+      held.leave();
+    }
+  }
+
   /**
    * Passes the first bytes of a request to the HTTP layer, either immediately or once the request
    * is admitted.
    *
-   * @param isFirst whether no request of the connection has been parsed, so that the HTTP layer has
-   *     not been materialized yet
+   * @param isFirst whether no request of the connection has been parsed
+   * @param hasLayer whether an HTTP layer is attached, through which a refusal must pass
    */
-  void admit(ByteString bytes, boolean isFirst) {
+  void admit(ByteString bytes, boolean isFirst, boolean hasLayer) {
     int length = queue == null ? 0 : FirstBytes.headLengthOfData(bytes);
     if (length > 0) {
-      slot = queue.enter(isFirst);
+      slot = queue.enter(arrivalOr(Arrival.ESTABLISHED));
     }
     if (length == 0 || slot.isDone()) {
       connection.wake();
@@ -69,10 +117,10 @@ public final class ConnectionAdmission {
             : whole;
     current.refuseAfter(maxWait);
     connection.awaitAdmission(current);
-    current.thenRun(() -> onCompleted(current, isFirst ? head : null, maxWait));
+    current.thenRun(() -> onCompleted(current, hasLayer ? null : head, maxWait));
   }
 
-  private void onCompleted(AdmissionQueue.Slot completed, String firstHead, Duration maxWait) {
+  private void onCompleted(AdmissionQueue.Slot completed, String rawHead, Duration maxWait) {
     synchronized (connection) {
       if (completed != slot) {
         return; // The slot has already been claimed or released.
@@ -80,9 +128,9 @@ public final class ConnectionAdmission {
       Duration waited = Duration.ofNanos(completed.ageNanos());
       if (!connection.hasNotGivenUp()) {
         connection.close();
-      } else if (firstHead != null && (!completed.join() || waited.compareTo(maxWait) > 0)) {
+      } else if (rawHead != null && (!completed.join() || waited.compareTo(maxWait) > 0)) {
         leave();
-        refuse(firstHead, waited);
+        refuse(rawHead, waited);
       } else {
         connection.wake();
       }
@@ -128,6 +176,10 @@ public final class ConnectionAdmission {
    * is still streaming an earlier response.
    */
   void sweep() {
+    AdmissionQueue.Slot held = setup;
+    if (held != null && held.ageNanos() > MAX_SETUP_DELAY.toNanos()) {
+      endSetup();
+    }
     if (slot == unclaimed) {
       leave();
     }

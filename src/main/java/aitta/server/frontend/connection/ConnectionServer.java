@@ -5,7 +5,6 @@ import aitta.server.support.concurrent.Daemons;
 import aitta.server.support.config.Resources;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.StandardSocketOptions;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
@@ -15,12 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.apache.pekko.NotUsed;
-import org.apache.pekko.stream.javadsl.Flow;
-import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +40,9 @@ public final class ConnectionServer {
   /** The length of the operating system's queue of connections that are waiting to be accepted. */
   private static final int BACKLOG = 1024;
 
+  /** Keeps a flood of new connections from delaying the requests of the established ones. */
+  private static final int ACCEPTS_PER_SELECT = 8;
+
   /**
    * The connection limits of a server.
    *
@@ -54,14 +51,13 @@ public final class ConnectionServer {
    * @param head the timeout for receiving the request line and headers, counted from their first
    *     byte
    * @param idle how long a connection may be without traffic between two requests
-   * @param isRetryStorm whether a retry storm is in progress, during which only a connection that
-   *     has been idle for longer is replaced
+   * @param admission the queue that detects retry storms, during which only a connection that has
+   *     been idle for longer is replaced
    */
-  public record Limits(int max, Duration head, Duration idle, BooleanSupplier isRetryStorm) {}
+  public record Limits(int max, Duration head, Duration idle, AdmissionQueue admission) {}
 
-  /** Receives each new connection and the flow that carries its bytes. Must not block. */
-  public interface Handler
-      extends BiConsumer<ClientConnection, Flow<ByteString, ByteString, NotUsed>> {}
+  /** Receives each new connection. Must not block. */
+  public interface Handler extends Consumer<ClientConnection> {}
 
   private final ServerSocketChannel listener;
   private final List<Selector> selectors;
@@ -77,6 +73,7 @@ public final class ConnectionServer {
   private boolean hasBacklog; // whether connections may be waiting to be accepted
   private long backlogNanos; // since when connections have been waiting, while hasBacklog is true
   private boolean hasTriedToAccept; // whether the last select() reported a waiting connection
+  private long fullNanos = System.nanoTime(); // when the connection limit last held up a client
   private int nextSelector;
   private long sweptNanos = System.nanoTime();
 
@@ -167,6 +164,7 @@ public final class ConnectionServer {
         if (isAtLimit && !hasRoom()) {
           isBusy = isBusy || !endIdlest(now);
         } else if (listening.isValid() && !isFailing) {
+          fullNanos = isAtLimit ? now : fullNanos;
           isAtLimit = false;
           listening.interestOps(SelectionKey.OP_ACCEPT);
         }
@@ -210,7 +208,7 @@ public final class ConnectionServer {
   private boolean endIdlest(long nowNanos) {
     ClientConnection[] idlest = {null};
     long[] longest = {
-      (limits.isRetryStorm().getAsBoolean() ? LEAST_IDLE_IN_STORM : LEAST_IDLE).toNanos()
+      (limits.admission().isRetryStorm() ? LEAST_IDLE_IN_STORM : LEAST_IDLE).toNanos()
     };
     forAll(
         connection -> {
@@ -261,14 +259,14 @@ public final class ConnectionServer {
       backlogNanos = System.nanoTime();
     }
     try {
-      while (hasRoom()) {
+      for (int accepted = 1; hasRoom(); accepted++) {
         SocketChannel channel = listener.accept();
         if (channel == null) {
           hasBacklog = false;
           return;
         }
         open(channel);
-        if (!hasRoom()) {
+        if (!hasRoom() || accepted >= ACCEPTS_PER_SELECT) {
           return; // The next select() shows whether another client is waiting.
         }
       }
@@ -286,23 +284,44 @@ public final class ConnectionServer {
   private void open(SocketChannel channel) throws IOException {
     try {
       channel.configureBlocking(false);
-      channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-      // Detect dead peers on connections that have no idle timeout.
-      channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
+
       SelectionKey key = channel.register(selectors.get(nextSelector), 0);
       nextSelector = (nextSelector + 1) % selectors.size();
       ClientConnection connection = new ClientConnection(channel, key, pauses);
       key.attach(connection);
-      // After a long wait, a request and a close are read together, however far apart they arrived.
-      if (System.nanoTime() - backlogNanos >= ClientConnection.AT_ONCE.toNanos()
-          && connection.hasLeftWhileWaiting(backlogNanos)) {
+      if (hasLeftAcceptQueue(connection)) {
         connection.close();
         return;
       }
-      opened.accept(connection, Flow.fromGraph(new ConnectionStage(connection)));
+      opened.accept(connection);
       connection.startReading();
     } catch (IOException e) {
       channel.close(); // The client has already disconnected.
     }
+  }
+
+  /**
+   * Examines a connection that may have waited long to be accepted, and returns whether its client
+   * has given up. After a long wait, a request and a close are read together, however far apart
+   * they arrived.
+   */
+  private boolean hasLeftAcceptQueue(ClientConnection connection) {
+    long now = System.nanoTime();
+    long longWait = ClientConnection.AT_ONCE.toNanos();
+    if (now - backlogNanos < longWait) {
+      return false;
+    }
+    boolean hasLeft = connection.hasLeftWhileWaiting(backlogNanos);
+    if (connection.unreadBytes() == 0) {
+      return hasLeft;
+    }
+    if (hasLeft) {
+      limits.admission().onAbandonedUnseen(now - backlogNanos);
+    } else if (now - fullNanos >= longWait) {
+      // This thread lacks CPU time. If the connection limit were the cause, holding back the
+      // request would only keep the port full.
+      connection.markDelayed();
+    }
+    return hasLeft;
   }
 }

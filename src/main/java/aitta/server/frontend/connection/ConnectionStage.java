@@ -15,16 +15,57 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * The stream stage that carries bytes between a client's socket and the protocol layer. It closes
- * the connection when the stream completes.
+ * the connection when the stream completes. An instance must be materialized only once.
  */
 final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>> {
-  private final ClientConnection connection;
+  /** Decides when the stream may move on to another connection. By default, it never does. */
+  interface Reuse {
+    /** Reports bytes that enter the protocol layer. */
+    default void onInput(ByteString bytes) {}
+
+    /** Reports bytes that leave the protocol layer, and returns whether the layer is now empty. */
+    default boolean onOutput(ByteString bytes) {
+      return false;
+    }
+
+    /**
+     * Reports that the stage has left its connection, and waits for {@link ConnectionStage#attach}.
+     */
+    default void onDetached() {}
+  }
+
+  private final Reuse reuse;
   private final Inlet<ByteString> in = Inlet.create("ConnectionStage.toClient");
   private final Outlet<ByteString> out = Outlet.create("ConnectionStage.fromClient");
   private final FlowShape<ByteString, ByteString> shape = FlowShape.of(in, out);
 
+  private volatile ClientConnection connection; // null while the stage is detached
+  private volatile Runnable wake;
+  private volatile boolean hasStopped;
+
   ConnectionStage(ClientConnection connection) {
+    this(connection, new Reuse() {});
+  }
+
+  ConnectionStage(ClientConnection connection, Reuse reuse) {
     this.connection = connection;
+    this.reuse = reuse;
+  }
+
+  ClientConnection connection() {
+    return connection;
+  }
+
+  /**
+   * Continues with another connection. Call this method once after each {@link Reuse#onDetached}.
+   */
+  void attach(ClientConnection next) {
+    next.open(wake);
+    connection = next;
+    wake.run();
+    if (hasStopped) {
+      next.close();
+    }
   }
 
   @Override
@@ -47,7 +88,13 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
           new AbstractInHandler() {
             @Override
             public void onPush() {
-              send(grab(in));
+              ByteString bytes = grab(in);
+              boolean isEmpty = reuse.onOutput(bytes);
+              send(bytes);
+              if (isEmpty && hasBeenPulled(in) && !isClosed(out) && connection.tryDetach()) {
+                connection = null;
+                reuse.onDetached();
+              }
             }
 
             @Override
@@ -67,7 +114,9 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
 
             @Override
             public void onDownstreamFinish(Throwable cause) {
-              connection.discard();
+              if (connection != null) {
+                connection.discard();
+              }
             }
           });
     }
@@ -76,7 +125,8 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
     public void preStart() {
       setKeepGoing(true); // Stay alive until the socket has accepted the last bytes.
       AsyncCallback<Done> ready = createAsyncCallback(done -> resume());
-      connection.open(() -> ready.invoke(Done.getInstance()));
+      wake = () -> ready.invoke(Done.getInstance());
+      connection.open(wake);
       pull(in);
     }
 
@@ -90,8 +140,12 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
     }
 
     private void receive() {
+      if (connection == null) {
+        return;
+      }
       ByteString bytes = connection.take();
       if (!bytes.isEmpty()) {
+        reuse.onInput(bytes);
         push(out, bytes);
       } else if (connection.isAtEnd()) {
         complete(out);
@@ -117,7 +171,10 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
 
     @Override
     public void postStop() {
-      connection.close();
+      hasStopped = true;
+      if (connection != null) {
+        connection.close();
+      }
     }
   }
 }

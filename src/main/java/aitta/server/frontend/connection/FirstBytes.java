@@ -21,12 +21,24 @@ final class FirstBytes {
         return 0;
       }
     }
-    int ends = 0; // the number of consecutive line endings
-    for (; at < bytes.size() && ends < 2; at++) {
-      byte one = bytes.apply(at);
-      ends = one == '\n' ? ends + 1 : one == '\r' ? ends : 0;
+    return headLength(bytes);
+  }
+
+  /**
+   * Returns the number of bytes up to and including the first empty line, or 0 if there is none.
+   */
+  static int headLength(ByteString bytes) {
+    int at = bytes.indexOf((byte) '\n', 0);
+    while (at >= 0) {
+      do {
+        at++;
+      } while (at < bytes.size() && bytes.apply(at) == '\r');
+      if (at < bytes.size() && bytes.apply(at) == '\n') {
+        return at + 1;
+      }
+      at = bytes.indexOf((byte) '\n', at);
     }
-    return ends == 2 ? at : 0;
+    return 0;
   }
 
   /**

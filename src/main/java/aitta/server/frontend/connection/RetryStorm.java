@@ -20,6 +20,7 @@ final class RetryStorm {
   /** A storm is forgotten once no request has been queued for this long. */
   static final long CALM_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+  private static final long MAX_GUESS_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int MAX_PRESSURE = EVIDENCE * ADMITTED_PER_ABANDONED;
 
   /** A longer wait than estimated changes the estimated timeout by one part in this many. */
@@ -31,8 +32,13 @@ final class RetryStorm {
    */
   private static final int FALL = 512;
 
-  /** The ceiling falls by one per slow request, so it settles where about 3 % of them are slow. */
-  private static final double CEILING_GROWTH = 1.0 / 32;
+  /** Fewer concurrent requests would share too few messages and fsyncs. */
+  static final int MIN_CEILING = 32;
+
+  // The changes of the ceiling per fast and per slow request. It settles where about a quarter of
+  // the requests are slow.
+  private static final double CEILING_GROWTH = 1.0 / 8;
+  private static final double CEILING_DECLINE = 1.0 / 3;
 
   private int pressure;
   private boolean hasBegun;
@@ -63,9 +69,14 @@ final class RetryStorm {
     return (int) ceiling;
   }
 
-  /** Records that the queue is not empty. */
-  void onQueued(long nowNanos) {
-    if (nowNanos - queuedNanos >= CALM_NANOS) {
+  /**
+   * Records that a request is waiting.
+   *
+   * @param wasEmpty whether the queue has been empty since the previous call. Otherwise a long gap
+   *     was a pause of this process, not a calm period
+   */
+  void onQueued(long nowNanos, boolean wasEmpty) {
+    if (wasEmpty && nowNanos - queuedNanos >= CALM_NANOS) {
       pressure = 0;
       hasBegun = false;
       ceiling = Integer.MAX_VALUE;
@@ -80,9 +91,29 @@ final class RetryStorm {
   /** Records that a client has given up after {@code ageNanos}, mostly spent in the queue. */
   void onAbandoned(long ageNanos, long nowNanos) {
     long observed = Math.max(ageNanos, ClientConnection.AT_ONCE.toNanos());
-    boolean isFirst = pressure == 0 && !hasBegun;
+
     int smoothing = observed > clientTimeoutNanos ? RISE : FALL;
-    clientTimeoutNanos += (observed - clientTimeoutNanos) / (isFirst ? 1 : smoothing);
+    clientTimeoutNanos += (observed - clientTimeoutNanos) / (hasEstimate() ? smoothing : 1);
+    addEvidence(nowNanos);
+  }
+
+  /**
+   * Records that a client has given up before its connection was accepted. Only an upper bound of
+   * its wait is known, which serves as the first estimate of the timeout.
+   */
+  void onAbandonedUnseen(long maxAgeNanos, long nowNanos) {
+
+    if (!hasEstimate()) {
+      clientTimeoutNanos = Math.min(maxAgeNanos, MAX_GUESS_NANOS);
+    }
+    addEvidence(nowNanos);
+  }
+
+  private boolean hasEstimate() {
+    return pressure > 0 || hasBegun;
+  }
+
+  private void addEvidence(long nowNanos) {
     pressure = Math.min(MAX_PRESSURE, pressure + ADMITTED_PER_ABANDONED);
     if (pressure == MAX_PRESSURE) {
       hasBegun = true;
@@ -97,8 +128,8 @@ final class RetryStorm {
    * @param running the number of requests that are still running
    */
   void onFinished(long runNanos, int running, long nowNanos) {
-    if (isActive(nowNanos) && runNanos > clientTimeoutNanos / 4) {
-      ceiling = Math.max(AdmissionQueue.USUAL, Math.min(ceiling - 1, running));
+    if (isActive(nowNanos) && runNanos > clientTimeoutNanos / 3) {
+      ceiling = Math.max(MIN_CEILING, Math.min(ceiling, running + 1) - CEILING_DECLINE);
     } else {
       ceiling += isActive(nowNanos) ? CEILING_GROWTH : 1;
     }

@@ -2,6 +2,8 @@ package aitta.server.frontend.http;
 
 import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.connection.ConnectionServer;
+import aitta.server.frontend.connection.HttpLayerPool;
+import aitta.server.frontend.connection.SetupQueue;
 import aitta.server.frontend.http.bucket.AbortedStreamLog;
 import aitta.server.frontend.http.bucket.OpenFeeds;
 import aitta.server.frontend.http.limit.BodyMemory;
@@ -122,15 +124,14 @@ public final class HttpServer {
             admission,
             settings);
     BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> layers =
-        Http.get(system)
-            .serverLayer(
-                serverSettings(system, settings), Optional.empty(), new AbortedStreamLog(system))
-            .atop(encryption(protection));
+        blueprint(system, settings, protection);
+    SetupQueue setups = new SetupQueue(system.dispatcher(), admission);
+    HttpLayerPool pool = new HttpLayerPool(layers, handler::handle, materializer);
     ConnectionServer.Handler serve =
-        (client, bytes) ->
+        client ->
             Flow.of(HttpRequest.class)
                 .mapAsync(1, request -> handler.handle(request, client))
-                .join(layers.join(bytes))
+                .join(layers.join(client.bytes()))
                 .run(materializer);
     try {
       ConnectionServer server =
@@ -140,17 +141,15 @@ public final class HttpServer {
                   settings.maxConnections(),
                   settings.headTimeout(),
                   settings.idleTimeout(),
-                  admission::isRetryStorm),
-              (client, bytes) -> {
-                Runnable layer =
-                    () -> system.dispatcher().execute(() -> serve.accept(client, bytes));
+                  admission),
+              client -> {
                 if (protection.tls() == null) {
-                  client.queueIn(admission, layer, handler);
+                  client.queueIn(admission, () -> pool.lendTo(client), handler);
                 } else {
                   // With TLS, the request is still encrypted here, so admission control can
                   // inspect it only after the HTTP layer has been built.
                   client.expectTls();
-                  client.setUpWhenAdmitted(admission, layer);
+                  setups.addOnInput(client, () -> serve.accept(client));
                 }
               });
       system.registerOnTermination(server::close);
@@ -158,6 +157,15 @@ public final class HttpServer {
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  /** Returns the layer between the bytes of a connection and its requests and responses. */
+  static BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> blueprint(
+      ActorSystem system, HttpServerSettings settings, Protection protection) {
+    return Http.get(system)
+        .serverLayer(
+            serverSettings(system, settings), Optional.empty(), new AbortedStreamLog(system))
+        .atop(encryption(protection));
   }
 
   @SuppressWarnings("unchecked") // Safe, because SessionBytes is a subtype of SslTlsInbound.

@@ -18,10 +18,9 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The request line and headers of the first request on a connection, before Pekko's HTTP stream has
- * been materialized for that connection. This class lets an overloaded node refuse the request
- * cheaply. Materializing the stream takes milliseconds on a cold JVM, so a burst of a thousand
- * clients would otherwise wait for seconds only to be refused.
+ * The request line and headers of a request whose connection has no HTTP layer. This class lets an
+ * overloaded node refuse the request cheaply. Materializing a layer takes milliseconds on a cold
+ * JVM, so a burst of a thousand clients would otherwise wait for seconds only to be refused.
  *
  * @param head the request line and headers, decoded as ISO 8859-1
  */

@@ -2,6 +2,7 @@ package aitta.server.frontend.redis;
 
 import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.connection.ConnectionServer;
+import aitta.server.frontend.connection.SetupQueue;
 import aitta.server.frontend.redis.channel.Channels;
 import aitta.server.frontend.redis.sentinel.Sentinel;
 import aitta.server.store.Store;
@@ -96,6 +97,7 @@ public final class RedisServer {
             sentinel,
             system.dispatcher());
     OpenCommands open = new OpenCommands();
+    SetupQueue setups = new SetupQueue(system.dispatcher(), admission);
     ConnectionServer server =
         ConnectionServer.bind(
             address,
@@ -103,8 +105,8 @@ public final class RedisServer {
                 settings.memory().maxConnections(),
                 settings.http().idleTimeout(),
                 settings.http().idleTimeout(),
-                admission::isRetryStorm),
-            (client, bytes) -> {
+                admission),
+            client -> {
               // Redis connection pools expect idle connections to stay open.
               client.disableTimeouts();
 
@@ -116,14 +118,10 @@ public final class RedisServer {
                       commands(
                               new CommandStage(runner, open, traffic, client, protection),
                               protection)
-                          .join(bytes)
+                          .join(client.bytes())
                           .run(materializer);
-              Runnable layer = () -> system.dispatcher().execute(serve);
-              if (admission.isRetryStorm()) {
-                client.setUpWhenAdmitted(admission, layer);
-              } else {
-                layer.run(); // CLIENT LIST also shows a client that has sent nothing yet.
-              }
+              // CLIENT LIST also shows a client that has sent nothing yet.
+              setups.addEagerly(client, serve);
             });
     Supplier<TokenTable> tokens = protection.tokens();
     AtomicReference<TokenTable> known = new AtomicReference<>();

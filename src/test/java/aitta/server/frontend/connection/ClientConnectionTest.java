@@ -500,7 +500,7 @@ class ClientConnectionTest {
     List<AdmissionQueue.Slot> running = new ArrayList<>();
     AdmissionQueue queue = stormyQueue(tasks, running);
     AtomicInteger layers = new AtomicInteger();
-    connection.setUpWhenAdmitted(queue, layers::incrementAndGet);
+    new SetupQueue(Runnable::run, queue).addEagerly(connection, layers::incrementAndGet);
     send("PING\r\n");
     Awaitility.await().until(() -> connection.isWaiting() && queue.queued() == 1);
     assertThat(layers).hasValue(0);
@@ -524,11 +524,11 @@ class ClientConnectionTest {
   void clientThatOutwaitsTheSetupDelayGetsItsProtocolLayer() throws IOException {
     AdmissionQueue queue = stormyQueue(new ArrayList<>(), new ArrayList<>());
     AtomicInteger layers = new AtomicInteger();
-    connection.setUpWhenAdmitted(queue, layers::incrementAndGet);
+    new SetupQueue(Runnable::run, queue).addEagerly(connection, layers::incrementAndGet);
     send("PING\r\n");
     Awaitility.await().until(() -> connection.isWaiting() && queue.queued() == 1);
 
-    nowNanos += ClientConnection.MAX_SETUP_DELAY.toNanos() + 1;
+    nowNanos += ConnectionAdmission.MAX_SETUP_DELAY.toNanos() + 1;
     sweeps.remove(0).run();
 
     assertThat(layers).hasValue(1);
@@ -538,8 +538,8 @@ class ClientConnectionTest {
   void silentClientWithoutAnIdleTimeoutGetsTheLayerThatEnforcesAuthentication() {
     AtomicInteger layers = new AtomicInteger();
     connection.disableTimeouts();
-    connection.setUpWhenAdmitted(
-        stormyQueue(new ArrayList<>(), new ArrayList<>()), layers::incrementAndGet);
+    new SetupQueue(Runnable::run, stormyQueue(new ArrayList<>(), new ArrayList<>()))
+        .addEagerly(connection, layers::incrementAndGet);
     assertThat(isEndedAfterAnHour()).isFalse();
     assertThat(layers).hasValue(1);
   }
@@ -547,12 +547,36 @@ class ClientConnectionTest {
   @Test
   void inputThatWouldHideACloseDoesNotWaitForTheSetup() throws IOException {
     AtomicInteger layers = new AtomicInteger();
-    connection.setUpWhenAdmitted(
-        stormyQueue(new ArrayList<>(), new ArrayList<>()), layers::incrementAndGet);
+    new SetupQueue(Runnable::run, stormyQueue(new ArrayList<>(), new ArrayList<>()))
+        .addEagerly(connection, layers::incrementAndGet);
     for (int i = 0; i < 64; i++) {
       send("x".repeat(1024));
       connection.ready();
     }
     Awaitility.await().until(() -> connection.isWaiting() && layers.get() == 1);
+  }
+
+  @Test
+  void incompleteTlsHandshakeHoldsNoSlot() throws IOException {
+    AdmissionQueue queue = new AdmissionQueue(task -> {}, sweeps::add, () -> nowNanos, 1, 1);
+    connection.expectTls();
+    connection.deferUntilInput(() -> connection.setUpWhenAdmitted(queue, () -> {}));
+    send("x");
+    Awaitility.await().until(() -> connection.isWaiting() && queue.usedSlots() == 1);
+    connection.take();
+    connection.take();
+    assertThat(queue.usedSlots()).isZero();
+  }
+
+  @Test
+  void firstRequestMayWaitItsWholeTimeDuringAStorm() throws IOException {
+    AdmissionQueue queue = stormyQueue(new ArrayList<>(), new ArrayList<>());
+    int others = Stream.generate(queue::enter).limit(AdmissionQueue.USUAL).toList().size();
+    connection.queueIn(queue, () -> {}, WAITS_AN_HOUR);
+    send("GET /v1/buckets HTTP/1.1\r\n\r\n");
+    Awaitility.await().until(() -> connection.isWaiting() && queue.queued() > others);
+    nowNanos += Duration.ofMinutes(59).toNanos();
+    sweeps.remove(0).run();
+    assertThat(queue.queued()).isEqualTo(others + 1);
   }
 }

@@ -22,21 +22,28 @@ class ConnectionServerTest {
 
   private final BlockingQueue<ClientConnection> opened = new LinkedBlockingQueue<>();
   private ConnectionServer server;
-  private volatile boolean isRetryStorm;
+  private final AdmissionQueue admission =
+      new AdmissionQueue(task -> {}, task -> {}, () -> 0, 1, 1);
 
   @BeforeEach
   void bind() throws IOException {
     server =
         ConnectionServer.bind(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-            new ConnectionServer.Limits(2, HOUR, HOUR, () -> isRetryStorm),
+            new ConnectionServer.Limits(2, HOUR, HOUR, admission),
             2, // The connection limit and the eviction must span both selector threads.
-            (connection, bytes) -> opened.add(connection));
+            opened::add);
   }
 
   @AfterEach
   void close() {
     server.close();
+  }
+
+  private void reportAbandoned(int clients) {
+    for (int i = 0; i < clients; i++) {
+      admission.onAbandonedUnseen(1);
+    }
   }
 
   private Socket connect() throws IOException {
@@ -87,6 +94,7 @@ class ConnectionServerTest {
         Awaitility.await().until(server::isAtLimit);
         Awaitility.await().pollDelay(ClientConnection.AT_ONCE).until(() -> true);
         gone.shutdownOutput();
+        reportAbandoned(RetryStorm.EVIDENCE - 1);
         busy.close();
 
         ClientConnection accepted = next();
@@ -94,6 +102,9 @@ class ConnectionServerTest {
         assertThat(accepted.take().utf8String()).isEqualTo("SET b 1\r\n");
         assertThat(gone.getInputStream().read()).isEqualTo(-1);
         assertThat(second.getInputStream().available()).isZero();
+        assertThat(admission.isRetryStorm())
+            .as("whether the client counts towards a storm")
+            .isTrue();
       }
     }
   }
@@ -101,7 +112,7 @@ class ConnectionServerTest {
   @Tag("extended")
   @Test
   void idleConnectionIsEvictedEvenIfAnotherPortHasARetryStorm() throws Exception {
-    isRetryStorm = true;
+    reportAbandoned(RetryStorm.EVIDENCE);
     try (Socket first = connect();
         Socket second = connect();
         Socket newcomer = connect()) {

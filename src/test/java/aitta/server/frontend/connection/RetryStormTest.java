@@ -2,6 +2,7 @@ package aitta.server.frontend.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.server.frontend.connection.AdmissionQueue.Arrival;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -74,6 +75,7 @@ class RetryStormTest {
     AdmissionQueue.Slot waiting = queue.enter();
     assertThat(gone.abandon()).isTrue();
     assertThat(next(List.of(gone, waiting))).isSameAs(waiting);
+    pass(SWEEP_MILLIS);
     assertThat(gone).isCompletedWithValue(false);
     assertThat(waiting.abandon()).as("a request that has started is not dropped").isFalse();
   }
@@ -124,7 +126,7 @@ class RetryStormTest {
   void establishedConnectionsArePreferredButNewOnesGetATurn() {
     clientsGiveUp(RetryStorm.EVIDENCE);
     List<AdmissionQueue.Slot> all = new ArrayList<>(many(100, queue::enter));
-    List<AdmissionQueue.Slot> unestablished = many(100, () -> queue.enter(true));
+    List<AdmissionQueue.Slot> unestablished = many(100, () -> queue.enter(Arrival.NEW));
     all.addAll(unestablished);
     assertThat(many(3 * AdmissionQueue.STORM_CYCLE, () -> next(all)))
         .filteredOn(unestablished::contains)
@@ -134,7 +136,7 @@ class RetryStormTest {
   @Test
   void clientThatOutwaitsTheStormClientsIsServedAlthoughNewerRequestsWait() {
     clientsGiveUp(RetryStorm.EVIDENCE);
-    AdmissionQueue.Slot patient = queue.enter(true);
+    AdmissionQueue.Slot patient = queue.enter(Arrival.NEW);
     pass(CLIENT_TIMEOUT_MILLIS * 3 / 2);
     List<AdmissionQueue.Slot> all = new ArrayList<>(many(100, queue::enter));
     all.add(patient);
@@ -169,11 +171,13 @@ class RetryStormTest {
     List<AdmissionQueue.Slot> fresh = many(1000, queue::enter);
     slow.forEach(AdmissionQueue.Slot::leave);
     runTasks();
-    assertThat(queue.usedSlots()).isEqualTo(AdmissionQueue.USUAL);
+    int lowered = queue.usedSlots();
+    assertThat(lowered).isBetween(RetryStorm.MIN_CEILING, 700);
 
+    many(1000, queue::enter);
     fresh.stream().filter(RetryStormTest::isRunning).toList().forEach(AdmissionQueue.Slot::leave);
     runTasks();
-    assertThat(queue.usedSlots()).as("after fast requests").isGreaterThan(AdmissionQueue.USUAL);
+    assertThat(queue.usedSlots()).as("after fast requests").isGreaterThan(lowered);
   }
 
   /**
@@ -227,5 +231,40 @@ class RetryStormTest {
       storm.onAbandoned(i % 5 == 0 ? timeout : timeout / 3, 0);
     }
     assertThat(storm.clientTimeoutNanos()).isBetween(timeout / 10 * 9, timeout);
+  }
+
+  private void clientsGiveUpInTheAcceptQueue() {
+    for (int i = 0; i < RetryStorm.EVIDENCE; i++) {
+      queue.onAbandonedUnseen(TimeUnit.MILLISECONDS.toNanos(CLIENT_TIMEOUT_MILLIS));
+    }
+  }
+
+  @Test
+  void delayedRequestsYieldToFreshOnesUntilTheirClientsProveToBePatient() {
+    queue = queueWith(1000);
+    clientsGiveUpInTheAcceptQueue();
+    List<AdmissionQueue.Slot> delayed = many(50, () -> queue.enter(Arrival.DELAYED));
+    pass(CLIENT_TIMEOUT_MILLIS);
+    assertThat(queue.usedSlots()).isEqualTo(AdmissionQueue.DOUBTFUL);
+    assertThat(queue.enter(Arrival.NEW)).isCompletedWithValue(true);
+
+    pass(CLIENT_TIMEOUT_MILLIS / 2);
+    assertThat(delayed).allMatch(RetryStormTest::isRunning);
+  }
+
+  @Test
+  void delayedRequestsRunAtOnceWithoutAStorm() {
+    queue = queueWith(1000);
+    assertThat(many(AdmissionQueue.LEAST, () -> queue.enter(Arrival.DELAYED)))
+        .allMatch(RetryStormTest::isRunning);
+  }
+
+  @Test
+  void pauseOfTheProcessDoesNotEndAStorm() {
+    clientsGiveUp(RetryStorm.EVIDENCE);
+    queue.enter();
+    now += 2 * RetryStorm.CALM_NANOS;
+    queue.enter();
+    assertThat(queue.isRetryStorm()).isTrue();
   }
 }

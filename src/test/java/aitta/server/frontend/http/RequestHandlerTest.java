@@ -60,8 +60,9 @@ class RequestHandlerTest {
     ConnectionServer server =
         ConnectionServer.bind(
             new InetSocketAddress("127.0.0.1", 0),
-            new ConnectionServer.Limits(9, HOUR, HOUR, () -> false),
-            (opened, bytes) -> client.complete(opened));
+            new ConnectionServer.Limits(
+                9, HOUR, HOUR, new AdmissionQueue(Runnable::run, () -> 0, 1, 1)),
+            client::complete);
     try {
       new RawConnection(server.address()).close();
       handler.handle(tooLong, client.get(1, TimeUnit.MINUTES));

@@ -53,13 +53,14 @@ class CommandAdmissionTest {
     server =
         ConnectionServer.bind(
             new InetSocketAddress("127.0.0.1", 0),
-            new ConnectionServer.Limits(9, HOUR, HOUR, () -> false),
-            (client, bytes) -> {
+            new ConnectionServer.Limits(
+                9, HOUR, HOUR, new AdmissionQueue(Runnable::run, () -> 0, 1, 1)),
+            client -> {
               client.disableTimeouts();
               Flow.fromGraph(
                       new CommandStage(
                           runner, new OpenCommands(), REDIS.traffic, client, Protection.NONE))
-                  .join(bytes)
+                  .join(client.bytes())
                   .run(TestHttpServer.SYSTEM);
             });
     return new RespClient("127.0.0.1", server.address().getPort());
