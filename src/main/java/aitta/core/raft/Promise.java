@@ -1,6 +1,7 @@
 package aitta.core.raft;
 
 import aitta.core.model.NodeId;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.UnaryOperator;
@@ -22,7 +23,7 @@ public record Promise(long term, boolean isVote, long index) {
     if (!now.equals(known)) {
       Map<NodeId, Promise> all = new HashMap<>(raft.promises);
       all.put(from, now);
-      raft.promises = Map.copyOf(all);
+      raft.promises = Collections.unmodifiableMap(all);
     }
   }
 

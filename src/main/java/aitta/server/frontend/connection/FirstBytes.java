@@ -27,7 +27,7 @@ final class FirstBytes {
   /**
    * Returns the number of bytes up to and including the first empty line, or 0 if there is none.
    */
-  static int headLength(ByteString bytes) {
+  private static int headLength(ByteString bytes) {
     int at = bytes.indexOf((byte) '\n', 0);
     while (at >= 0) {
       do {

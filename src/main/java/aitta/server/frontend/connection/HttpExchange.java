@@ -24,6 +24,8 @@ final class HttpExchange {
   /** Bounds the memory of an idle layer, whose parser still refers to its last input. */
   static final int MAX_REQUEST_BYTES = 16 << 10;
 
+  private static final String HEAD_END = "\r\n\r\n";
+
   private record BodyLengths(int request, int response) {}
 
   private ByteString input; // null if nothing has arrived since the last response
@@ -60,13 +62,19 @@ final class HttpExchange {
     return isReusable;
   }
 
-  /** Other bytes in a header value can corrupt the cache of Pekko's header parser. */
+  /**
+   * Returns whether the head consists of printable ASCII and CRLF. A bare LF could end it early,
+   * and other bytes can corrupt the cache of Pekko's header parser.
+   */
   private static boolean isPlainText(String head) {
+    char previous = ' ';
     for (int i = 0; i < head.length(); i++) {
       char one = head.charAt(i);
-      if (one > '~' || one < ' ' && one != '\r' && one != '\n') {
+      boolean isExpected = previous == '\r' ? one == '\n' : one == '\r' || one >= ' ' && one <= '~';
+      if (!isExpected) {
         return false;
       }
+      previous = one;
     }
     return true;
   }
@@ -77,9 +85,9 @@ final class HttpExchange {
   }
 
   private static boolean isOneMessage(ByteString bytes, int bodyLength, Predicate<String> head) {
-    int headLength = FirstBytes.headLength(bytes);
-    return headLength > 0
-        && headLength + bodyLength == bytes.size()
-        && head.test(bytes.take(headLength).decodeString(StandardCharsets.ISO_8859_1));
+    String text = bytes.take(bytes.size() - bodyLength).decodeString(StandardCharsets.ISO_8859_1);
+    return text.endsWith(HEAD_END)
+        && text.indexOf(HEAD_END) == text.length() - HEAD_END.length()
+        && head.test(text);
   }
 }

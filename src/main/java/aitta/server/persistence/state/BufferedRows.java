@@ -44,12 +44,16 @@ final class BufferedRows {
   private static final int MAX_LOG_WEIGHT = 1 << 20;
 
   private static final int MAX_LOG_ROWS = 512;
+  private static final int FILTER_LOG_BITS = 9;
 
   private static final Comparator<RowChange> BY_ROW =
       (one, other) -> Arrays.compareUnsigned(one.row(), other.row());
 
   private final List<RowChange> newest;
   private final int[] hashes; // The hash codes of the row keys in the list above.
+  // A Bloom filter with one bit per row of this and all earlier events. It saves most lookups of
+  // absent rows the walk through those events.
+  private final long[] filter;
   private final BufferedRows earlier;
   private final int rows;
   private final long weight;
@@ -58,6 +62,12 @@ final class BufferedRows {
     this.newest = newest;
     this.hashes = new int[newest.size()];
     Arrays.setAll(hashes, i -> Arrays.hashCode(newest.get(i).row()));
+    this.filter =
+        earlier == null ? new long[(1 << FILTER_LOG_BITS) / Long.SIZE] : earlier.filter.clone();
+    for (int hash : hashes) {
+      int bit = bitOf(hash);
+      filter[bit / Long.SIZE] |= 1L << bit;
+    }
     this.rows = earlier == null ? 0 : earlier.rows + Math.max(1, newest.size());
     this.earlier = earlier;
     this.weight = weight;
@@ -100,6 +110,10 @@ final class BufferedRows {
         && weight <= Math.min(MAX_LOG_WEIGHT, Math.min(MAX_STORE_WEIGHT, maxTotal) - others);
   }
 
+  private static int bitOf(int hash) {
+    return (hash * 0x9E3779B9) >>> (Integer.SIZE - FILTER_LOG_BITS); // Fibonacci hashing
+  }
+
   long weight() {
     return weight;
   }
@@ -107,7 +121,10 @@ final class BufferedRows {
   /** Returns the latest buffered change of a row, or null if there is none. */
   RowChange find(byte[] row) {
     int hash = this == NONE ? 0 : Arrays.hashCode(row);
-    for (BufferedRows event = this; event != NONE; event = event.earlier) {
+    int bit = bitOf(hash);
+    for (BufferedRows event = this;
+        (event.filter[bit / Long.SIZE] & (1L << bit)) != 0;
+        event = event.earlier) {
       for (int i = event.hashes.length - 1; i >= 0; i--) {
         if (event.hashes[i] == hash && Arrays.equals(event.newest.get(i).row(), row)) {
           return event.newest.get(i);

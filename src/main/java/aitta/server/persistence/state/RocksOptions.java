@@ -73,6 +73,8 @@ final class RocksOptions implements AutoCloseable {
         .setCacheIndexAndFilterBlocks(true)
         .setCacheIndexAndFilterBlocksWithHighPriority(true)
         .setPinTopLevelIndexAndFilter(true)
+        // Every read that misses the memtables checks all files of level 0.
+        .setPinL0FilterAndIndexBlocksInCache(true)
         .setIndexType(IndexType.kTwoLevelIndexSearch)
         .setPartitionFilters(true)
         .setMetadataBlockSize(4 << 10)

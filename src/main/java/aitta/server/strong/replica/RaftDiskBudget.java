@@ -1,8 +1,7 @@
 package aitta.server.strong.replica;
 
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
@@ -16,7 +15,7 @@ public final class RaftDiskBudget {
   private final LongSupplier maxBytes;
   private final int ranges;
   private final BooleanSupplier isDiskFull;
-  private final Map<Integer, Long> used = new ConcurrentHashMap<>(); // by range
+  private final AtomicLongArray used; // by range
   private final AtomicLong allUsed = new AtomicLong();
 
   /**
@@ -29,6 +28,7 @@ public final class RaftDiskBudget {
   public RaftDiskBudget(LongSupplier maxBytes, int ranges, BooleanSupplier isDiskFull) {
     this.maxBytes = maxBytes;
     this.ranges = ranges;
+    this.used = new AtomicLongArray(ranges);
     this.isDiskFull = isDiskFull;
   }
 
@@ -42,8 +42,7 @@ public final class RaftDiskBudget {
    *     are catching up
    */
   long allow(int range, long bytes, boolean isOwnerAway) {
-    Long before = used.put(range, bytes);
-    long ofOthers = allUsed.addAndGet(bytes - (before == null ? 0 : before)) - bytes;
+    long ofOthers = allUsed.addAndGet(bytes - used.getAndSet(range, bytes)) - bytes;
     long max = maxBytes.getAsLong();
     long shared = isDiskFull() ? 0 : isOwnerAway ? max / 2 : max;
     return Math.max(max / 4 / ranges, shared - ofOthers);

@@ -100,6 +100,8 @@ class HttpLayerPoolTest {
 
   static Stream<String> requestsThatMayLeaveStateBehind() {
     return Stream.of(
+        "GET /a HTTP/1.1\nHost: edge\n\n"
+            + TestHttpServer.request("PUT /a", "", "Content-Length: 9"),
         GET + "PUT /smuggled HTTP/1.1\r\nRest: ",
         TestHttpServer.request("PUT /a", "ab") + "c",
         TestHttpServer.request("PUT /a", "", "Content-Length: 200"),

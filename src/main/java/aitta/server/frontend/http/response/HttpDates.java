@@ -8,6 +8,7 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.time.temporal.ChronoField;
 import java.util.Locale;
+import org.apache.pekko.http.javadsl.model.DateTime;
 
 /**
  * Reads and writes times in headers (RFC 9110, section 5.6.7) and JSON (RFC 3339). Both formats
@@ -48,7 +49,8 @@ public final class HttpDates {
 
   /** Formats a time like {@code Sun, 06 Nov 1994 08:49:37 GMT}, truncated to seconds. */
   public static String header(long millis) {
-    return FIXED.format(instant(millis).atOffset(ZoneOffset.UTC));
+    // Every read calls this method, and a DateTimeFormatter is several times slower.
+    return DateTime.create(Math.max(0, Math.min(millis, MAX_MILLIS))).toRfc1123DateTimeString();
   }
 
   public static String json(long millis) {
