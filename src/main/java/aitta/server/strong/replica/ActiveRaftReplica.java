@@ -7,6 +7,7 @@ import aitta.core.model.NodeId;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
+import aitta.core.raft.Confirmation;
 import aitta.core.raft.Effects;
 import aitta.core.raft.Entry;
 import aitta.core.raft.Fact;
@@ -83,7 +84,7 @@ final class ActiveRaftReplica {
    * Maximum time for which applying committed entries is delayed, in the hope of combining it with
    * another disk write.
    */
-  private static final long APPLY_DELAY_MILLIS = 200;
+  private static final long APPLY_DELAY_MILLIS = 500;
 
   private static final long HAND_OVER_MILLIS = 2_000;
 
@@ -131,6 +132,7 @@ final class ActiveRaftReplica {
   private @Nullable NodeId suspected;
   private @Nullable NodeId lastLeader;
   private boolean isDiskFull;
+  private @Nullable Confirmation publishedConfirmation;
   private long lastLeadershipCheck;
   private long handOverAtMillis = Long.MIN_VALUE;
   private long tickAtMillis = RaftProtocol.NEVER;
@@ -381,7 +383,11 @@ final class ActiveRaftReplica {
     boolean wasWhole = raft.isWhole();
     Effects effects = raft.on(fact, nowMillis());
     // An outdated confirmation must be withdrawn before any node can learn of a newer term.
-    setup.states().noteConfirmation(range, raft.confirmation().orElse(null));
+    Confirmation confirmation = raft.confirmation().orElse(null);
+    if (!Objects.equals(confirmation, publishedConfirmation)) {
+      publishedConfirmation = confirmation;
+      setup.states().noteConfirmation(range, confirmation);
+    }
     if (!wasWhole && raft.isWhole()) {
       // The table is complete again, possibly because an operator accepted data loss. Cancel the
       // transfer, so that no late snapshot chunk overwrites the table.
