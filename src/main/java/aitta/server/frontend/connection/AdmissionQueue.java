@@ -18,9 +18,9 @@ import java.util.function.LongSupplier;
  *
  * <p>The limit follows the time that a probe task waits for a dispatcher thread. It grows while
  * that delay is short, up to a configured maximum, and shrinks when it is long. Below the maximum,
- * a queue therefore forms only when the CPU is saturated, not when requests wait for other nodes.
- * Nichols and Jacobson, <em>Controlling Queue Delay</em>, 2012, explain why delay is a better
- * signal than length.
+ * and outside a retry storm, a queue therefore forms only when the CPU is saturated, not when
+ * requests wait for other nodes. Nichols and Jacobson, <em>Controlling Queue Delay</em>, 2012,
+ * explain why delay is a better signal than length.
  *
  * <p>A queued request is refused when its maximum wait has passed. If the head of the queue is
  * already late, new requests are refused immediately, but only a few at a time. Otherwise clients
@@ -206,8 +206,8 @@ public final class AdmissionQueue {
   static final int REFUSED = 16;
 
   /**
-   * During a retry storm, one of this many admissions goes to the newest request even if its
-   * connection needs setup. Each such turn costs a setup and displaces an established connection.
+   * During a retry storm, one of this many admissions goes to the newest request, whatever its
+   * {@link Arrival}. Such a turn may cost a setup and displace an established connection.
    */
   static final int STORM_CYCLE = 32;
 

@@ -162,10 +162,9 @@ public final class ClientConnection {
   }
 
   /**
-   * Materializes the protocol layer only when it has input to process, because materializing is
-   * expensive.
+   * Attaches the protocol layer only when it has input to process, because layers are expensive.
    *
-   * @param layer materializes the protocol layer; must not block
+   * @param layer attaches the protocol layer; must not block
    */
   synchronized void deferUntilInput(Runnable layer) {
     attachLayer = layer;

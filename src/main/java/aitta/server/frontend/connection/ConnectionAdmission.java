@@ -70,8 +70,13 @@ public final class ConnectionAdmission {
     connection.awaitAdmission(entered);
     entered.thenRun(
         () -> {
-          if (!connection.isClosed()) {
+          if (connection.isClosed()) {
+            return;
+          }
+          if (connection.hasNotGivenUp()) {
             layer.run();
+          } else {
+            connection.close();
           }
         });
   }
@@ -117,10 +122,11 @@ public final class ConnectionAdmission {
             : whole;
     current.refuseAfter(maxWait);
     connection.awaitAdmission(current);
-    current.thenRun(() -> onCompleted(current, hasLayer ? null : head, maxWait));
+    current.thenRun(() -> onCompleted(current, hasLayer ? null : head, isFirst, maxWait));
   }
 
-  private void onCompleted(AdmissionQueue.Slot completed, String rawHead, Duration maxWait) {
+  private void onCompleted(
+      AdmissionQueue.Slot completed, String rawHead, boolean isFirst, Duration maxWait) {
     synchronized (connection) {
       if (completed != slot) {
         return; // The slot has already been claimed or released.
@@ -129,8 +135,7 @@ public final class ConnectionAdmission {
       if (!connection.hasNotGivenUp()) {
         connection.close();
       } else if (rawHead != null && (!completed.join() || waited.compareTo(maxWait) > 0)) {
-        leave();
-        refuse(rawHead, waited);
+        refuse(rawHead, isFirst, waited);
       } else {
         connection.wake();
       }
@@ -138,11 +143,15 @@ public final class ConnectionAdmission {
   }
 
   /** Keeps the connection open if the end of the request is certain, which saves a reconnect. */
-  private void refuse(String head, Duration waited) {
+  private void refuse(String head, boolean isFirst, Duration waited) {
     if (FirstBytes.isOneKeepAliveRequest(head, connection.unreadBytes())) {
+      leave();
       connection.answerAndContinue(heads.refusal(head, waited, false));
-    } else {
+    } else if (isFirst) {
+      leave();
       connection.answerLast(heads.refusal(head, waited, true));
+    } else {
+      connection.wake(); // An HTTP layer finds the end of the request, and then refuses it.
     }
   }
 

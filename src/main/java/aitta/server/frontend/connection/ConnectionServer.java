@@ -151,7 +151,11 @@ public final class ConnectionServer {
       try {
         boolean isListening = !isAtLimit && !isFailing;
         hasTriedToAccept = false;
-        selector.select(this::ready, PauseDetector.TICK.toMillis());
+        if (hasBacklog && isListening) {
+          selector.selectNow(this::ready); // Waiting would hide that the accept queue is empty.
+        } else {
+          selector.select(this::ready, PauseDetector.TICK.toMillis());
+        }
         hasBacklog &= hasTriedToAccept || !isListening;
         pauses.tick();
         long now = System.nanoTime();

@@ -57,16 +57,14 @@ public final class SetupQueue {
     return isLong() || admission.isRetryStorm();
   }
 
-  /** Runs a connection's setup in its turn, unless the client has given up by then. */
+  /** Runs a connection's setup in its turn, unless it has been closed by then. */
   private void add(ClientConnection client, Runnable setup) {
     synchronized (this) {
       waiting.put(
           client,
           () -> {
-            if (client.hasNotGivenUp()) {
+            if (!client.isClosed()) {
               setup.run();
-            } else {
-              client.close();
             }
           });
     }

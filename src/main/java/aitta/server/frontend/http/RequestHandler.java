@@ -183,7 +183,9 @@ final class RequestHandler implements ConnectionAdmission.Heads {
     }
     telemetry.answered(RequestKind.OTHER, overloadedResponse.status(), waited.toNanos());
     return request.answer(
-        request.isEventStream() ? retry : overloadedResponse, cors.headers(origin), isLast);
+        request.isEventStream() ? retry : overloadedResponse,
+        cors.headers(origin),
+        isLast || closing);
   }
 
   private CompletionStage<HttpResponse> route(ApiCall call) {

@@ -21,7 +21,7 @@ final class BufferedRows {
   /**
    * The fixed overhead, in bytes, that is added to each row's size when the buffer's size
    * ("weight") is computed. The value is far above the real heap overhead. It keeps the number of
-   * buffered rows low, because every read searches all of them.
+   * buffered rows low, because every scan searches all of them.
    */
   private static final int ROW_WEIGHT = 256;
 

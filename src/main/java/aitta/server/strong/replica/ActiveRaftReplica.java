@@ -82,7 +82,8 @@ final class ActiveRaftReplica {
 
   /**
    * Maximum time for which applying committed entries is delayed, in the hope of combining it with
-   * another disk write.
+   * another disk write. Continuous backups read only applied rows, so {@code IncrementShare.DELAY}
+   * must cover this time.
    */
   private static final long APPLY_DELAY_MILLIS = 500;
 

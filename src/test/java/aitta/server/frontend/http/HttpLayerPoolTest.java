@@ -34,7 +34,7 @@ class HttpLayerPoolTest {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final String GET = TestHttpServer.request("GET /a", "", "Authorization: Bearer x");
 
-  private final Materializer materializer = Materializer.createMaterializer(TestHttpServer.SYSTEM);
+  private final Materializer materializer = Materializer.matFromSystem(TestHttpServer.SYSTEM);
   private ConnectionServer server;
   private volatile HttpRequest last;
 
@@ -57,7 +57,6 @@ class HttpLayerPoolTest {
   @AfterEach
   void close() {
     server.close();
-    materializer.shutdown();
   }
 
   private CompletionStage<HttpResponse> echo(HttpRequest request, ClientConnection client) {

@@ -16,6 +16,7 @@ import org.apache.pekko.http.javadsl.model.DateTime;
  */
 public final class HttpDates {
   private static final int CENTURY_WINDOW_START = 1970;
+  private static final long PEKKO_END_MILLIS = Instant.parse("2199-01-01T00:00:00Z").toEpochMilli();
   private static final long MAX_MILLIS = Instant.parse("9999-12-31T23:59:59.999Z").toEpochMilli();
 
   private static final DateTimeFormatter FIXED =
@@ -49,8 +50,10 @@ public final class HttpDates {
 
   /** Formats a time like {@code Sun, 06 Nov 1994 08:49:37 GMT}, truncated to seconds. */
   public static String header(long millis) {
-    // Every read calls this method, and a DateTimeFormatter is several times slower.
-    return DateTime.create(Math.max(0, Math.min(millis, MAX_MILLIS))).toRfc1123DateTimeString();
+    // Every read calls this method. Pekko's formatter is several times faster, but has fewer years.
+    return millis >= 0 && millis < PEKKO_END_MILLIS
+        ? DateTime.create(millis).toRfc1123DateTimeString()
+        : FIXED.format(instant(millis).atOffset(ZoneOffset.UTC));
   }
 
   public static String json(long millis) {

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 /** Reads the files that one node contributed to a backup, as of a given point in time. */
 public final class IncrementShare implements NodeShare {
   /** The time allowed for an acknowledged write to reach the tables that the backup reads. */
-  private static final Duration DELAY = Duration.ofSeconds(1);
+  private static final Duration DELAY = Duration.ofMillis(1_300);
 
   private final IncrementFolder folder;
   private final List<Increment> path;

@@ -88,7 +88,7 @@ class IncrementFilesTest {
         .isEqualTo("0000000003-0000000003-20261221T100400.000Z.zst");
     assertThat(Files.size(folder.resolve(files().get(3)))).isZero();
     try (SavedCluster cluster = SavedCluster.open(Directories.of(home), null)) {
-      assertThat(cluster.savedUntil()).containsEntry("n1", "2026-12-21T10:03:59Z");
+      assertThat(cluster.savedUntil()).containsEntry("n1", "2026-12-21T10:03:58.700Z");
     }
     save("later");
     try (SavedCluster cluster = SavedCluster.open(Directories.of(home), START.plusSeconds(200))) {
