@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,9 @@ class LauncherTest {
     Path jar = folder.resolve("a jar");
     if (!Files.exists(jar)) {
       Files.writeString(jar, script + "echo ran the jar\n");
+      // An archive must be newer than the jar, and file times may advance only every few
+      // milliseconds.
+      Files.setLastModifiedTime(jar, FileTime.fromMillis(0));
     }
     ProcessBuilder shell =
         new ProcessBuilder("sh", jar.toString(), subcommand).redirectErrorStream(true);

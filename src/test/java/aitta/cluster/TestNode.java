@@ -239,6 +239,17 @@ final class TestNode {
   /** Freezes the process with SIGSTOP. Its sockets stay open, but it does not respond. */
   void pause() {
     signal("STOP");
+    // The other threads keep serving until the thread that receives the signal is scheduled.
+    Path status = Path.of("/proc", Long.toString(pid()), "status");
+    await(this + " to stop")
+        .atMost(Duration.ofMinutes(1))
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(2))
+        .until(
+            () ->
+                !Files.exists(status)
+                    || Files.readAllLines(status).stream()
+                        .anyMatch(line -> line.matches("State:\\s+[TtZ].*")));
   }
 
   void resume() {

@@ -143,14 +143,14 @@ enum PlantedBug implements Supplier<BugHooks> {
   SIGNALS_OF_FIRST_OWNER_ONLY(
       FeedBugs::signalsOfFirstOwnerOnly, Check.FEED_KEEPS_UP, "strong-feeds:398"),
   /** A job that arrives just as a worker starts to wait does not wake it. */
-  LOST_WAKEUP(JobBugs::lostWakeup, Check.JOB_WAKEUP, "jobs:7941/35"),
+  LOST_WAKEUP(JobBugs::lostWakeup, Check.JOB_WAKEUP, "pipelined-jobs:398"),
   /** A follower acknowledges an entry although it lacks the previous one. */
   ENTRY_AFTER_GAP(LostEntryBugs::entryAfterGap, Check.ONE_WRITE_ORDER, "raft-gap:5500000000"),
   /** A leader commits an entry of an earlier term by counting its copies. */
   OLD_TERM_COMMITTED(
       LostEntryBugs::oldTermCommitted,
       Check.ONE_WRITE_ORDER,
-      "raft-overwritten-entry:5500000309,-abbreviated-contexts"),
+      "raft-overwritten-entry:5500000309/44,-abbreviated-contexts"),
   /**
    * An owner acknowledges Raft entries from the leader of a replica set that has already been
    * replaced.
