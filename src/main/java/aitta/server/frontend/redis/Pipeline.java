@@ -28,7 +28,7 @@ import java.util.concurrent.CompletionStage;
  * command gets the error and the other commands are sent again. If the effect of a request is
  * unknown, all its commands get the error.
  *
- * <p>Only the connection's {@link CommandStage} may call the methods of this class.
+ * <p>Only the connection's {@link RedisConnection} may call the methods of this class.
  */
 final class Pipeline {
   /** The maximum number of commands that may be waiting for a reply. */

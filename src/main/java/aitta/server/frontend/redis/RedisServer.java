@@ -116,7 +116,7 @@ public final class RedisServer {
               Runnable serve =
                   () ->
                       commands(
-                              new CommandStage(runner, open, traffic, client, protection),
+                              new RedisConnection(runner, open, traffic, client, protection),
                               protection)
                           .join(client.bytes())
                           .run(materializer);
@@ -162,7 +162,7 @@ public final class RedisServer {
   }
 
   private static Flow<ByteString, ByteString, NotUsed> commands(
-      CommandStage stage, Protection protection) {
+      RedisConnection stage, Protection protection) {
     Flow<ByteString, ByteString, NotUsed> plain = Flow.fromGraph(stage);
     if (protection.tls() == null) {
       return plain;

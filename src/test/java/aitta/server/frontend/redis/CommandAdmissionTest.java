@@ -58,7 +58,7 @@ class CommandAdmissionTest {
             client -> {
               client.disableTimeouts();
               Flow.fromGraph(
-                      new CommandStage(
+                      new RedisConnection(
                           runner, new OpenCommands(), REDIS.traffic, client, Protection.NONE))
                   .join(client.bytes())
                   .run(TestHttpServer.SYSTEM);

@@ -35,7 +35,7 @@ import org.apache.pekko.util.ByteString;
  * is reads on the Redis Cluster port, which run concurrently. Replies that are ready at the same
  * time are sent in one socket write.
  */
-final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
+final class RedisConnection extends GraphStage<FlowShape<ByteString, ByteString>> {
   /**
    * A read may start concurrently with earlier commands only while fewer than this many are
    * running.
@@ -75,11 +75,11 @@ final class CommandStage extends GraphStage<FlowShape<ByteString, ByteString>> {
   private final RedisTraffic traffic;
   private final ClientConnection client;
   private final Protection protection;
-  private final Inlet<ByteString> in = Inlet.create("CommandStage.fromClient");
-  private final Outlet<ByteString> out = Outlet.create("CommandStage.toClient");
+  private final Inlet<ByteString> in = Inlet.create("RedisConnection.fromClient");
+  private final Outlet<ByteString> out = Outlet.create("RedisConnection.toClient");
   private final FlowShape<ByteString, ByteString> shape = FlowShape.of(in, out);
 
-  CommandStage(
+  RedisConnection(
       CommandRunner runner,
       OpenCommands open,
       RedisTraffic traffic,
