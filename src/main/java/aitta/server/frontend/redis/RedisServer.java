@@ -1,8 +1,12 @@
 package aitta.server.frontend.redis;
 
 import aitta.server.frontend.connection.AdmissionQueue;
+import aitta.server.frontend.connection.ClientConnection;
 import aitta.server.frontend.connection.ConnectionServer;
 import aitta.server.frontend.connection.SetupQueue;
+import aitta.server.frontend.connection.SocketTransport;
+import aitta.server.frontend.connection.StreamTransport;
+import aitta.server.frontend.connection.Transport;
 import aitta.server.frontend.redis.channel.Channels;
 import aitta.server.frontend.redis.sentinel.Sentinel;
 import aitta.server.store.Store;
@@ -15,6 +19,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
@@ -22,8 +27,6 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.pattern.Patterns;
-import org.apache.pekko.stream.Materializer;
-import org.apache.pekko.stream.SystemMaterializer;
 import org.apache.pekko.stream.TLSClosing;
 import org.apache.pekko.stream.TLSProtocol.SendBytes;
 import org.apache.pekko.stream.TLSProtocol.SessionBytes;
@@ -31,7 +34,6 @@ import org.apache.pekko.stream.TLSProtocol.SslTlsInbound;
 import org.apache.pekko.stream.TLSProtocol.SslTlsOutbound;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.TLS;
-import org.apache.pekko.util.ByteString;
 
 /** The server for one Redis port. It accepts connections and shuts down gracefully. */
 public final class RedisServer {
@@ -83,7 +85,7 @@ public final class RedisServer {
       RedisTraffic traffic)
       throws IOException {
     ActorSystem system = provider.classicSystem();
-    Materializer materializer = SystemMaterializer.get(system).materializer();
+
     Duration timeout = settings.request().timeout();
     CommandRunner runner =
         new CommandRunner(
@@ -97,6 +99,7 @@ public final class RedisServer {
             sentinel,
             system.dispatcher());
     OpenCommands open = new OpenCommands();
+    RedisConnection.Port port = new RedisConnection.Port(runner, open, traffic, protection);
     SetupQueue setups = new SetupQueue(system.dispatcher(), admission);
     ConnectionServer server =
         ConnectionServer.bind(
@@ -109,19 +112,11 @@ public final class RedisServer {
             client -> {
               // Redis connection pools expect idle connections to stay open.
               client.disableTimeouts();
-
               if (protection.tls() != null) {
                 client.expectTls();
               }
-              Runnable serve =
-                  () ->
-                      commands(
-                              new RedisConnection(runner, open, traffic, client, protection),
-                              protection)
-                          .join(client.bytes())
-                          .run(materializer);
               // CLIENT LIST also shows a client that has sent nothing yet.
-              setups.addEagerly(client, serve);
+              setups.addEagerly(client, () -> serve(system, port, client));
             });
     Supplier<TokenTable> tokens = protection.tokens();
     AtomicReference<TokenTable> known = new AtomicReference<>();
@@ -139,8 +134,9 @@ public final class RedisServer {
         };
     Cancellable sampling =
         system.scheduler().scheduleWithFixedDelay(SAMPLED, SAMPLED, sample, system.dispatcher());
-    system.registerOnTermination(server::close);
-    return new RedisServer(system, server, open, traffic, sampling);
+    RedisServer bound = new RedisServer(system, server, open, traffic, sampling);
+    system.registerOnTermination(bound::close);
+    return bound;
   }
 
   /**
@@ -161,19 +157,25 @@ public final class RedisServer {
     }
   }
 
-  private static Flow<ByteString, ByteString, NotUsed> commands(
-      RedisConnection stage, Protection protection) {
-    Flow<ByteString, ByteString, NotUsed> plain = Flow.fromGraph(stage);
-    if (protection.tls() == null) {
-      return plain;
+  /** Starts the protocol on a connection. Only TLS needs a Pekko stream. */
+  static void serve(ActorSystem system, RedisConnection.Port port, ClientConnection client) {
+    Function<Transport, Transport.Protocol> protocol =
+        transport -> new RedisConnection(port, client, transport);
+    if (port.protection().tls() == null) {
+      SocketTransport.serve(client, system.dispatcher(), protocol);
+      return;
     }
     Flow<SslTlsInbound, SslTlsOutbound, NotUsed> inside =
         Flow.of(SslTlsInbound.class)
             .collectType(SessionBytes.class)
             .map(SessionBytes::bytes)
-            .via(plain)
+            .via(StreamTransport.flow(protocol))
             .map(SendBytes::new);
-    return TLS.create(protection.tls()::get, TLSClosing.eagerClose()).reversed().join(inside);
+    TLS.create(port.protection().tls()::get, TLSClosing.eagerClose())
+        .reversed()
+        .join(inside)
+        .join(client.bytes())
+        .run(system);
   }
 
   /** Returns the address and port that the server listens on. */
@@ -208,6 +210,7 @@ public final class RedisServer {
 
   /** Closes the port and all connections, without a grace period. Idempotent. */
   public void close() {
+    open.close();
     server.close();
   }
 

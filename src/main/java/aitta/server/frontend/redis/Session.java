@@ -72,8 +72,8 @@ final class Session {
    *
    * @param nodes the topology shown to Redis Cluster clients; null on the non-cluster port
    * @param loans creates memory reservations for state that outlives a command
-   * @param wake makes the connection's {@link RedisConnection} check this session again, for example
-   *     after {@link #kill}; must not block
+   * @param wake makes the connection's {@link RedisConnection} check this session again, for
+   *     example after {@link #kill}; must not block
    */
   Session(
       ClientConnection client,

@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 
 /**
  * The Pub/Sub subscriptions of one connection, and the messages that are queued for that
- * connection. Messages may arrive on any thread, but only the connection's {@link RedisConnection} may
- * change the subscriptions.
+ * connection. Messages may arrive on any thread, but only the connection's {@link RedisConnection}
+ * may change the subscriptions.
  */
 final class Subscriptions implements Listener {
   /**

@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import org.apache.pekko.stream.javadsl.Flow;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -57,11 +56,11 @@ class CommandAdmissionTest {
                 9, HOUR, HOUR, new AdmissionQueue(Runnable::run, () -> 0, 1, 1)),
             client -> {
               client.disableTimeouts();
-              Flow.fromGraph(
-                      new RedisConnection(
-                          runner, new OpenCommands(), REDIS.traffic, client, Protection.NONE))
-                  .join(client.bytes())
-                  .run(TestHttpServer.SYSTEM);
+              RedisServer.serve(
+                  TestHttpServer.SYSTEM.classicSystem(),
+                  new RedisConnection.Port(
+                      runner, new OpenCommands(), REDIS.traffic, Protection.NONE),
+                  client);
             });
     return new RespClient("127.0.0.1", server.address().getPort());
   }
