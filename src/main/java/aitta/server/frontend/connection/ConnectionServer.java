@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,8 +41,11 @@ public final class ConnectionServer {
   /** The length of the operating system's queue of connections that are waiting to be accepted. */
   private static final int BACKLOG = 1024;
 
-  /** Keeps a flood of new connections from delaying the requests of the established ones. */
-  private static final int ACCEPTS_PER_SELECT = 8;
+  /** Empties a full accept queue in a few rounds, between which the open connections are read. */
+  private static final int ACCEPTS_PER_SELECT = BACKLOG / 4;
+
+  /** Keeps a flood of reconnects from delaying the requests of the established connections. */
+  private static final int ACCEPTS_PER_SELECT_IN_STORM = 8;
 
   /**
    * The connection limits of a server.
@@ -64,21 +68,25 @@ public final class ConnectionServer {
   private final Selector selector; // the first of the selectors
   private final Limits limits;
   private final Handler opened;
+  private final LongSupplier nanos;
   private final SelectionKey listening;
   private final PauseDetector pauses = new PauseDetector(BootClock.OF_THIS_MACHINE);
+  private final AcceptBacklog backlog = new AcceptBacklog(BACKLOG + 1); // Linux admits one more.
   private volatile boolean isClosing;
   private boolean isFailing; // whether accept() has failed since the last timeout check
   private volatile boolean isAtLimit; // whether a new client is waiting for a connection slot
   private boolean isBusy; // whether a search since the last timeout check found no idle connection
-  private boolean hasBacklog; // whether connections may be waiting to be accepted
-  private long backlogNanos; // since when connections have been waiting, while hasBacklog is true
   private boolean hasTriedToAccept; // whether the last select() reported a waiting connection
-  private long fullNanos = System.nanoTime(); // when the connection limit last held up a client
+  private long fullNanos; // when the connection limit last held up a client
   private int nextSelector;
-  private long sweptNanos = System.nanoTime();
+  private long sweptNanos;
 
   private ConnectionServer(
-      ServerSocketChannel listener, List<Selector> selectors, Limits limits, Handler opened)
+      ServerSocketChannel listener,
+      List<Selector> selectors,
+      Limits limits,
+      LongSupplier nanos,
+      Handler opened)
       throws IOException {
     this.listener = listener;
     this.selectors = List.copyOf(selectors);
@@ -86,6 +94,9 @@ public final class ConnectionServer {
     this.listening = listener.register(selector, SelectionKey.OP_ACCEPT);
     this.limits = limits;
     this.opened = opened;
+    this.nanos = nanos;
+    this.fullNanos = nanos.getAsLong();
+    this.sweptNanos = fullNanos;
   }
 
   /**
@@ -95,11 +106,13 @@ public final class ConnectionServer {
    */
   public static ConnectionServer bind(InetSocketAddress address, Limits limits, Handler opened)
       throws IOException {
-    return bind(address, limits, Resources.ofThisProcess().socketThreads(), opened);
+    return bind(
+        address, limits, Resources.ofThisProcess().socketThreads(), System::nanoTime, opened);
   }
 
   static ConnectionServer bind(
-      InetSocketAddress address, Limits limits, int threads, Handler opened) throws IOException {
+      InetSocketAddress address, Limits limits, int threads, LongSupplier nanos, Handler opened)
+      throws IOException {
     ServerSocketChannel listener = ServerSocketChannel.open();
     List<Selector> selectors = new ArrayList<>();
     try {
@@ -108,7 +121,7 @@ public final class ConnectionServer {
       while (selectors.size() < threads) {
         selectors.add(Selector.open());
       }
-      ConnectionServer server = new ConnectionServer(listener, selectors, limits, opened);
+      ConnectionServer server = new ConnectionServer(listener, selectors, limits, nanos, opened);
       ThreadFactory factory = Daemons.named("aitta-http-connections");
       factory.newThread(server::run).start();
       for (Selector other : selectors.subList(1, threads)) {
@@ -151,14 +164,16 @@ public final class ConnectionServer {
       try {
         boolean isListening = !isAtLimit && !isFailing;
         hasTriedToAccept = false;
-        if (hasBacklog && isListening) {
+        if (!backlog.isEmpty() && isListening) {
           selector.selectNow(this::ready); // Waiting would hide that the accept queue is empty.
         } else {
           selector.select(this::ready, PauseDetector.TICK.toMillis());
         }
-        hasBacklog &= hasTriedToAccept || !isListening;
+        if (isListening && !hasTriedToAccept) {
+          backlog.onEmpty();
+        }
         pauses.tick();
-        long now = System.nanoTime();
+        long now = nanos.getAsLong();
         if (now - sweptNanos >= TimeUnit.MILLISECONDS.toNanos(SWEEP_MILLIS)) {
           sweptNanos = now;
           isFailing = false;
@@ -258,19 +273,17 @@ public final class ConnectionServer {
 
   private void accept() {
     hasTriedToAccept = true;
-    if (!hasBacklog) {
-      hasBacklog = true;
-      backlogNanos = System.nanoTime();
-    }
+    backlog.onWaiting(nanos.getAsLong());
+    int most = limits.admission().isRetryStorm() ? ACCEPTS_PER_SELECT_IN_STORM : ACCEPTS_PER_SELECT;
     try {
       for (int accepted = 1; hasRoom(); accepted++) {
         SocketChannel channel = listener.accept();
         if (channel == null) {
-          hasBacklog = false;
+          backlog.onEmpty();
           return;
         }
-        open(channel);
-        if (!hasRoom() || accepted >= ACCEPTS_PER_SELECT) {
+        open(channel, backlog.onAccepted(nanos.getAsLong()));
+        if (!hasRoom() || accepted >= most) {
           return; // The next select() shows whether another client is waiting.
         }
       }
@@ -285,15 +298,14 @@ public final class ConnectionServer {
     listening.interestOps(0);
   }
 
-  private void open(SocketChannel channel) throws IOException {
+  private void open(SocketChannel channel, long earliestNanos) throws IOException {
     try {
       channel.configureBlocking(false);
-
       SelectionKey key = channel.register(selectors.get(nextSelector), 0);
       nextSelector = (nextSelector + 1) % selectors.size();
       ClientConnection connection = new ClientConnection(channel, key, pauses);
       key.attach(connection);
-      if (hasLeftAcceptQueue(connection)) {
+      if (hasLeftAcceptQueue(connection, earliestNanos)) {
         connection.close();
         return;
       }
@@ -308,19 +320,27 @@ public final class ConnectionServer {
    * Examines a connection that may have waited long to be accepted, and returns whether its client
    * has given up. After a long wait, a request and a close are read together, however far apart
    * they arrived.
+   *
+   * <p>Outside a retry storm, a wait is long if a pause of that length would be. A burst of clients
+   * that close right after sending therefore loses no request.
+   *
+   * @param earliestNanos the earliest time at which the connection may have arrived
    */
-  private boolean hasLeftAcceptQueue(ClientConnection connection) {
-    long now = System.nanoTime();
-    long longWait = ClientConnection.AT_ONCE.toNanos();
-    if (now - backlogNanos < longWait) {
+  private boolean hasLeftAcceptQueue(ClientConnection connection, long earliestNanos) {
+    long now = nanos.getAsLong();
+    long longWait =
+        limits.admission().isRetryStorm()
+            ? ClientConnection.AT_ONCE.toNanos()
+            : PauseDetector.PAUSE_NANOS;
+    if (now - earliestNanos < longWait) {
       return false;
     }
-    boolean hasLeft = connection.hasLeftWhileWaiting(backlogNanos);
+    boolean hasLeft = connection.hasLeftWhileWaiting(earliestNanos);
     if (connection.unreadBytes() == 0) {
       return hasLeft;
     }
     if (hasLeft) {
-      limits.admission().onAbandonedUnseen(now - backlogNanos);
+      limits.admission().onAbandonedUnseen(now - earliestNanos);
     } else if (now - fullNanos >= longWait) {
       // This thread lacks CPU time. If the connection limit were the cause, holding back the
       // request would only keep the port full.

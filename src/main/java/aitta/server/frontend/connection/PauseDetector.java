@@ -13,7 +13,7 @@ final class PauseDetector {
   static final Duration TICK = Duration.ofMillis(100);
 
   /** A gap of this length between two ticks is a pause. */
-  private static final long PAUSE_NANOS = Duration.ofMillis(300).toNanos();
+  static final long PAUSE_NANOS = Duration.ofMillis(300).toNanos();
 
   /** A pause is long if it exceeds the default timeout of a request. */
   private static final long LONG_PAUSE_NANOS = Duration.ofSeconds(2).toNanos();

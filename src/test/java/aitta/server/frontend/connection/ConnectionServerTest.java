@@ -8,20 +8,25 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConnectionServerTest {
   private static final Duration HOUR = Duration.ofHours(1);
 
   private final BlockingQueue<ClientConnection> opened = new LinkedBlockingQueue<>();
   private ConnectionServer server;
+  private volatile LongSupplier clock = System::nanoTime;
   private final AdmissionQueue admission =
       new AdmissionQueue(task -> {}, task -> {}, () -> 0, 1, 1);
 
@@ -32,6 +37,7 @@ class ConnectionServerTest {
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             new ConnectionServer.Limits(2, HOUR, HOUR, admission),
             2, // The connection limit and the eviction must span both selector threads.
+            () -> clock.getAsLong(),
             opened::add);
   }
 
@@ -79,34 +85,53 @@ class ConnectionServerTest {
     }
   }
 
-  @Test
-  void clientThatLeftWhileWaitingToBeAcceptedNeverReachesTheProtocol() throws Exception {
+  /**
+   * Lets a client send a command and close while it waits to be accepted, and returns whether its
+   * connection reaches the protocol.
+   */
+  private boolean isServedAfterWaiting(int millis) throws Exception {
+    long start = System.nanoTime();
+    clock = () -> start;
     try (Socket first = connect();
         Socket second = connect()) {
-      ClientConnection busy = next();
-      busy.begun();
-      next().begun();
-      assertThat(busy.address()).isEqualTo(first.getLocalSocketAddress());
-      try (Socket gone = connect();
+      List<ClientConnection> busy = List.of(next(), next());
+      assertThat(busy)
+          .extracting(ClientConnection::address)
+          .isEqualTo(List.of(first.getLocalSocketAddress(), second.getLocalSocketAddress()));
+      try (Socket closing = connect();
           Socket staying = connect()) {
-        gone.getOutputStream().write("SET a 1\r\n".getBytes(StandardCharsets.US_ASCII));
+        closing.getOutputStream().write("SET a 1\r\n".getBytes(StandardCharsets.US_ASCII));
+        closing.shutdownOutput();
         staying.getOutputStream().write("SET b 1\r\n".getBytes(StandardCharsets.US_ASCII));
         Awaitility.await().until(server::isAtLimit);
-        Awaitility.await().pollDelay(ClientConnection.AT_ONCE).until(() -> true);
-        gone.shutdownOutput();
-        reportAbandoned(RetryStorm.EVIDENCE - 1);
-        busy.close();
+        clock = () -> start + TimeUnit.MILLISECONDS.toNanos(millis);
+        busy.get(0).close();
 
         ClientConnection accepted = next();
-        assertThat(accepted.address()).isEqualTo(staying.getLocalSocketAddress());
+        if (accepted.address().equals(closing.getLocalSocketAddress())) {
+          return true;
+        }
         assertThat(accepted.take().utf8String()).isEqualTo("SET b 1\r\n");
-        assertThat(gone.getInputStream().read()).isEqualTo(-1);
-        assertThat(second.getInputStream().available()).isZero();
-        assertThat(admission.isRetryStorm())
-            .as("whether the client counts towards a storm")
-            .isTrue();
+        assertThat(closing.getInputStream().read()).isEqualTo(-1);
+        return false;
       }
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 299, true", "false, 300, false", "true, 99, true", "true, 100, false"})
+  void clientThatClosedWhileWaitingToBeAcceptedIsServedOnlyAfterAShortWait(
+      boolean isStorm, int millis, boolean isServed) throws Exception {
+    reportAbandoned(isStorm ? RetryStorm.EVIDENCE : 0);
+    assertThat(isServedAfterWaiting(millis)).isEqualTo(isServed);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"299, false", "300, true"})
+  void onlyAClientThatWasDroppedCountsTowardsAStorm(int millis, boolean isStorm) throws Exception {
+    reportAbandoned(RetryStorm.EVIDENCE - 1);
+    isServedAfterWaiting(millis);
+    assertThat(admission.isRetryStorm()).isEqualTo(isStorm);
   }
 
   @Tag("extended")
