@@ -91,7 +91,6 @@ final class RetryStorm {
   /** Records that a client has given up after {@code ageNanos}, mostly spent in the queue. */
   void onAbandoned(long ageNanos, long nowNanos) {
     long observed = Math.max(ageNanos, ClientConnection.AT_ONCE.toNanos());
-
     int smoothing = observed > clientTimeoutNanos ? RISE : FALL;
     clientTimeoutNanos += (observed - clientTimeoutNanos) / (hasEstimate() ? smoothing : 1);
     addEvidence(nowNanos);
@@ -102,7 +101,6 @@ final class RetryStorm {
    * its wait is known, which serves as the first estimate of the timeout.
    */
   void onAbandonedUnseen(long maxAgeNanos, long nowNanos) {
-
     if (!hasEstimate()) {
       clientTimeoutNanos = Math.min(maxAgeNanos, MAX_GUESS_NANOS);
     }
@@ -129,7 +127,9 @@ final class RetryStorm {
    */
   void onFinished(long runNanos, int running, long nowNanos) {
     if (isActive(nowNanos) && runNanos > clientTimeoutNanos / 3) {
-      ceiling = Math.max(MIN_CEILING, Math.min(ceiling, running + 1) - CEILING_DECLINE);
+      // A request that took half of the timeout is not replaced at all.
+      double decline = runNanos > clientTimeoutNanos / 2 ? 1 : CEILING_DECLINE;
+      ceiling = Math.max(MIN_CEILING, Math.min(ceiling, running + 1) - decline);
     } else {
       ceiling += isActive(nowNanos) ? CEILING_GROWTH : 1;
     }

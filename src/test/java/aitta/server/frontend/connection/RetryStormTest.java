@@ -172,7 +172,7 @@ class RetryStormTest {
     slow.forEach(AdmissionQueue.Slot::leave);
     runTasks();
     int lowered = queue.usedSlots();
-    assertThat(lowered).isBetween(RetryStorm.MIN_CEILING, 700);
+    assertThat(lowered).isEqualTo(RetryStorm.MIN_CEILING);
 
     many(1000, queue::enter);
     fresh.stream().filter(RetryStormTest::isRunning).toList().forEach(AdmissionQueue.Slot::leave);
@@ -266,5 +266,18 @@ class RetryStormTest {
     now += 2 * RetryStorm.CALM_NANOS;
     queue.enter();
     assertThat(queue.isRetryStorm()).isTrue();
+  }
+
+  @Test
+  void ceilingFallsGraduallyWhileRequestsAreOnlySomewhatSlow() {
+    long timeout = TimeUnit.MILLISECONDS.toNanos(CLIENT_TIMEOUT_MILLIS);
+    RetryStorm storm = new RetryStorm();
+    for (int i = 0; i < RetryStorm.EVIDENCE; i++) {
+      storm.onAbandoned(timeout, 0);
+    }
+    for (int i = 0; i < 300; i++) {
+      storm.onFinished(timeout * 2 / 5, 300, 0);
+    }
+    assertThat(storm.ceiling()).isBetween(190, 210);
   }
 }
