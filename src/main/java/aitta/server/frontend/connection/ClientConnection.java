@@ -19,8 +19,8 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * The socket of one HTTP or Redis client. This class reads bytes as they arrive, up to a limit, and
- * buffers them for the protocol layer, which is the stream that parses HTTP or RESP. An HTTP
- * connection has one request in progress at a time. This class is thread-safe.
+ * buffers them for the protocol layer, which parses HTTP or RESP. An HTTP connection has one
+ * request in progress at a time. This class is thread-safe.
  */
 public final class ClientConnection {
   /** The maximum number of bytes buffered for the protocol layer. One read may exceed it. */

@@ -61,7 +61,7 @@ public final class ConnectionAdmission {
 
   /**
    * Runs {@code layer} once the queue admits it, or after {@link #MAX_SETUP_DELAY}. A client that
-   * gives up meanwhile has cost neither a stream nor a TLS handshake.
+   * gives up meanwhile has cost neither a session nor a TLS handshake.
    */
   void admitSetup(AdmissionQueue in, Runnable layer) {
     AdmissionQueue.Slot entered = in.enter(arrivalOr(Arrival.NEW));
@@ -122,11 +122,15 @@ public final class ConnectionAdmission {
             : whole;
     current.refuseAfter(maxWait);
     connection.awaitAdmission(current);
-    current.thenRun(() -> onCompleted(current, hasLayer ? null : head, isFirst, maxWait));
+    current.thenRun(() -> onCompleted(current, head, isFirst, hasLayer, maxWait));
   }
 
   private void onCompleted(
-      AdmissionQueue.Slot completed, String rawHead, boolean isFirst, Duration maxWait) {
+      AdmissionQueue.Slot completed,
+      String head,
+      boolean isFirst,
+      boolean hasLayer,
+      Duration maxWait) {
     synchronized (connection) {
       if (completed != slot) {
         return; // The slot has already been claimed or released.
@@ -134,8 +138,8 @@ public final class ConnectionAdmission {
       Duration waited = Duration.ofNanos(completed.ageNanos());
       if (!connection.hasNotGivenUp()) {
         connection.close();
-      } else if (rawHead != null && (!completed.join() || waited.compareTo(maxWait) > 0)) {
-        refuse(rawHead, isFirst, waited);
+      } else if (!hasLayer && (!completed.join() || waited.compareTo(maxWait) > 0)) {
+        refuse(head, isFirst, waited);
       } else {
         connection.wake();
       }

@@ -43,7 +43,6 @@ final class HttpExchange {
     if (request.entity() instanceof HttpEntity.Strict received
         && response.entity() instanceof HttpEntity.Strict sent
         && request.getHeader("expect").isEmpty()) {
-
       boolean isHead = request.method().equals(HttpMethods.HEAD);
       lengths = new BodyLengths(received.getData().size(), isHead ? 0 : sent.getData().size());
     }

@@ -14,8 +14,8 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * Lends running HTTP layers to the connections of a port without TLS, for one request at a time.
- * Materializing a layer costs about as much CPU time as a request, and thousands of idle layers
- * lengthen each garbage collection. With this pool, a client that reconnects costs only a socket.
+ * Materializing a layer creates an actor and many stages, and thousands of idle layers lengthen
+ * each garbage collection. With this pool, a client that reconnects costs only a socket.
  *
  * <p>A connection keeps its layer for good unless {@link HttpExchange} shows that the layer is
  * empty. A layer is materialized only if none is idle, so the connection limit also bounds the

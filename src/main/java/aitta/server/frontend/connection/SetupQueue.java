@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 
 /**
- * Materializes the protocol layers of a port's connections a few at a time, in the order of their
+ * Sets up the protocol layers of a port's connections a few at a time, in the order of their
  * arrival. Thousands of setups in the dispatcher's own queue would delay every actor for seconds,
  * so a crowd that merely connects would cause Raft elections.
  *
