@@ -8,7 +8,10 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The properties of a bucket: its consistency model and the defaults for its requests.
@@ -24,6 +27,11 @@ public record BucketProperties(Map<BucketProperty, Object> changed) {
   /** The number of Redis databases that clients can select. */
   public static final int REDIS_DATABASES = 16;
 
+  // Each request looks its bucket up several times, and this set is faster than the pattern.
+  private static final Set<String> SELECTABLE =
+      IntStream.range(0, REDIS_DATABASES)
+          .mapToObj(BucketProperties::redisBucket)
+          .collect(Collectors.toUnmodifiableSet());
   private static final Pattern NUMBERED = Pattern.compile("redis-[0-9]{1,9}");
   // The properties of a numbered Redis database without custom properties. They are cached, because
   // most databases have none.
@@ -78,7 +86,9 @@ public record BucketProperties(Map<BucketProperty, Object> changed) {
   /** Returns whether the bucket holds a Redis database. */
   public static boolean isRedisDatabase(String bucket) {
     return bucket.startsWith("redis-")
-        && (bucket.equals(REDIS_CLUSTER_BUCKET) || NUMBERED.matcher(bucket).matches());
+        && (bucket.equals(REDIS_CLUSTER_BUCKET)
+            || SELECTABLE.contains(bucket)
+            || NUMBERED.matcher(bucket).matches());
   }
 
   public Object get(BucketProperty property) {

@@ -8,6 +8,7 @@ import aitta.server.frontend.redis.protocol.EncodedReply;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.support.concurrent.Stages;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -133,7 +134,8 @@ final class Pipeline {
     if (request != null || steps.isEmpty()) {
       return;
     }
-    List<Step> batch = steps.stream().limit(window).toList();
+    List<Step> batch =
+        steps.size() <= window ? List.copyOf(steps) : steps.stream().limit(window).toList();
     Step first = batch.get(0);
     first.call().startsBatch(batch.size());
     hasBegun = true;
@@ -152,8 +154,12 @@ final class Pipeline {
    */
   private static CompletionStage<Void> submit(List<Step> batch) {
     Invocation call = batch.get(0).call();
-    boolean isRead = batch.stream().allMatch(Step::isRead);
-    CommandRequest commands = call.request(batch.stream().map(Step::command).toList());
+    boolean isRead = onlyReads(batch);
+    List<List<byte[]>> arguments = new ArrayList<>(batch.size());
+    for (Step step : batch) {
+      arguments.add(step.command());
+    }
+    CommandRequest commands = call.request(arguments);
     Key key = batch.get(0).key();
     List<Step> others = batch.subList(1, batch.size());
     return ReservedRequest.<Void>submit(
@@ -178,6 +184,15 @@ final class Pipeline {
                 fail(others, failure); // After a bug, the effect of the request is unknown.
               }
             });
+  }
+
+  private static boolean onlyReads(List<Step> batch) {
+    for (Step step : batch) {
+      if (!step.isRead()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private static void complete(List<Step> batch, byte[] replies) {

@@ -229,10 +229,7 @@ final class RedisConnection implements Transport.Protocol {
       sending = writer.size();
       traffic.sent(sending);
       isWritable = false;
-      transport.send(
-          writer.take().stream()
-              .map(ByteString::fromArrayUnsafe)
-              .reduce(ByteString.emptyByteString(), ByteString::concat));
+      transport.send(takeReplies());
     }
     count();
     if (hasUnaffordableMessages()) {
@@ -240,10 +237,7 @@ final class RedisConnection implements Transport.Protocol {
       return;
     }
     endTurnIfDone();
-    boolean isIdle =
-        pipelines.isEmpty()
-            ? running.stream().allMatch(Running::isDone)
-            : pipelines.stream().noneMatch(Pipeline::isInFlight);
+    boolean isIdle = isIdle();
     boolean works = !isIdle || !session.subscriptions().isEmpty();
     if (works != isWorking) {
       isWorking = works;
@@ -261,6 +255,27 @@ final class RedisConnection implements Transport.Protocol {
     } else if (!isClosing && !hasInputEnded && !isInputRequested) {
       requestInputIfNeeded();
     }
+  }
+
+  private ByteString takeReplies() {
+    ByteString bytes = ByteString.emptyByteString();
+    for (byte[] chunk : writer.take()) {
+      bytes = bytes.concat(ByteString.fromArrayUnsafe(chunk));
+    }
+    return bytes;
+  }
+
+  /** Returns whether no command is waiting for the store. */
+  private boolean isIdle() {
+    if (pipelines.isEmpty()) {
+      return running.isEmpty() || running.stream().allMatch(Running::isDone);
+    }
+    for (Pipeline pipeline : pipelines) {
+      if (pipeline.isInFlight()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /**

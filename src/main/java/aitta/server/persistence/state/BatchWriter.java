@@ -3,6 +3,7 @@ package aitta.server.persistence.state;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.rocksdb.ColumnFamilyHandle;
@@ -29,6 +30,19 @@ record BatchWriter(
     long maxHeldWeight) {
   private static final int BATCH_OVERHEAD_BYTES = 256;
   private static final int ROW_OVERHEAD_BYTES = 32;
+
+  /** A row whose key and value each fit into this many bytes is passed in direct buffers. */
+  static final int DIRECT_BYTES = 4 << 10;
+
+  /** JNI reads direct buffers in place, whereas it copies each array to newly allocated memory. */
+  private record DirectRow(ByteBuffer key, ByteBuffer value) {
+    static final ThreadLocal<DirectRow> OF_THREAD =
+        ThreadLocal.withInitial(
+            () ->
+                new DirectRow(
+                    ByteBuffer.allocateDirect(DIRECT_BYTES),
+                    ByteBuffer.allocateDirect(DIRECT_BYTES)));
+  }
 
   /**
    * Applies an event's row changes atomically. They are buffered in memory, or written to RocksDB
@@ -83,10 +97,15 @@ record BatchWriter(
 
   private static void add(TableId table, List<RowChange> changes, WriteBatch batch)
       throws RocksDBException {
+    DirectRow direct = DirectRow.OF_THREAD.get();
     for (RowChange change : changes) {
       byte[] row = RowKeys.of(table, RowKeys.ROW, change.row());
       if (change.isDelete()) {
         batch.delete(row);
+      } else if (row.length <= DIRECT_BYTES && change.value().length <= DIRECT_BYTES) {
+        batch.put(
+            direct.key().clear().put(row).flip(),
+            direct.value().clear().put(change.value()).flip());
       } else {
         batch.put(row, change.value());
       }

@@ -59,6 +59,19 @@ class StateStoreTest {
   }
 
   @Test
+  void rowsAroundTheSizeOfTheDirectBuffersAreStoredIntact() {
+    List<RowChange> rows = new ArrayList<>();
+    for (int size = BatchWriter.DIRECT_BYTES + 1; size > BatchWriter.DIRECT_BYTES - 20; size--) {
+      rows.add(put("k".repeat(size - 1), ""));
+      rows.add(put("value " + size, "v".repeat(size)));
+    }
+    store.apply(TABLE, 1, rows, NO_NOTE);
+    reopen();
+    assertThat(rows)
+        .allSatisfy(row -> assertThat(store.get(TABLE, row.row())).isEqualTo(row.value()));
+  }
+
+  @Test
   void alreadyAppliedSequenceNumberIsRejected() {
     store.apply(TABLE, 7, List.of(put("a", "1")), NO_NOTE);
     assertThatThrownBy(() -> store.apply(TABLE, 7, List.of(put("a", "2")), NO_NOTE))
