@@ -1,10 +1,12 @@
 package aitta.server.frontend.connection;
 
 /**
- * Bounds the time that a connection has waited in the operating system's accept queue, which Java
- * does not report. The connection arrived after the queue was last empty. The queue is first in,
- * first out, so the connection also arrived after the one that was a full queue ahead of it had
- * been accepted. All times are nanoseconds of one monotonic clock. This class is not thread-safe.
+ * Estimates the longest time that a connection may have waited in the operating system's accept
+ * queue, which Java does not report. The wait counts from when the selector reported that the queue
+ * was no longer empty. The queue is first in, first out, so the connection has also arrived after
+ * the one that was a full queue ahead of it had been accepted. Time in the network, including
+ * retransmissions to a full queue, is not counted. All times are nanoseconds of one monotonic
+ * clock. This class is not thread-safe.
  */
 final class AcceptBacklog {
   private final long[] acceptedNanos; // a ring buffer, indexed by the count of accepted connections

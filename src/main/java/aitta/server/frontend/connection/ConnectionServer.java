@@ -321,8 +321,8 @@ public final class ConnectionServer {
    * has given up. After a long wait, a request and a close are read together, however far apart
    * they arrived.
    *
-   * <p>Outside a retry storm, a wait is long if a pause of that length would be. A burst of clients
-   * that close right after sending therefore loses no request.
+   * <p>Outside a retry storm, a wait is long if a pause of that length would be. A shorter limit
+   * would drop bursts of clients that close right after sending.
    *
    * @param earliestNanos the earliest time at which the connection may have arrived
    */

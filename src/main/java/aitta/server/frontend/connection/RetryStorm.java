@@ -35,8 +35,8 @@ final class RetryStorm {
   /** Fewer concurrent requests would share too few messages and fsyncs. */
   static final int MIN_CEILING = 32;
 
-  // The changes of the ceiling per fast and per slow request. It settles where about a quarter of
-  // the requests are slow.
+  // The changes of the ceiling per fast and per slow request. It settles where between a ninth
+  // and a quarter of the requests are slow.
   private static final double CEILING_GROWTH = 1.0 / 8;
   private static final double CEILING_DECLINE = 1.0 / 3;
 

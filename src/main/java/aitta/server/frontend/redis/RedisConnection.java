@@ -105,7 +105,6 @@ final class RedisConnection implements Transport.Protocol {
   private boolean isWatched; // The connection has told its socket about a permit.
 
   RedisConnection(Port port, ClientConnection client, Transport transport) {
-
     this.runner = port.runner();
     this.open = port.open();
     this.traffic = port.traffic();

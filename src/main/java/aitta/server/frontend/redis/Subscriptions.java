@@ -68,7 +68,7 @@ final class Subscriptions implements Listener {
   /**
    * Creates an empty set of subscriptions.
    *
-   * @param wake notifies the connection's stage that a message is queued; must not block
+   * @param wake notifies the connection that a message is queued; must not block
    */
   Subscriptions(RedisTraffic traffic, Supplier<ConnectionMemory.Loan> loans, Runnable wake) {
     this.traffic = traffic;
