@@ -454,6 +454,11 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
       return false;
     }
     RingState joined = state.join(other);
+    if (joined.ring().members().isEmpty()) {
+      // With this ring, every node would set its data aside, and they would found an empty cluster.
+      membership.tell(new Membership.Terminate(ExitReason.failure(ExitReason.MUTUAL_REMOVAL)));
+      return false;
+    }
     if (joined.equals(state) || !storeLevel(joined.level())) {
       return false;
     }

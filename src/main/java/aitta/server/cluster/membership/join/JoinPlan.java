@@ -14,6 +14,7 @@ import aitta.server.support.config.ClusterSettings;
 import aitta.server.support.config.HostPort;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -126,6 +127,23 @@ public record JoinPlan(
     return !ring.isEmpty();
   }
 
+  private boolean hasRemovedThisNode(NodeStatus peer) {
+    return peer.ring().equals(ring) && peer.removed().getOrDefault(self, 0) >= Math.max(1, entry);
+  }
+
+  /**
+   * Sets the data aside only if the ring lives on. A starting peer whose ring shares no member with
+   * this node's may be about to start over too, because this node has removed it.
+   */
+  private Step afterRemoval(List<NodeStatus> removers) {
+    for (NodeStatus peer : removers) {
+      if (peer.joined() || !Collections.disjoint(ringMembers, peer.ringMembers())) {
+        return new StartOver(ExitReason.removed(peer.node().value()).reason());
+      }
+    }
+    return new End(ExitReason.MUTUAL_REMOVAL);
+  }
+
   /** Decides what the joining node should do next. */
   public Step next(Progress progress) {
     List<NodeStatus> joined = progress.answers().stream().filter(NodeStatus::joined).toList();
@@ -143,10 +161,10 @@ public record JoinPlan(
         return new End(DirectoryClaims.overtaken(self, ring));
       }
     }
-    for (NodeStatus peer : progress.answers()) {
-      if (peer.ring().equals(ring) && peer.removed().getOrDefault(self, 0) >= Math.max(1, entry)) {
-        return new StartOver(ExitReason.removed(peer.node().value()).reason());
-      }
+    List<NodeStatus> removers =
+        progress.answers().stream().filter(this::hasRemovedThisNode).toList();
+    if (!removers.isEmpty()) {
+      return afterRemoval(removers);
     }
     List<NodeStatus> suitable = joined.stream().filter(peer -> refusal(peer).isEmpty()).toList();
     if (!suitable.isEmpty()) {

@@ -8,6 +8,11 @@ import aitta.server.support.config.HostPort;
  * a new actor system.
  */
 public sealed interface ExitReason {
+  /** Why a node keeps its data and exits, although another node says that it was removed. */
+  String MUTUAL_REMOVAL =
+      "two groups of nodes seem to have removed each other; stop all nodes, start only the group"
+          + " whose data you want to keep, and add the others with an empty AITTA_DATA_DIR";
+
   /** Returns the explanation that is logged for the operator. */
   String reason();
 
