@@ -24,7 +24,7 @@ import java.util.function.Predicate;
  * <ul>
  *   <li>If this node has replaced a former owner, an exchange with that predecessor is enough.
  *   <li>If an owner has just left without a successor, exchanges with all previous owners are
- *       required as well.
+ *       required as well. If it has already dropped its replica, the other exchanges are repeated.
  *   <li>If the data directory is a copy and no data loss is known, exchanges with all other owners
  *       are enough, even if those owners have not caught up. This lets a cluster recover after all
  *       its directories were copied. A new owner takes part if no other owner has a known loss.
@@ -62,6 +62,7 @@ final class RecoveryExchanges {
 
   private static final class Peer {
     private boolean running;
+    private boolean isStale; // True if the running exchange began too early to count.
     private long notBefore = Long.MIN_VALUE;
     private long pause = FIRST_PAUSE_MILLIS;
   }
@@ -118,10 +119,24 @@ final class RecoveryExchanges {
     }
 
     private boolean isDoneWith(NodeId node) {
-      return caughtUp.contains(node)
-          || needs.members().contains(node)
-              && !needs.owners().contains(node)
-              && completed.contains(node);
+      return caughtUp.contains(node) || isFormerOwner(node) && completed.contains(node);
+    }
+
+    private boolean isFormerOwner(NodeId node) {
+      return needs.members().contains(node) && !needs.owners().contains(node);
+    }
+
+    /**
+     * Discards the completed and running exchanges with the owners, because a former owner may have
+     * handed its writes to them since those exchanges began.
+     *
+     * <p>Suppose that [A, B, C] became [A, B], and only C has a write after A has lost its disk. A
+     * exchanges with B. Then C hands the write to B and drops its replica. A finds nothing on C, so
+     * it must ask B again.
+     */
+    private void repeatWithOwners() {
+      needs.owners().forEach(caughtUp::remove);
+      peers.forEach((node, peer) -> peer.isStale = peer.running && needs.owners().contains(node));
     }
 
     private boolean isDone() {
@@ -250,6 +265,13 @@ final class RecoveryExchanges {
     peer.running = false;
     peer.notBefore = nowMillis + peer.pause;
     peer.pause = Math.min(2 * peer.pause, LONGEST_PAUSE_MILLIS);
+    if (peer.isStale) {
+      peer.isStale = false;
+      return;
+    }
+    if (gain == Gain.ALL && replica.isFormerOwner(attempt.peer())) {
+      replica.repeatWithOwners();
+    }
     if (gain != Gain.NONE) {
       replica.completed.add(attempt.peer());
     }

@@ -182,4 +182,21 @@ class RecoveryExchangesTest {
     exchanges.ended(new Attempt(7, 70, N3), ofLast, 0);
     assertThat(exchanges.hasCaughtUp(7)).isEqualTo(isEnough);
   }
+
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void ownerIsAskedAgainIfTheFormerOwnerHasDroppedItsReplicaSince(boolean ownerAnswersFirst) {
+    Attempt owner = new Attempt(7, 70, N2);
+    Attempt former = new Attempt(7, 70, N3);
+    exchanges.addAfterShrinking(7, 70, List.of(N2), List.of(N2, N3));
+    exchanges.begin(0, ALL);
+    for (Attempt attempt : ownerAnswersFirst ? List.of(owner, former) : List.of(former, owner)) {
+      exchanges.ended(attempt, attempt.equals(owner) ? Gain.ALL_OF_CAUGHT_UP : Gain.ALL, 0);
+    }
+    assertThat(exchanges.hasCaughtUp(7)).isFalse();
+
+    assertThat(exchanges.begin(1_000, ALL)).containsExactly(owner);
+    exchanges.ended(owner, Gain.ALL_OF_CAUGHT_UP, 1_000);
+    assertThat(exchanges.hasCaughtUp(7)).isTrue();
+  }
 }
