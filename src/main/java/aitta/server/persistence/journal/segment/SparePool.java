@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class SparePool implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SparePool.class);
-  private static final int CHUNK_BYTES = 1 << 20;
+  // On a virtual machine, filling a file in writes of 1 MiB took several times as much CPU time.
+  private static final int CHUNK_BYTES = 64 << 10;
   // A new file is fsynced in steps of this size, so that it does not delay the journal's own fsyncs
   // for long.
   private static final int FORCE_BYTES = 8 << 20;
