@@ -1,5 +1,6 @@
 package aitta;
 
+import aitta.testing.TestLimits;
 import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -11,12 +12,11 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * because most conditions hold within milliseconds.
  */
 public final class PatientAwaits implements BeforeAllCallback {
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   @Override
   public void beforeAll(ExtensionContext context) {
-    Awaitility.setDefaultTimeout(TIMEOUT);
+    Awaitility.setDefaultTimeout(TestLimits.WAIT);
     Awaitility.setDefaultPollInterval(POLL_INTERVAL);
   }
 }

@@ -10,8 +10,10 @@ import java.time.Duration;
  * @param hedgeAfterMin the minimum time that a read waits for an owner before it sends a hedged
  *     request to the next one
  * @param fallbackAfter how long a write waits for an owner before it is sent to a fallback node
+ * @param timeFactor extends the time limits that have no setting of their own
  */
-public record RequestSettings(Duration timeout, Duration hedgeAfterMin, Duration fallbackAfter) {
+public record RequestSettings(
+    Duration timeout, Duration hedgeAfterMin, Duration fallbackAfter, TimeFactor timeFactor) {
   public RequestSettings {
     InvalidSettingException.unless(
         fallbackAfter.compareTo(timeout) < 0,
@@ -26,6 +28,7 @@ public record RequestSettings(Duration timeout, Duration hedgeAfterMin, Duration
     return new RequestSettings(
         reader.duration("aitta.request.timeout", "1ms", "60s"),
         reader.duration("aitta.request.hedge-after-min", "1ms", "10s"),
-        reader.duration("aitta.request.fallback-after", "1ms", "60s"));
+        reader.duration("aitta.request.fallback-after", "1ms", "60s"),
+        new TimeFactor(reader.integer("aitta.request.time-factor", 1, 100)));
   }
 }
