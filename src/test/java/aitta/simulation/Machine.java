@@ -71,7 +71,10 @@ final class Machine {
               log-dead-letters = off
               jvm-shutdown-hooks = off
               coordinated-shutdown.run-by-jvm-shutdown-hook = off
-              stream.materializer.creation-timeout = 10m # on a machine that is busy
+              # These limits use real time. All others use simulated time and keep their production values.
+              logger-startup-timeout = 10m
+              actor.creation-timeout = 10m
+              stream.materializer.creation-timeout = 10m
               scheduler.implementation = "%s"
               actor {
                 provider = local
@@ -81,7 +84,8 @@ final class Machine {
               }
               persistence.journal.plugin = "simulated-journal"
             }
-            aitta.storage-dispatcher.executor = "%s"
+            # Pekko measures this deadline in real time, so a pause would change the order of messages.
+            aitta.storage-dispatcher { executor = "%s", throughput-deadline-time = 0 }
             simulated-journal {
               class = "%s"
               plugin-dispatcher = "pekko.actor.default-dispatcher"
@@ -100,7 +104,7 @@ final class Machine {
                     TimelineDispatching.class.getName(),
                     TimelineDispatching.class.getName(),
                     SimulatedJournal.class.getName()))
-        .withFallback(ConfigFactory.load());
+        .withFallback(ConfigFactory.defaultReference());
   }
 
   private static Behavior<GuardianTask> guardian() {
