@@ -44,7 +44,6 @@ class RegionsIT {
         new RegionalCluster(
             "two-regions",
             "eu=3,us=3",
-            FaultyCluster.LONG_TIMEOUT,
             LATE_FALLBACK,
             "aitta.http.max-requests-in-flight = " + SLOTS,
             "aitta.repair.interval = 10s",
@@ -137,9 +136,7 @@ class RegionsIT {
 
   @Test
   void strongBucketsStayLinearizableWhenTheRegionOfTheLeadersIsLost() {
-    regions =
-        new RegionalCluster(
-            "three-regions", "eu=3,us=3,ap=1", FaultyCluster.LONG_TIMEOUT, LATE_FALLBACK);
+    regions = new RegionalCluster("three-regions", "eu=3,us=3,ap=1", LATE_FALLBACK);
     regions.start(ROUND_TRIP);
     List<TestNode> lost = regions.nodesIn("eu");
     List<TestNode> left = regions.nodesIn("us", "ap");

@@ -35,7 +35,8 @@ class UpgradeIT {
     try (TestCluster cluster =
         TestCluster.of("upgrade", 3)
             .program(program())
-            .config(FaultyCluster.LONG_TIMEOUT)
+            .withoutTestLimits() // The older version does not know all of these settings.
+            .config("aitta.request.timeout = 30s")
             .start()) {
       cluster.awaitHealthy();
       TestNode first = cluster.node(0);

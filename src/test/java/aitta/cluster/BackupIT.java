@@ -74,7 +74,7 @@ class BackupIT {
 
   @Test
   @Tag("extended")
-  @FaultyCluster(nodes = 3, discardAfterTest = true, config = FaultyCluster.LONG_TIMEOUT)
+  @FaultyCluster(nodes = 3, discardAfterTest = true)
   void restoredClusterContainsEveryWriteAcknowledgedBeforeTheBackup(Faults faults)
       throws IOException {
     writeAndBackUp(faults.cluster());
@@ -89,7 +89,7 @@ class BackupIT {
 
   @Test
   @Tag("endurance")
-  @FaultyCluster(nodes = 3, discardAfterTest = true, config = FaultyCluster.LONG_TIMEOUT)
+  @FaultyCluster(nodes = 3, discardAfterTest = true)
   void backupOfThreeNodesRestoresIntoOneNodeAndIntoFour(Faults faults) throws IOException {
     writeAndBackUp(faults.cluster());
     try (TestCluster one = TestCluster.of("restore-1", 1).with("AITTA_RANGES", "32").start()) {

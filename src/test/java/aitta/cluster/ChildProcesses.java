@@ -1,5 +1,6 @@
 package aitta.cluster;
 
+import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -44,8 +45,8 @@ final class ChildProcesses {
   /**
    * Runs an operating system command to completion and returns its output.
    *
-   * @throws IOException if the command cannot be started, takes over 10 s, or exits with a non-zero
-   *     code; the message contains the command's output
+   * @throws IOException if the command cannot be started, hangs, or exits with a non-zero code; the
+   *     message contains the command's output
    */
   static String run(List<String> command) throws IOException {
     Path output = Files.createTempFile("aitta-command", ".out");
@@ -55,11 +56,11 @@ final class ChildProcesses {
               new ProcessBuilder(command)
                   .redirectErrorStream(true)
                   .redirectOutput(output.toFile()));
-      boolean ended = process.waitFor(10, TimeUnit.SECONDS);
+      boolean ended = process.waitFor(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS);
       String printed = Files.readString(output, StandardCharsets.UTF_8);
       if (!ended) {
         process.destroyForcibly();
-        throw new IOException(String.join(" ", command) + " did not exit within 10 s: " + printed);
+        throw new IOException(String.join(" ", command) + " did not exit: " + printed);
       }
       if (process.exitValue() != 0) {
         throw new IOException(String.join(" ", command) + " failed: " + printed.trim());

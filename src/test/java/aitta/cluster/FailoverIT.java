@@ -31,7 +31,7 @@ class FailoverIT {
 
   @Test
   @Tag("extended")
-  @FaultyCluster(nodes = NODES, config = FaultyCluster.LONG_TIMEOUT)
+  @FaultyCluster(nodes = NODES)
   void writesResumeAndStayLinearizableAfterTheLeaderIsKilled(Faults faults) {
     OrderedUpdateWorkload work = workload(faults);
     failOver(faults, work, Duration.ofSeconds(2), TestNode::kill);
@@ -68,7 +68,7 @@ class FailoverIT {
 
   @Test
   @Tag("extended")
-  @FaultyCluster(nodes = NODES, config = FaultyCluster.LONG_TIMEOUT)
+  @FaultyCluster(nodes = NODES)
   void queueWorkersResumeAndLoseNoJobAfterTheLeaderIsKilled(Faults faults) {
     workWhileTheLeaderIsKilled(faults);
   }

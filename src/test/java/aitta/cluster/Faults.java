@@ -8,6 +8,7 @@ import aitta.cluster.FaultSchedule.OneWay;
 import aitta.cluster.FaultSchedule.Partition;
 import aitta.cluster.FaultSchedule.Paused;
 import aitta.cluster.FaultSchedule.Step;
+import aitta.testing.TestLimits;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Random;
@@ -95,7 +96,7 @@ final class Faults {
   static void sleep(Duration time) {
     long start = System.nanoTime();
     await("time to pass")
-        .atMost(time.plusSeconds(10))
+        .atMost(time.plus(TestLimits.WAIT))
         .pollInterval(Duration.ofMillis(5))
         .until(() -> System.nanoTime() - start >= time.toNanos());
   }

@@ -19,8 +19,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(FaultInjection.class)
 @interface FaultyCluster {
-  /** A line of {@link #config()} that keeps a busy machine from causing timeouts. */
-  String LONG_TIMEOUT = "aitta.request.timeout = 30s";
 
   int nodes();
 

@@ -24,7 +24,7 @@ class HintHolderIT {
 
   @Test
   @Tag("extended")
-  @FaultyCluster(nodes = 4, config = FaultyCluster.LONG_TIMEOUT)
+  @FaultyCluster(nodes = 4)
   void hintsThatCountedTowardsAQuorumSurviveAKillAndAreDelivered(Faults faults) {
     String bucket = Paths.fresh("hinted");
     TestNode coordinator = faults.node(0);

@@ -15,11 +15,7 @@ class ReplicationFactorIT {
   @Test
   void raisingAndLoweringTheReplicationFactorLosesNoWriteDespiteLostDisks() {
     try (TestCluster cluster =
-        TestCluster.of("replication-factor", 4)
-            .heap("256m")
-            .with("AITTA_REPLICAS", "3")
-            .config(FaultyCluster.LONG_TIMEOUT)
-            .start()) {
+        TestCluster.of("replication-factor", 4).heap("256m").with("AITTA_REPLICAS", "3").start()) {
       cluster.awaitHealthy();
       cluster.awaitNewestFeatureLevel();
       TestNode first = cluster.node(0);
@@ -56,10 +52,7 @@ class ReplicationFactorIT {
 
         first.run("backup afterwards --wait 2m");
         cluster.killAll();
-        try (TestCluster restored =
-            TestCluster.of("replication-factor-restored", 1)
-                .config(FaultyCluster.LONG_TIMEOUT)
-                .start()) {
+        try (TestCluster restored = TestCluster.of("replication-factor-restored", 1).start()) {
           restored.node(0).run("restore " + cluster.home().resolve("backups/afterwards"));
           sloppy.expectReadable(restored.node(0));
           strict.expectReadable(restored.node(0));

@@ -46,7 +46,7 @@ class RetryStormIT {
   @FaultyCluster(
       nodes = 1,
       discardAfterTest = true,
-      config = {FaultyCluster.LONG_TIMEOUT, "aitta.http.max-requests-in-flight = 1"})
+      config = {"aitta.http.max-requests-in-flight = 1"})
   void nodeDropsTheWorkOfClientsThatLeftAndServesAPatientClient(Faults faults) throws IOException {
     TestNode node = faults.node(0);
     try (RespClient patient = node.redis();

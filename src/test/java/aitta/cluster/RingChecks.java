@@ -3,6 +3,7 @@ package aitta.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import aitta.testing.TestLimits;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -13,7 +14,7 @@ import java.util.TreeMap;
 
 /** Assertions about a ring of 16 ranges, for use after membership changes. */
 final class RingChecks {
-  static final Duration LIMIT = Duration.ofSeconds(120);
+  static final Duration LIMIT = TestLimits.WAIT;
 
   private static final int REPLICAS = 3;
   private static final int RANGES = 16;
@@ -28,7 +29,6 @@ final class RingChecks {
   /** Waits for the same conditions in a ring whose replication factor is not the default. */
   static void awaitAtTarget(TestNode observer, Set<String> members, int replicas) {
     await("the ring of " + members + ", as " + observer.id() + " sees it")
-        .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(250))
         .ignoreExceptionsInstanceOf(UncheckedIOException.class)
         .untilAsserted(
@@ -52,7 +52,6 @@ final class RingChecks {
   static Reply getWhenAvailable(TestNode node, String path) {
     Reply[] reply = new Reply[1];
     await("an answer of " + node.id())
-        .atMost(LIMIT)
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(100))
         .ignoreExceptionsInstanceOf(UncheckedIOException.class)
@@ -85,7 +84,6 @@ final class RingChecks {
     }
     assertThat(keys).hasSizeGreaterThanOrEqualTo(least);
     await("former owners to drop their replicas")
-        .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(500))
         .untilAsserted(
             () -> {

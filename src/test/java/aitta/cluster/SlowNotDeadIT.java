@@ -51,7 +51,7 @@ class SlowNotDeadIT {
 
   @Test
   @Tag("extended")
-  @FaultyCluster(nodes = NODES, config = FaultyCluster.LONG_TIMEOUT)
+  @FaultyCluster(nodes = NODES)
   void requestsBypassAFrozenNodeWithinTheirTimeout(Faults faults) {
     TestNode frozen = faults.node(SLOW);
     underLoad(faults, faults.cluster().nodes().subList(0, SLOW), frozen::pause, frozen::resume);

@@ -3,6 +3,7 @@ package aitta.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import aitta.testing.TestLimits;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -54,7 +55,7 @@ final class TestCluster implements AutoCloseable {
       "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData";
 
   /** How long tests wait for the cluster to recover after a fault has ended. */
-  static final Duration HEAL_LIMIT = Duration.ofSeconds(60);
+  static final Duration HEAL_LIMIT = TestLimits.WAIT;
 
   private final String name;
   private final int size;
@@ -64,6 +65,7 @@ final class TestCluster implements AutoCloseable {
       Path.of(System.getProperty("aitta.jar", "target/aitta.jar")).toAbsolutePath();
   private String heap = "384m";
   private List<String> arguments;
+  private String limits = TestLimits.NODE_CONFIG;
   private List<String> config = List.of();
   private TestNetwork network;
   private Path home;
@@ -125,6 +127,12 @@ final class TestCluster implements AutoCloseable {
     return this;
   }
 
+  /** Leaves {@link TestLimits#NODE_CONFIG} out of the configuration file. */
+  TestCluster withoutTestLimits() {
+    limits = "";
+    return this;
+  }
+
   /** Puts each node into a network namespace of its own; the network is closed with the cluster. */
   TestCluster in(TestNetwork separate) {
     network = separate;
@@ -156,7 +164,8 @@ final class TestCluster implements AutoCloseable {
     try {
       home = Files.createTempDirectory("aitta-" + name + "-");
       if (arguments == null) {
-        Path file = Files.write(home.resolve("nodes.conf"), QUICK);
+        Path file = Files.writeString(home.resolve("nodes.conf"), limits);
+        Files.write(file, QUICK, StandardOpenOption.APPEND);
         Files.write(file, embedded ? SHARED_MEMORY : List.of(), StandardOpenOption.APPEND);
         Files.write(file, config, StandardOpenOption.APPEND);
         arguments = List.of("--config", file.toString());
@@ -273,7 +282,6 @@ final class TestCluster implements AutoCloseable {
     List<TestNode> running = nodes.stream().filter(TestNode::isRunning).toList();
     for (TestNode observer : running) {
       await("all nodes up, as " + observer.id() + " sees them")
-          .atMost(HEAL_LIMIT)
           .pollInterval(Duration.ofMillis(200))
           // A node that joins another Pekko cluster restarts its actor system and is briefly
           // unavailable.
@@ -318,7 +326,6 @@ final class TestCluster implements AutoCloseable {
     awaitAllUp();
     for (TestNode node : nodes) {
       await(node + " to have caught up and to accept writes")
-          .atMost(HEAL_LIMIT)
           .pollDelay(Duration.ZERO)
           .pollInterval(Duration.ofMillis(200))
           .ignoreExceptionsInstanceOf(UncheckedIOException.class)
@@ -337,7 +344,6 @@ final class TestCluster implements AutoCloseable {
   /** Waits until all nodes have learned that the cluster has the newest feature level. */
   void awaitNewestFeatureLevel() {
     await("the feature level to rise")
-        .atMost(HEAL_LIMIT)
         .until(
             () ->
                 nodes.stream()
@@ -358,7 +364,6 @@ final class TestCluster implements AutoCloseable {
   /** Waits until every node reports that it holds no hints. */
   void awaitHintsDelivered() {
     await("all hints to be delivered")
-        .atMost(HEAL_LIMIT)
         .pollInterval(Duration.ofMillis(200))
         .until(() -> nodes.stream().allMatch(node -> self(node).path("hintsHeld").asLong(1) == 0));
   }
@@ -366,7 +371,6 @@ final class TestCluster implements AutoCloseable {
   /** Waits until {@code observer} sees each of {@code others} as unreachable. */
   static void awaitUnreachable(TestNode observer, List<TestNode> others) {
     await(observer.id() + " to find " + others + " unreachable")
-        .atMost(Duration.ofSeconds(30))
         .pollInterval(Duration.ofMillis(200))
         .untilAsserted(
             () -> {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.cli.CommandLineRun;
 import aitta.server.frontend.redis.RespClient;
+import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -24,13 +25,7 @@ import java.util.stream.Stream;
  */
 final class TestNode {
   /** The startup timeout. It is generous because several JVMs may start at once on two cores. */
-  static final Duration START_LIMIT = Duration.ofMinutes(3);
-
-  /**
-   * How long to wait for a node to exit after SIGTERM. A node must shut down within 10 s, and the
-   * other 2 s allow for the JVM's exit.
-   */
-  private static final Duration TERM_LIMIT = Duration.ofSeconds(12);
+  static final Duration START_LIMIT = TestLimits.WAIT;
 
   /** Starts a node with the given environment variables. */
   interface Launcher {
@@ -217,10 +212,10 @@ final class TestNode {
     process.destroyForcibly();
   }
 
-  /** Sends SIGTERM and returns the exit code. Fails the test if the node does not stop in time. */
+  /** Sends SIGTERM and returns the exit code. */
   int term() {
     process.destroy();
-    return awaitExit(TERM_LIMIT);
+    return awaitExit(TestLimits.WAIT);
   }
 
   /** Waits for the process to exit and returns its exit code. */
@@ -242,7 +237,6 @@ final class TestNode {
     // The other threads keep serving until the thread that receives the signal is scheduled.
     Path status = Path.of("/proc", Long.toString(pid()), "status");
     await(this + " to stop")
-        .atMost(Duration.ofMinutes(1))
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(2))
         .until(

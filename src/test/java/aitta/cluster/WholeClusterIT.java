@@ -36,7 +36,7 @@ class WholeClusterIT {
 
   @Test
   @Order(1)
-  @FaultyCluster(nodes = 3, config = FaultyCluster.LONG_TIMEOUT)
+  @FaultyCluster(nodes = 3)
   void backupRestoresValuesThatWereOverwrittenLater(Faults faults) {
     faults.cluster().awaitHealthy();
     fill(faults);
@@ -57,7 +57,7 @@ class WholeClusterIT {
   /** The killed node was the preferred Raft leader for about a third of the keys. */
   @Test
   @Order(2)
-  @FaultyCluster(nodes = 3, config = FaultyCluster.LONG_TIMEOUT)
+  @FaultyCluster(nodes = 3)
   void conditionalWritesAndTtlChangesNeedOnlyAMajorityOfOwners(Faults faults) {
     TestCluster cluster = faults.cluster();
     String bucket = cluster.client(0).createStrongBucket("locks");
@@ -98,7 +98,7 @@ class WholeClusterIT {
 
   @Test
   @Order(3)
-  @FaultyCluster(nodes = 3, config = FaultyCluster.LONG_TIMEOUT)
+  @FaultyCluster(nodes = 3)
   void pausedNodeServesNoStaleValueWhenItResumes(Faults faults) {
     fill(faults);
     TestNode paused = faults.node(1);
@@ -113,7 +113,7 @@ class WholeClusterIT {
 
   @Test
   @Order(4)
-  @FaultyCluster(nodes = 3, config = FaultyCluster.LONG_TIMEOUT)
+  @FaultyCluster(nodes = 3)
   void acknowledgedWritesSurviveKillingAllNodes(Faults faults) {
     fill(faults);
     faults.cluster().killAll();
@@ -123,7 +123,7 @@ class WholeClusterIT {
 
   @Test
   @Order(5)
-  @FaultyCluster(nodes = 3, config = FaultyCluster.LONG_TIMEOUT)
+  @FaultyCluster(nodes = 3)
   void wipedNodeRecoversAllDataFromItsPeers(Faults faults) {
     fill(faults);
     TestNode wiped = faults.node(2);
@@ -136,7 +136,7 @@ class WholeClusterIT {
 
   @Test
   @Order(6)
-  @FaultyCluster(nodes = 3, config = FaultyCluster.LONG_TIMEOUT)
+  @FaultyCluster(nodes = 3)
   void joiningNodeReceivesItsShareOfTheData(Faults faults) {
     fill(faults);
     TestNode joining = faults.cluster().addNode("n4");
