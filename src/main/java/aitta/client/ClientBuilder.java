@@ -28,6 +28,7 @@ public final class ClientBuilder {
   private Duration ringInterval = Duration.ofSeconds(10);
   private Duration deadline = Duration.ofSeconds(10);
   private Duration connectTimeout = Duration.ofSeconds(2);
+  private Duration networkAllowance = Duration.ofSeconds(3);
   private int maxInFlight = 128;
   private int maxWaiting = 10_000;
   private int maxAnswerBytes = 32 * 1024 * 1024;
@@ -129,6 +130,16 @@ public final class ClientBuilder {
   }
 
   /**
+   * Sets how long the client waits for a response beyond the timeout of the request, before it
+   * gives up on that attempt (default: 3 s). Raise it for a slow network, or if the nodes have a
+   * longer default timeout than 2 s. The {@link #deadline} still applies.
+   */
+  public ClientBuilder networkAllowance(Duration allowance) {
+    networkAllowance = allowance;
+    return this;
+  }
+
+  /**
    * Sets the maximum number of concurrent requests, and therefore of connections, from 1 to 4096
    * (default: 128).
    */
@@ -163,7 +174,7 @@ public final class ClientBuilder {
    */
   public AittaClient build() {
     ClientSettings settings =
-        new ClientSettings(nodes, followsRing, ringInterval, deadline, region);
+        new ClientSettings(nodes, followsRing, ringInterval, deadline, networkAllowance, region);
     if (maxInFlight < 1 || maxInFlight > MAX_IN_FLIGHT || maxWaiting < 0) {
       throw new IllegalArgumentException(
           "maxInFlight must be 1 to 4096 and maxWaiting must be at least 0, but they are "

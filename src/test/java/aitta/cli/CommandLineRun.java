@@ -2,6 +2,7 @@ package aitta.cli;
 
 import aitta.cli.output.Console;
 import aitta.client.MemoryCluster;
+import aitta.testing.TestLimits;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -10,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
 
 /** Runs subcommands in the test's process and captures their output. */
 public final class CommandLineRun {
@@ -58,10 +60,29 @@ public final class CommandLineRun {
             errors,
             false);
     String[] arguments = all.toArray(String[]::new);
-    CommandLine command = AittaCommand.commandLine(console, arguments);
-    command.setOut(new PrintWriter(out, true));
-    command.setErr(new PrintWriter(errors, true));
+    CommandLine command = commandLine(console, arguments);
+    command.setOut(new PrintWriter(out, true, StandardCharsets.UTF_8));
+    command.setErr(new PrintWriter(errors, true, StandardCharsets.UTF_8));
     return command.execute(arguments);
+  }
+
+  /**
+   * Builds a command line whose defaults are the limits of {@link TestLimits} and a URL at which no
+   * node listens.
+   */
+  static CommandLine commandLine(Console console, String... arguments) {
+    return AittaCommand.commandLine(console, arguments)
+        .setDefaultValueProvider(
+            argument -> argument instanceof OptionSpec option ? defaultValue(option) : null);
+  }
+
+  private static String defaultValue(OptionSpec option) {
+
+    return switch (option.longestName()) {
+      case "--url" -> "http://127.0.0.1:1";
+      case "--deadline", "--network-allowance" -> TestLimits.WAIT_MILLIS + "ms";
+      default -> null;
+    };
   }
 
   public String out() {

@@ -109,6 +109,7 @@ class PublicApiCoverageTest {
     }
     SOURCES.add(Path.of("src/test/java/aitta/cli/CommandLineIT.java"));
     SOURCES.add(Path.of("src/test/java/aitta/client/Examples.java"));
+    SOURCES.add(Path.of("src/test/java/aitta/testing/TestClients.java"));
     for (Path source : SOURCES) {
       STATEMENTS.addAll(List.of(Files.readString(source).split(";\\s*\n")));
     }

@@ -30,6 +30,13 @@ public final class ConnectionOptions {
               + " ${DEFAULT-VALUE}).")
   private Duration deadline;
 
+  @Option(
+      names = "--network-allowance",
+      paramLabel = "TIME",
+      hidden = true,
+      description = "Time allowed to connect, and for a response beyond its request's timeout.")
+  private Duration networkAllowance;
+
   /**
    * Creates a client for the configured nodes.
    *
@@ -43,6 +50,9 @@ public final class ConnectionOptions {
     urls.forEach(url -> builder.node(url.strip()));
     if (credentials.authorities() != null) {
       builder.trust(credentials.authorities());
+    }
+    if (networkAllowance != null) {
+      builder.networkAllowance(networkAllowance).connectTimeout(networkAllowance);
     }
     return builder.build();
   }

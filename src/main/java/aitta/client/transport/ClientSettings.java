@@ -12,10 +12,16 @@ import java.util.List;
  * @param followsRing whether to discover the ring and send each request to an owner of its key
  * @param ringInterval how often to refresh the ring while the client is in use
  * @param deadline the time limit of each call, including retries
+ * @param networkAllowance the time that is added to the timeout of each attempt
  * @param region the preferred region, or null for that of the first seed node that responds
  */
 public record ClientSettings(
-    List<URI> nodes, boolean followsRing, Duration ringInterval, Duration deadline, String region) {
+    List<URI> nodes,
+    boolean followsRing,
+    Duration ringInterval,
+    Duration deadline,
+    Duration networkAllowance,
+    String region) {
   public ClientSettings {
     nodes = List.copyOf(nodes);
     if (nodes.isEmpty()) {
@@ -23,6 +29,10 @@ public record ClientSettings(
     }
     if (deadline.isNegative() || deadline.isZero()) {
       throw new IllegalArgumentException("the deadline must be positive, but is " + deadline);
+    }
+    if (networkAllowance.isNegative()) {
+      throw new IllegalArgumentException(
+          "the network allowance must not be negative, but is " + networkAllowance);
     }
   }
 }

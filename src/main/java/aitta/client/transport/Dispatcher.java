@@ -64,6 +64,10 @@ public final class Dispatcher {
     closed = true;
   }
 
+  Duration networkAllowance() {
+    return settings.networkAllowance();
+  }
+
   List<URI> order(HttpCall call) {
     long now = System.nanoTime();
     return NodeOrder.order(

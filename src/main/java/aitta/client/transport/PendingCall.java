@@ -21,8 +21,8 @@ import java.util.concurrent.TimeoutException;
  * A call in progress. It makes attempts until one returns a final response or the deadline passes.
  */
 final class PendingCall {
-  /** The allowance for network latency, which is added to the timeout of each attempt. */
-  private static final Duration NETWORK_ALLOWANCE = Duration.ofSeconds(3);
+  /** The least time by which the deadline exceeds a timeout that the caller set explicitly. */
+  private static final Duration DEADLINE_MARGIN = Duration.ofSeconds(1);
 
   /**
    * The slowest upload rate that is tolerated. The timeout of an attempt is extended by the time
@@ -74,7 +74,7 @@ final class PendingCall {
   PendingCall(Dispatcher dispatcher, HttpCall call, Duration deadline) {
     this.dispatcher = dispatcher;
     this.call = call;
-    Duration least = call.timeout().plus(NETWORK_ALLOWANCE.dividedBy(3));
+    Duration least = call.timeout().plus(DEADLINE_MARGIN);
     this.budget = call.isTimeoutExplicit() && deadline.compareTo(least) < 0 ? least : deadline;
   }
 
@@ -123,7 +123,7 @@ final class PendingCall {
 
   private void attempt(URI node) {
     attempts++;
-    long allowed = call.timeout().plus(NETWORK_ALLOWANCE).toMillis();
+    long allowed = call.timeout().plus(dispatcher.networkAllowance()).toMillis();
     if (call.body() != null) {
       allowed += call.body().length / MIN_BYTES_PER_MILLI;
     }

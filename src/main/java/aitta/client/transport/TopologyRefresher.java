@@ -23,12 +23,12 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 public final class TopologyRefresher {
   private static final Duration MIN_PAUSE = Duration.ofMillis(500);
-  private static final Duration LIMIT = Duration.ofSeconds(5);
 
   private final HttpTransport transport;
   private final NodeHealth health;
   private final ClientSettings settings;
   private final int salt;
+  private final Duration limit;
   private final AtomicReference<Topology> known;
   private final AtomicBoolean running = new AtomicBoolean();
   private final AtomicInteger nextSeed = new AtomicInteger();
@@ -42,6 +42,7 @@ public final class TopologyRefresher {
     this.health = health;
     this.settings = settings;
     this.salt = salt;
+    this.limit = HttpCall.DEFAULT_TIMEOUT.plus(settings.networkAllowance());
     this.known = new AtomicReference<>(Topology.unknown(settings.region()));
   }
 
@@ -81,7 +82,7 @@ public final class TopologyRefresher {
             call, known.get(), settings.nodes(), start, node -> health.isHealthy(node, now));
     URI node = order.get(0);
     return transport
-        .send(node, call, LIMIT)
+        .send(node, call, limit)
         .thenCompose(
             reply -> {
               if (reply.status() != 200) {
@@ -114,7 +115,7 @@ public final class TopologyRefresher {
 
   private CompletableFuture<Void> fetchRing(URI node) {
     return transport
-        .send(node, HttpCall.read("/v1/cluster/ring"), LIMIT)
+        .send(node, HttpCall.read("/v1/cluster/ring"), limit)
         .thenAccept(
             reply -> {
               if (reply.status() == 200) {
