@@ -1,5 +1,6 @@
 package aitta.simulation;
 
+import aitta.core.strong.request.RequestExecutor;
 import aitta.server.eventual.replica.SiblingLimits;
 import aitta.server.node.EngineLimits;
 import aitta.server.strong.replica.RaftDiskBudget;
@@ -74,7 +75,8 @@ final class ScaledLimits {
     return new EngineLimits.Raft(
         new RaftDiskBudget(() -> logBytes, 128, isDiskFull),
         EngineLimits.Raft.MIN_BATCH_BYTES / divisor,
-        SnapshotChunk.DEFAULT_BYTES / divisor);
+        SnapshotChunk.DEFAULT_BYTES / divisor,
+        RequestExecutor.MAX_RUN_TIME);
   }
 
   /** Returns a throttle that never delays a response. */

@@ -44,7 +44,12 @@ final class ChannelWiring {
                         : RuntimeSetting.KEY_EVENTS.key());
     Channels channels =
         new Channels(
-            peers, node.view().get().start(), new ReachablePeers(node.view()), sharing, events);
+            peers,
+            node.settings().request().timeFactor(),
+            node.view().get().start(),
+            new ReachablePeers(node.view()),
+            sharing,
+            events);
     Supervision.every(system, INTERVAL, channels::refreshInterests);
     return channels;
   }

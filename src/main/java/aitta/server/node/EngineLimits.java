@@ -1,6 +1,7 @@
 package aitta.server.node;
 
 import aitta.core.codec.FeatureLevel;
+import aitta.core.strong.request.RequestExecutor;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.settings.RuntimeSetting;
@@ -78,8 +79,10 @@ public record EngineLimits(
    * The limits of the Raft replicas.
    *
    * @param minBatchBytes see {@link RaftTransfers}
+   * @param maxRunTime the time for which a long-running request may occupy its range
    */
-  public record Raft(RaftDiskBudget diskBudget, int minBatchBytes, int maxBatchBytes) {
+  public record Raft(
+      RaftDiskBudget diskBudget, int minBatchBytes, int maxBatchBytes, Duration maxRunTime) {
     public static final int MIN_BATCH_BYTES = 16 << 10;
     public static final int MAX_BATCH_BYTES = 4 << 20;
 
@@ -98,7 +101,10 @@ public record EngineLimits(
       long inJournal = node.settings().journal().segmentBytes() / 4;
       long batchBytes = Math.min(MAX_BATCH_BYTES, Math.min(inMemory, inJournal));
       return new Raft(
-          new RaftDiskBudget(logBytes, ranges, storage::isFull), MIN_BATCH_BYTES, (int) batchBytes);
+          new RaftDiskBudget(logBytes, ranges, storage::isFull),
+          MIN_BATCH_BYTES,
+          (int) batchBytes,
+          node.settings().request().timeFactor().dilate(RequestExecutor.MAX_RUN_TIME));
     }
   }
 

@@ -40,7 +40,8 @@ final class StrongWiring {
                 range -> instrumentation.voters(RaftSetup.membersOf(shared.owners(), range)),
                 setup.executor(),
                 instrumentation.execution(
-                    ExecutionResources.of(setup.limits().accounts().execution())),
+                    ExecutionResources.of(
+                        setup.limits().accounts().execution(), limits.maxRunTime())),
                 lost,
                 new RaftStates(),
                 limits.diskBudget(),

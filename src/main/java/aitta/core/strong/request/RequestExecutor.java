@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 @FunctionalInterface
 public interface RequestExecutor {
-  /** Maximum run time of a request on a worker thread. */
+  /** Maximum run time of a request on a worker thread, before the time factor is applied. */
   Duration MAX_RUN_TIME = Duration.ofSeconds(5);
 
   /**

@@ -270,6 +270,10 @@ public final class Meter {
     return limits.maxBytes();
   }
 
+  public Duration maxScriptTime() {
+    return limits.time();
+  }
+
   private long undeclared() {
     return gauge.allocatedBytes() - forgiven;
   }

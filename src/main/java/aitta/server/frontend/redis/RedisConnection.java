@@ -5,6 +5,7 @@ import aitta.server.frontend.connection.Transport;
 import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.frontend.redis.protocol.RespReader;
 import aitta.server.frontend.redis.protocol.RespWriter;
+import aitta.server.support.config.TimeFactor;
 import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Permit;
 import aitta.server.support.security.Protection;
@@ -70,11 +71,16 @@ final class RedisConnection implements Transport.Protocol {
 
   /** What all connections of one Redis port share. */
   record Port(
-      CommandRunner runner, OpenCommands open, RedisTraffic traffic, Protection protection) {}
+      CommandRunner runner,
+      OpenCommands open,
+      RedisTraffic traffic,
+      Protection protection,
+      TimeFactor timeFactor) {}
 
   private final CommandRunner runner;
   private final OpenCommands open;
   private final RedisTraffic traffic;
+  private final TimeFactor timeFactor;
   private final ClientConnection client;
   private final Transport transport;
   private final ConnectionMemory memory;
@@ -108,6 +114,7 @@ final class RedisConnection implements Transport.Protocol {
     this.runner = port.runner();
     this.open = port.open();
     this.traffic = port.traffic();
+    this.timeFactor = port.timeFactor();
     this.client = client;
     this.transport = transport;
     this.memory = new ConnectionMemory(traffic, this::wake);
@@ -125,7 +132,7 @@ final class RedisConnection implements Transport.Protocol {
   public void onOpened() {
     traffic.opened(session);
     if (session.requiresToken()) {
-      authTimer = schedule(AUTH_TIMEOUT, this::abortIfUnauthenticated);
+      authTimer = schedule(timeFactor.dilate(AUTH_TIMEOUT), this::abortIfUnauthenticated);
     }
     client.atEnd(
         () -> {
@@ -290,7 +297,7 @@ final class RedisConnection implements Transport.Protocol {
       }
     } else if (isStuck && memory.continueOrWait() == Permit.Progress.CONTINUE) {
       requestInput();
-    } else if (isStuck && sinceSent() >= UNREAD_REPLY_TIMEOUT.toNanos()) {
+    } else if (isStuck && sinceSent() >= timeFactor.dilate(UNREAD_REPLY_TIMEOUT).toNanos()) {
       closeForLackOfMemory();
     } else if (!isWritable && !isUnreadCheckScheduled) {
       isUnreadCheckScheduled = true;

@@ -99,7 +99,9 @@ public final class RedisServer {
             sentinel,
             system.dispatcher());
     OpenCommands open = new OpenCommands();
-    RedisConnection.Port port = new RedisConnection.Port(runner, open, traffic, protection);
+    RedisConnection.Port port =
+        new RedisConnection.Port(
+            runner, open, traffic, protection, settings.request().timeFactor());
     SetupQueue setups = new SetupQueue(system.dispatcher(), admission);
     ConnectionServer server =
         ConnectionServer.bind(

@@ -1,6 +1,5 @@
 package aitta.server.strong.execution;
 
-import aitta.core.strong.request.RequestExecutor;
 import aitta.core.strong.row.Meter;
 import aitta.server.support.concurrent.Daemons;
 import aitta.server.support.memory.Account;
@@ -52,13 +51,13 @@ public record ExecutionResources(
       };
 
   /** Returns the resources of a real node. Idle threads end by themselves. */
-  public static ExecutionResources of(Account memory) {
+  public static ExecutionResources of(Account memory, Duration timeLimit) {
     return new ExecutionResources(
         memory,
         new Account("workers", Math.max(LEAST_WORKERS, Runtime.getRuntime().availableProcessors())),
         Executors.newCachedThreadPool(Daemons.named("aitta-execution")),
         JVM,
-        RequestExecutor.MAX_RUN_TIME);
+        timeLimit);
   }
 
   /** Returns the most memory that one request may use, in bytes. */

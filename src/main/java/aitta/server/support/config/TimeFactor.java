@@ -19,4 +19,8 @@ public record TimeFactor(int value) {
   public Duration dilate(Duration limit) {
     return limit.multipliedBy(value);
   }
+
+  public int dilateMillis(int limit) {
+    return limit * value;
+  }
 }

@@ -7,6 +7,7 @@ import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.connection.ConnectionServer;
 import aitta.server.frontend.http.TestHttpServer;
 import aitta.server.support.security.Protection;
+import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -59,7 +60,11 @@ class CommandAdmissionTest {
               RedisServer.serve(
                   TestHttpServer.SYSTEM.classicSystem(),
                   new RedisConnection.Port(
-                      runner, new OpenCommands(), REDIS.traffic, Protection.NONE),
+                      runner,
+                      new OpenCommands(),
+                      REDIS.traffic,
+                      Protection.NONE,
+                      TestLimits.FACTOR),
                   client);
             });
     return new RespClient("127.0.0.1", server.address().getPort());

@@ -1,5 +1,6 @@
 package aitta.server.frontend.redis;
 
+import aitta.testing.TestLimits;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
@@ -30,7 +31,7 @@ public final class RespClient implements AutoCloseable {
   public RespClient(Socket socket) {
     try {
       this.socket = socket;
-      socket.setSoTimeout(60_000);
+      socket.setSoTimeout(TestLimits.WAIT_MILLIS);
       in = new BufferedInputStream(socket.getInputStream());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -41,7 +42,7 @@ public final class RespClient implements AutoCloseable {
     try {
       Socket socket = new Socket();
       socket.setTcpNoDelay(true);
-      socket.connect(new InetSocketAddress(host, port), 5_000);
+      socket.connect(new InetSocketAddress(host, port), TestLimits.WAIT_MILLIS);
       return socket;
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -7,6 +7,7 @@ import aitta.server.cluster.peer.message.ChannelMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.frontend.redis.channel.Topic.Kind;
 import aitta.server.frontend.redis.command.Glob;
+import aitta.server.support.config.TimeFactor;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -37,6 +38,7 @@ public final class Channels {
   private static final int PUBLISH_TIMEOUT_MILLIS = 2 * PeerLink.TIMEOUT_MILLIS;
 
   private final Peers peers;
+  private final TimeFactor timeFactor;
   private final Supplier<Map<NodeId, Long>> others;
   private final UnaryOperator<String> sharing;
   private final UnaryOperator<String> events;
@@ -56,16 +58,18 @@ public final class Channels {
    */
   public Channels(
       Peers peers,
+      TimeFactor timeFactor,
       long start,
       Supplier<Map<NodeId, Long>> others,
       UnaryOperator<String> sharing,
       UnaryOperator<String> events) {
     this.peers = peers;
+    this.timeFactor = timeFactor;
     this.others = others;
     this.sharing = sharing;
     this.events = events;
-    this.interests = new SubscriptionInterests(peers, start, others, listeners::slots);
-    this.scripts = new ScriptCache(peers, () -> others.get().keySet());
+    this.interests = new SubscriptionInterests(peers, timeFactor, start, others, listeners::slots);
+    this.scripts = new ScriptCache(peers, timeFactor, () -> others.get().keySet());
   }
 
   /**
@@ -131,7 +135,7 @@ public final class Channels {
     for (NodeId node : others.get().keySet()) {
       if (interests.isWanted(node, shared)) {
         CompletableFuture<Long> there =
-            links.computeIfAbsent(node, one -> new PeerLink(peers, one)).send(shared);
+            links.computeIfAbsent(node, one -> new PeerLink(peers, timeFactor, one)).send(shared);
         count = count.thenCombine(there, Long::sum);
       }
     }
@@ -159,7 +163,9 @@ public final class Channels {
     if (sent == null) {
       then.run();
     } else {
-      sent.completeOnTimeout(null, PUBLISH_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).thenRun(then);
+      sent.completeOnTimeout(
+              null, timeFactor.dilateMillis(PUBLISH_TIMEOUT_MILLIS), TimeUnit.MILLISECONDS)
+          .thenRun(then);
     }
   }
 
@@ -192,7 +198,7 @@ public final class Channels {
           peers.request(
               node,
               id -> new ChannelMessage.CountSubscribers(id, shared, kind.ordinal(), names, text),
-              COUNT_TIMEOUT_MILLIS);
+              timeFactor.dilateMillis(COUNT_TIMEOUT_MILLIS));
       all = all.thenCombine(there, Channels::sum);
     }
     return all;

@@ -6,6 +6,7 @@ import aitta.server.cluster.peer.ArteryTransport;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.ChannelMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.support.config.TimeFactor;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -48,6 +49,7 @@ final class PeerLink {
   }
 
   private final Peers peers;
+  private final TimeFactor timeFactor;
   private final NodeId node;
   // This field and all fields below are guarded by this object's monitor.
   private final Deque<OutgoingMessage> waiting = new ArrayDeque<>();
@@ -55,8 +57,9 @@ final class PeerLink {
   private boolean isSending;
   private boolean isUnresponsive;
 
-  PeerLink(Peers peers, NodeId node) {
+  PeerLink(Peers peers, TimeFactor timeFactor, NodeId node) {
     this.peers = peers;
+    this.timeFactor = timeFactor;
     this.node = node;
   }
 
@@ -102,7 +105,7 @@ final class PeerLink {
     CompletableFuture<PeerMessage.PeerResponse> response = new CompletableFuture<>();
     long id = peers.open((from, reply) -> response.complete(reply));
     response
-        .completeOnTimeout(null, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+        .completeOnTimeout(null, timeFactor.dilateMillis(TIMEOUT_MILLIS), TimeUnit.MILLISECONDS)
         .thenAccept(
             reply -> {
               peers.close(id);
@@ -110,7 +113,8 @@ final class PeerLink {
               sendNext();
             });
     List<Notice.Published> messages = batch.stream().map(OutgoingMessage::message).toList();
-    peers.ask(node, new ChannelMessage.Deliver(id, messages), MAX_DELAY_MILLIS);
+    peers.ask(
+        node, new ChannelMessage.Deliver(id, messages), timeFactor.dilateMillis(MAX_DELAY_MILLIS));
   }
 
   private void answered(List<OutgoingMessage> batch, PeerMessage.PeerResponse reply) {

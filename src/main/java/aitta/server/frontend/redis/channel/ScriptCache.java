@@ -5,6 +5,7 @@ import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.ChannelMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.frontend.redis.script.ScriptHash;
+import aitta.server.support.config.TimeFactor;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import java.util.Collection;
@@ -28,6 +29,7 @@ public final class ScriptCache {
   private static final int BROADCAST_TIMEOUT_MILLIS = 1_000;
 
   private final Peers peers;
+  private final TimeFactor timeFactor;
   private final Supplier<Collection<NodeId>> otherNodes;
   private final Cache<String, byte[]> texts =
       Caffeine.newBuilder()
@@ -35,8 +37,9 @@ public final class ScriptCache {
           .weigher((String hash, byte[] text) -> ENTRY_OVERHEAD_BYTES + text.length)
           .build();
 
-  ScriptCache(Peers peers, Supplier<Collection<NodeId>> otherNodes) {
+  ScriptCache(Peers peers, TimeFactor timeFactor, Supplier<Collection<NodeId>> otherNodes) {
     this.peers = peers;
+    this.timeFactor = timeFactor;
     this.otherNodes = otherNodes;
   }
 
@@ -77,7 +80,9 @@ public final class ScriptCache {
   private CompletionStage<Void> broadcast(LongFunction<PeerMessage.PeerRequest> request) {
     return CompletableFuture.allOf(
         otherNodes.get().stream()
-            .map(node -> peers.request(node, request, BROADCAST_TIMEOUT_MILLIS))
+            .map(
+                node ->
+                    peers.request(node, request, timeFactor.dilateMillis(BROADCAST_TIMEOUT_MILLIS)))
             .toArray(CompletableFuture[]::new));
   }
 }

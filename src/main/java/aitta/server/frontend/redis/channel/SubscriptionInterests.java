@@ -4,6 +4,7 @@ import aitta.core.model.NodeId;
 import aitta.core.strong.row.Notice;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.ChannelMessage;
+import aitta.server.support.config.TimeFactor;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -42,6 +43,7 @@ final class SubscriptionInterests {
   }
 
   private final Peers peers;
+  private final TimeFactor timeFactor;
   private final long start;
   private final Supplier<Map<NodeId, Long>> others;
   private final Supplier<BitSet> own;
@@ -66,8 +68,13 @@ final class SubscriptionInterests {
    * @param own the slots in which this node has subscribers
    */
   SubscriptionInterests(
-      Peers peers, long start, Supplier<Map<NodeId, Long>> others, Supplier<BitSet> own) {
+      Peers peers,
+      TimeFactor timeFactor,
+      long start,
+      Supplier<Map<NodeId, Long>> others,
+      Supplier<BitSet> own) {
     this.peers = peers;
+    this.timeFactor = timeFactor;
     this.start = start;
     this.others = others;
     this.own = own;
@@ -141,7 +148,7 @@ final class SubscriptionInterests {
                             id ->
                                 new ChannelMessage.AnnounceSubscriptions(
                                     id, start, known.get(1), slots),
-                            TIMEOUT_MILLIS)
+                            timeFactor.dilateMillis(TIMEOUT_MILLIS))
                         .thenAccept(reply -> noted(node, known, reply != null)));
               }
             });

@@ -86,7 +86,7 @@ public final class RedisCommandExecutor {
         : failed(
             "UNKILLABLE Sorry the script already executed write commands against the dataset. It will"
                 + " finish or time out after "
-                + RequestExecutor.MAX_RUN_TIME.toSeconds()
+                + meter.maxScriptTime().toSeconds()
                 + " s at the latest.");
   }
 

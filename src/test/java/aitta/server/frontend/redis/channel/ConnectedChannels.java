@@ -6,6 +6,7 @@ import aitta.server.cluster.peer.PeerFormat;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.ChannelMessage;
 import aitta.server.support.clock.NodeClock;
+import aitta.server.support.config.TimeFactor;
 import aitta.testing.DirectRef;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,6 +56,7 @@ public final class ConnectedChannels implements AutoCloseable {
     channels[0] =
         new Channels(
             peers,
+            TimeFactor.ONE,
             1,
             () ->
                 ids.stream()
