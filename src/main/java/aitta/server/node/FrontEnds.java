@@ -66,7 +66,7 @@ public final class FrontEnds implements Part {
             settings.limits().maxValueBytes(),
             settings.request().timeout(),
             settings.http().maxRequestsInFlight(),
-            HEAD_TIMEOUT,
+            settings.request().timeFactor().dilate(HEAD_TIMEOUT),
             settings.http().bodyTimeout(),
             settings.http().minBodyRate(),
             settings.memory().maxConnections(),
@@ -78,7 +78,8 @@ public final class FrontEnds implements Part {
                 // The id may equal the host name, and Set.of rejects duplicates.
                 Set.copyOf(List.of(settings.cluster().host(), settings.node().id().value())),
                 settings.http().serverNames()),
-            settings.http().allowedOrigins());
+            settings.http().allowedOrigins(),
+            settings.request().timeFactor());
     ActorSystem<?> system = guardian.getSystem();
     DataPlane data = dataPlane.get();
     Store store =

@@ -1,5 +1,6 @@
 package aitta.server.frontend.connection;
 
+import aitta.server.support.config.TimeFactor;
 import aitta.server.support.memory.Permit;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -50,7 +51,7 @@ public final class ClientConnection {
   private final InetSocketAddress localAddress;
   private final SelectionKey key;
   private final PauseDetector pauses;
-  private final ClientPace pace = new ClientPace();
+  private final ClientPace pace;
   private final ConnectionAdmission admission = new ConnectionAdmission(this);
   private ByteString unread =
       // This field and all fields below are guarded by this object's monitor.
@@ -86,13 +87,15 @@ public final class ClientConnection {
    *
    * @param key the channel's selector registration, without any interest set
    */
-  ClientConnection(SocketChannel channel, SelectionKey key, PauseDetector pauses)
+  ClientConnection(
+      SocketChannel channel, SelectionKey key, PauseDetector pauses, TimeFactor timeFactor)
       throws IOException {
     this.channel = channel;
     this.address = (InetSocketAddress) channel.getRemoteAddress();
     this.localAddress = (InetSocketAddress) channel.getLocalAddress();
     this.key = key;
     this.pauses = pauses;
+    this.pace = new ClientPace(timeFactor);
   }
 
   /** Returns a flow from the bytes for the client to the bytes from it. Materialize only one. */

@@ -1,5 +1,6 @@
 package aitta.server.frontend.connection;
 
+import aitta.server.support.config.TimeFactor;
 import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Permit;
 import java.util.HashMap;
@@ -29,7 +30,12 @@ final class ClientPace {
   private record Mark(long nanos, long transferred, Account.Contention contention) {}
 
   private final Map<Permit, Mark> awaiting = new HashMap<>();
+  private final TimeFactor timeFactor;
   private long transferred;
+
+  ClientPace(TimeFactor timeFactor) {
+    this.timeFactor = timeFactor;
+  }
 
   void transferred(int bytes) {
     transferred += bytes;
@@ -59,9 +65,10 @@ final class ClientPace {
       Permit permit = entry.getKey();
       Mark start = entry.getValue();
       boolean isLarge = permit.bytes() >= LARGE_BYTES || permit.hasTurn();
+      long periodNanos = (isLarge ? PERIOD_NANOS : LONG_PERIOD_NANOS) * timeFactor.value();
       if (permit.isWaiting()) {
         entry.setValue(mark(permit, nowNanos)); // The node is not reading this client's input.
-      } else if (nowNanos - start.nanos() >= (isLarge ? PERIOD_NANOS : LONG_PERIOD_NANOS)) {
+      } else if (nowNanos - start.nanos() >= periodNanos) {
         Mark end = mark(permit, nowNanos);
         Account.Contention before = start.contention();
         Account.Contention after = end.contention();

@@ -3,6 +3,7 @@ package aitta.server.frontend.connection;
 import aitta.server.support.clock.BootClock;
 import aitta.server.support.concurrent.Daemons;
 import aitta.server.support.config.Resources;
+import aitta.server.support.config.TimeFactor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.SelectionKey;
@@ -55,10 +56,12 @@ public final class ConnectionServer {
    * @param head the timeout for receiving the request line and headers, counted from their first
    *     byte
    * @param idle how long a connection may be without traffic between two requests
+   * @param timeFactor extends the limits on slow clients and on input that waited during a pause
    * @param admission the queue that detects retry storms, during which only a connection that has
    *     been idle for longer is replaced
    */
-  public record Limits(int max, Duration head, Duration idle, AdmissionQueue admission) {}
+  public record Limits(
+      int max, Duration head, Duration idle, TimeFactor timeFactor, AdmissionQueue admission) {}
 
   /** Receives each new connection. Must not block. */
   public interface Handler extends Consumer<ClientConnection> {}
@@ -70,7 +73,7 @@ public final class ConnectionServer {
   private final Handler opened;
   private final LongSupplier nanos;
   private final SelectionKey listening;
-  private final PauseDetector pauses = new PauseDetector(BootClock.OF_THIS_MACHINE);
+  private final PauseDetector pauses;
   private final AcceptBacklog backlog = new AcceptBacklog(BACKLOG + 1); // Linux admits one more.
   private volatile boolean isClosing;
   private boolean isFailing; // whether accept() has failed since the last timeout check
@@ -93,6 +96,7 @@ public final class ConnectionServer {
     this.selector = selectors.get(0);
     this.listening = listener.register(selector, SelectionKey.OP_ACCEPT);
     this.limits = limits;
+    this.pauses = new PauseDetector(BootClock.OF_THIS_MACHINE, limits.timeFactor());
     this.opened = opened;
     this.nanos = nanos;
     this.fullNanos = nanos.getAsLong();
@@ -303,7 +307,7 @@ public final class ConnectionServer {
       channel.configureBlocking(false);
       SelectionKey key = channel.register(selectors.get(nextSelector), 0);
       nextSelector = (nextSelector + 1) % selectors.size();
-      ClientConnection connection = new ClientConnection(channel, key, pauses);
+      ClientConnection connection = new ClientConnection(channel, key, pauses, limits.timeFactor());
       key.attach(connection);
       if (hasLeftAcceptQueue(connection, earliestNanos)) {
         connection.close();

@@ -1,5 +1,6 @@
 package aitta.server.frontend.connection;
 
+import aitta.server.support.config.TimeFactor;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
@@ -16,12 +17,13 @@ final class PauseDetector {
   static final long PAUSE_NANOS = Duration.ofMillis(300).toNanos();
 
   /** A pause is long if it exceeds the default timeout of a request. */
-  private static final long LONG_PAUSE_NANOS = Duration.ofSeconds(2).toNanos();
+  private static final Duration LONG_PAUSE = Duration.ofSeconds(2);
 
   /** The time that the selector thread is given to read the input that arrived during a pause. */
   private static final long CATCH_UP_NANOS = Duration.ofMillis(500).toNanos();
 
   private final LongSupplier nanos;
+  private final long longPauseNanos;
   private volatile long tickNanos;
   private volatile long caughtUpNanos; // when the last pause stops being recent
   private volatile long caughtUpAfterLongNanos; // the same for the last long pause
@@ -31,8 +33,9 @@ final class PauseDetector {
    *
    * @param nanos a monotonic clock that keeps running while the machine is suspended
    */
-  PauseDetector(LongSupplier nanos) {
+  PauseDetector(LongSupplier nanos, TimeFactor timeFactor) {
     this.nanos = nanos;
+    longPauseNanos = timeFactor.dilate(LONG_PAUSE).toNanos();
     tickNanos = nanos.getAsLong();
     caughtUpNanos = tickNanos;
     caughtUpAfterLongNanos = tickNanos;
@@ -43,7 +46,7 @@ final class PauseDetector {
     if (now - tickNanos >= PAUSE_NANOS) {
       caughtUpNanos = now + CATCH_UP_NANOS;
     }
-    if (now - tickNanos >= LONG_PAUSE_NANOS) {
+    if (now - tickNanos >= longPauseNanos) {
       caughtUpAfterLongNanos = now + CATCH_UP_NANOS;
     }
     tickNanos = now; // This is written last and read first, so that no reader misses a pause.
@@ -61,6 +64,6 @@ final class PauseDetector {
   /** Like {@link #hasJustResumed}, but only for a pause that exceeded a request's timeout. */
   boolean hasJustResumedFromLongPause() {
     long now = nanos.getAsLong();
-    return now - tickNanos >= LONG_PAUSE_NANOS || now - caughtUpAfterLongNanos < 0;
+    return now - tickNanos >= longPauseNanos || now - caughtUpAfterLongNanos < 0;
   }
 }

@@ -104,7 +104,7 @@ public final class HttpServer {
     ActorSystem system = provider.classicSystem();
     Materializer materializer = SystemMaterializer.get(system).materializer();
     BodyMemory memory = new BodyMemory(accounts);
-    StoreCall storeCall = new StoreCall(memory, GRACE);
+    StoreCall storeCall = new StoreCall(memory, GRACE, settings.timeFactor());
     BodyReader bodies = BodyReader.of(materializer, memory, settings);
     AccessGuard guard = new AccessGuard(protection, settings.names(), settings.allowedOrigins());
     OpenFeeds feeds = new OpenFeeds(guard);
@@ -141,6 +141,7 @@ public final class HttpServer {
                   settings.maxConnections(),
                   settings.headTimeout(),
                   settings.idleTimeout(),
+                  settings.timeFactor(),
                   admission),
               client -> {
                 if (protection.tls() == null) {

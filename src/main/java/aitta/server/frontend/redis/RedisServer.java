@@ -110,6 +110,7 @@ public final class RedisServer {
                 settings.memory().maxConnections(),
                 settings.http().idleTimeout(),
                 settings.http().idleTimeout(),
+                settings.request().timeFactor(),
                 admission),
             client -> {
               // Redis connection pools expect idle connections to stay open.

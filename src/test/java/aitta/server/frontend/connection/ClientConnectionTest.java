@@ -2,8 +2,10 @@ package aitta.server.frontend.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.server.support.config.TimeFactor;
 import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Permit;
+import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -51,7 +53,7 @@ class ClientConnectionTest {
   private Selector selector;
   private long nowNanos;
   private long processNanos; // advances only when a test pauses the process
-  private final PauseDetector pauses = new PauseDetector(() -> processNanos);
+  private final PauseDetector pauses = new PauseDetector(() -> processNanos, TimeFactor.ONE);
   private ClientConnection connection;
 
   @BeforeEach
@@ -63,7 +65,7 @@ class ClientConnectionTest {
       SocketChannel accepted = listener.accept();
       accepted.configureBlocking(false);
       SelectionKey key = accepted.register(selector, SelectionKey.OP_READ);
-      connection = new ClientConnection(accepted, key, pauses);
+      connection = new ClientConnection(accepted, key, pauses, TimeFactor.ONE);
     }
   }
 
@@ -335,7 +337,7 @@ class ClientConnectionTest {
     running.get(0).leave();
     send("rest");
     connection.ready();
-    client.socket().setSoTimeout(30_000);
+    client.socket().setSoTimeout(TestLimits.WAIT_MILLIS);
 
     assertThat(client.socket().getInputStream().readAllBytes()).asString().isEqualTo(head);
     assertThat(queue.enter().isDone()).as("the refused request has released its slot").isTrue();
@@ -357,7 +359,7 @@ class ClientConnectionTest {
     send("GET /v1/buckets HTTP/1.1\r\nConnection: close\r\n\r\n");
     connection.ready();
     sweeps.remove(0).run();
-    client.socket().setSoTimeout(30_000);
+    client.socket().setSoTimeout(TestLimits.WAIT_MILLIS);
     assertThat(client.socket().getInputStream().readAllBytes())
         .asString()
         .startsWith("GET /v1/buckets");
@@ -382,7 +384,7 @@ class ClientConnectionTest {
         .isZero();
     nowNanos += Duration.ofMinutes(2).toNanos();
     sweeps.remove(0).run();
-    client.socket().setSoTimeout(30_000);
+    client.socket().setSoTimeout(TestLimits.WAIT_MILLIS);
     assertThat(client.socket().getInputStream().readAllBytes()).asString().startsWith("GET /v1/");
   }
 
@@ -420,7 +422,7 @@ class ClientConnectionTest {
     send(head + "body");
     connection.ready();
     sweeps.remove(0).run();
-    client.socket().setSoTimeout(30_000);
+    client.socket().setSoTimeout(TestLimits.WAIT_MILLIS);
     assertThat(client.socket().getInputStream().readNBytes(head.length()))
         .asString()
         .isEqualTo(head);

@@ -5,6 +5,7 @@ import static aitta.server.frontend.connection.ClientPace.LONG_PERIOD_NANOS;
 import static aitta.server.frontend.connection.ClientPace.PERIOD_NANOS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.server.support.config.TimeFactor;
 import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Permit;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,7 @@ class ClientPaceTest {
   private static final int CAPACITY = 4 << 20;
 
   private final Account account = new Account("replies", CAPACITY);
-  private final ClientPace pace = new ClientPace();
+  private final ClientPace pace = new ClientPace(TimeFactor.ONE);
 
   private Permit awaitClientWith(int bytes) {
     Permit permit = account.newPermit();
@@ -45,6 +46,15 @@ class ClientPaceTest {
     assertThat(pace.holdsUpOthers(PERIOD_NANOS)).isFalse();
     pace.transferred(ENOUGH_BYTES - 1);
     assertThat(pace.holdsUpOthers(2 * PERIOD_NANOS)).isTrue();
+  }
+
+  @Test
+  void timeFactorExtendsThePeriod() {
+    ClientPace extended = new ClientPace(new TimeFactor(3));
+    extended.setAwaiting(awaitClientWith(1 << 20), true, 0);
+    letAnotherRequestWait();
+    assertThat(extended.holdsUpOthers(3 * PERIOD_NANOS - 1)).isFalse();
+    assertThat(extended.holdsUpOthers(3 * PERIOD_NANOS)).isTrue();
   }
 
   @Test

@@ -2,6 +2,7 @@ package aitta.server.frontend.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -35,7 +36,7 @@ class ConnectionServerTest {
     server =
         ConnectionServer.bind(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-            new ConnectionServer.Limits(2, HOUR, HOUR, admission),
+            new ConnectionServer.Limits(2, HOUR, HOUR, TestLimits.FACTOR, admission),
             2, // The connection limit and the eviction must span both selector threads.
             () -> clock.getAsLong(),
             opened::add);

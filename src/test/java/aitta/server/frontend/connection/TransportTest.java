@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.server.frontend.http.TestHttpServer;
+import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -80,7 +81,7 @@ class TransportTest {
         ConnectionServer.bind(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             new ConnectionServer.Limits(
-                1, HOUR, HOUR, new AdmissionQueue(task -> {}, () -> 0, 1, 1)),
+                1, HOUR, HOUR, TestLimits.FACTOR, new AdmissionQueue(task -> {}, () -> 0, 1, 1)),
             opened -> {
               opened.disableTimeouts();
               connection = opened;

@@ -6,7 +6,6 @@ import aitta.api.Json;
 import aitta.core.quorum.Outcome;
 import aitta.server.cluster.settings.BucketProperties;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,9 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests batches with {@code atomic=true}, which apply either all operations or none. */
 class AtomicBatchTest {
-  @RegisterExtension
-  static final TestHttpServer http =
-      TestHttpServer.start(TestHttpServer.settings(64, Duration.ofSeconds(30)));
+  @RegisterExtension static final TestHttpServer http = TestHttpServer.start();
 
   @BeforeEach
   void createStrongBuckets() {

@@ -30,9 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests non-atomic batches ({@code POST /v1/batch}). */
 class BatchTest {
-  @RegisterExtension
-  static final TestHttpServer http =
-      TestHttpServer.start(TestHttpServer.settings(64, Duration.ofSeconds(30)));
+  @RegisterExtension static final TestHttpServer http = TestHttpServer.start();
 
   private static String put(String key, String value, String... more) {
     String base64 = Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8));

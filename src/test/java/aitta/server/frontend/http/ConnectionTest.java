@@ -9,6 +9,7 @@ import aitta.server.support.security.TestAuthority;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
@@ -67,15 +68,19 @@ class ConnectionTest {
   @Tag("extended")
   @Test
   void headerTimeoutAppliesOnlyToPartiallyReceivedRequests() throws Exception {
-    try (RawConnection idle = http.connect();
-        RawConnection silent = http.connect();
-        RawConnection slow = http.connect()) {
+    TestHttpServer server =
+        TestHttpServer.start(TestHttpServer.options().headTimeout(Duration.ofSeconds(1)).build());
+    try (RawConnection idle = server.connect();
+        RawConnection silent = server.connect();
+        RawConnection slow = server.connect()) {
       assertThat(idle.send(LIVE).read().status()).isEqualTo(200);
       assertThat(slow.send(LIVE).read().status()).isEqualTo(200);
       assertThat(slow.send("GET /health").read().status()).isEqualTo(400);
       assertThat(slow.isAtEnd()).isTrue();
       assertThat(idle.send(LIVE).read().status()).isEqualTo(200);
       assertThat(silent.send(LIVE).read().status()).isEqualTo(200);
+    } finally {
+      server.afterAll(null);
     }
   }
 
@@ -106,7 +111,7 @@ class ConnectionTest {
   @Tag("extended")
   @Test
   void newConnectionWaitsAtTheConnectionLimitIfNoOpenConnectionIsIdle() throws Exception {
-    TestHttpServer small = TestHttpServer.start(TestHttpServer.withConnections(1));
+    TestHttpServer small = TestHttpServer.start(TestHttpServer.options().maxConnections(1).build());
     CompletableFuture<Outcome> first = new CompletableFuture<>();
     small.backend.script = request -> first;
     try (RawConnection busy = small.connect().send(GET)) {

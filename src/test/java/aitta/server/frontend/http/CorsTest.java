@@ -38,11 +38,12 @@ class CorsTest {
   @RegisterExtension
   static final TestHttpServer secured =
       TestHttpServer.start(
-          TestHttpServer.withAllowedOrigins(SHOP, "http://localhost:3000"),
+          TestHttpServer.options().allowedOrigins(SHOP, "http://localhost:3000").build(),
           new Protection(CorsTest::tokens, null, audit::add));
 
   @RegisterExtension
-  static final TestHttpServer open = TestHttpServer.start(TestHttpServer.withAllowedOrigins(SHOP));
+  static final TestHttpServer open =
+      TestHttpServer.start(TestHttpServer.options().allowedOrigins(SHOP).build());
 
   private static TokenTable tokens() {
     List<Grant> grants = List.of(new Grant(Role.WRITER, "b"));
@@ -186,7 +187,7 @@ class CorsTest {
             TestHttpServer.NO_TELEMETRY,
             null,
             null,
-            TestHttpServer.withAllowedOrigins(SHOP));
+            TestHttpServer.options().allowedOrigins(SHOP).build());
     String request = TestHttpServer.request(head, "", headers);
     return handler.refusal(request, Duration.ZERO, true).utf8String().lines().toList();
   }

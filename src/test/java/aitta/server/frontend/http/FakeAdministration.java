@@ -51,6 +51,12 @@ public final class FakeAdministration implements Administration {
   public volatile RestoreIntake.Outcome restore = new RestoreIntake.Outcome.Done(0);
   public volatile Function<RestoreBatch, CompletionStage<RestoreIntake.Outcome>> intake;
 
+  /**
+   * The address that the node advertises. Commands connect to it, so it must be the address of the
+   * test's own server. Until there is one, it has port 0, on which nothing can listen.
+   */
+  volatile String address = "127.0.0.1:0";
+
   private final FakeStore store;
 
   FakeAdministration(FakeStore store) {
@@ -62,8 +68,8 @@ public final class FakeAdministration implements Administration {
     ClusterReport.Node node =
         new ClusterReport.Node(
             "n1",
-            "127.0.0.1:7600",
-            "127.0.0.1:8080",
+            address,
+            address,
             "default",
             1.0,
             ClusterReport.Status.UP,

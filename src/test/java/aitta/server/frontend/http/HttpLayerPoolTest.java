@@ -7,6 +7,7 @@ import aitta.server.frontend.connection.ClientConnection;
 import aitta.server.frontend.connection.ConnectionServer;
 import aitta.server.frontend.connection.HttpLayerPool;
 import aitta.server.support.security.Protection;
+import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -44,13 +45,13 @@ class HttpLayerPoolTest {
     AdmissionQueue queue = new AdmissionQueue(system.dispatcher(), System::nanoTime, 1, 1);
     HttpLayerPool pool =
         new HttpLayerPool(
-            HttpServer.blueprint(system, TestHttpServer.settings(1, HOUR), Protection.NONE),
+            HttpServer.blueprint(system, TestHttpServer.options().build(), Protection.NONE),
             this::echo,
             materializer);
     server =
         ConnectionServer.bind(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-            new ConnectionServer.Limits(100, HOUR, HOUR, queue),
+            new ConnectionServer.Limits(100, HOUR, HOUR, TestLimits.FACTOR, queue),
             client -> client.queueIn(queue, () -> pool.lendTo(client), null));
   }
 

@@ -22,13 +22,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class OverloadTest {
   private static final String GET = TestHttpServer.request("GET /v1/buckets/b/keys/k", "");
   private static final int REQUESTS = 4;
-  private static final Duration STALL = Duration.ofSeconds(30);
+
   private final Queue<Runnable> held = new ConcurrentLinkedQueue<>();
 
   @RegisterExtension
   final TestHttpServer http =
       TestHttpServer.withMemory(
-              TestHttpServer.settings(REQUESTS, STALL), 2L * TestHttpServer.MAX_VALUE)
+              TestHttpServer.options().maxRequests(REQUESTS).build(), 2L * TestHttpServer.MAX_VALUE)
           .forOneTest();
 
   private CompletableFuture<Outcome> hold(Request request) {
@@ -187,7 +187,7 @@ class OverloadTest {
   void partiallyReceivedHttpChunkCountsAgainstTheMemoryLimit() throws Exception {
     int size = 16 * 1024 * 1024;
     TestHttpServer large =
-        TestHttpServer.withMemory(TestHttpServer.settings(0, size, 9, STALL), 20_000_000);
+        TestHttpServer.withMemory(TestHttpServer.options().maxValueBytes(size).build(), 20_000_000);
     String put = "PUT /v1/buckets/b/keys/k";
     try (RawConnection slow = large.connect()) {
       slow.send(TestHttpServer.request(put, "", "Transfer-Encoding: chunked"));
@@ -204,7 +204,7 @@ class OverloadTest {
   void unreadResponsesCountAgainstTheMemoryLimit() throws Exception {
     int size = 16 * 1024 * 1024;
     TestHttpServer large =
-        TestHttpServer.withMemory(TestHttpServer.settings(0, size, 9, STALL), 20_000_000);
+        TestHttpServer.withMemory(TestHttpServer.options().maxValueBytes(size).build(), 20_000_000);
     large.backend.script =
         request -> CompletableFuture.completedFuture(FakeStore.valueOf(new byte[size]));
     try (RawConnection slow = large.connect()) {

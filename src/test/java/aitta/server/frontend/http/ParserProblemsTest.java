@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.api.Json;
 import aitta.api.Problem;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -124,17 +125,22 @@ class ParserProblemsTest {
   @ParameterizedTest
   @ValueSource(strings = {"hello", "GET /v1/cluster HTTP/1.1\r\nHost: e"})
   void incompleteRequestHeadersTimeOutWith400(String text) throws Exception {
-    isProblem(sent(text), 400, "invalid-request");
+    TestHttpServer server =
+        TestHttpServer.start(TestHttpServer.options().headTimeout(Duration.ofSeconds(1)).build());
+    try (RawConnection connection = server.connect()) {
+      isProblem(connection.send(text).read(), 400, "invalid-request");
+      assertThat(connection.isAtEnd()).isTrue();
+    } finally {
+      server.afterAll(null);
+    }
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"hello\r\n", "GET\n"})
   void nonHttpRequestLineReturns400Immediately(String line) throws Exception {
-    TestHttpServer noHeaderTimeout = TestHttpServer.start(TestHttpServer.withoutLimitOnHeads());
-    try (RawConnection connection = noHeaderTimeout.connect()) {
+
+    try (RawConnection connection = http.connect()) {
       isProblem(connection.send(line).read(), 400, "invalid-request");
-    } finally {
-      noHeaderTimeout.afterAll(null);
     }
   }
 

@@ -1,5 +1,6 @@
 package aitta.server.frontend.http;
 
+import aitta.testing.TestLimits;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -56,8 +57,8 @@ public final class RawConnection implements AutoCloseable {
     // Fix the size of the receive buffer. Otherwise the TCP window would grow until the operating
     // system buffered a whole large response, and tests could not simulate a slow client.
     socket.setReceiveBufferSize(64 * 1024);
-    socket.connect(address, 5_000);
-    socket.setSoTimeout(60_000);
+    socket.connect(address, TestLimits.WAIT_MILLIS);
+    socket.setSoTimeout(TestLimits.WAIT_MILLIS);
     in = new BufferedInputStream(socket.getInputStream());
   }
 

@@ -9,6 +9,7 @@ import aitta.server.frontend.http.limit.BodyMemory;
 import aitta.server.frontend.http.request.BodyReader;
 import aitta.server.frontend.http.settings.HttpServerSettings;
 import aitta.server.support.memory.Accounts;
+import aitta.testing.TestLimits;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +36,7 @@ class RequestHandlerTest {
 
   @Test
   void rejectedRequestReleasesItsAdmissionSlotWithoutWaitingForItsBody() throws Exception {
-    HttpServerSettings settings = TestHttpServer.settings(9, HOUR);
+    HttpServerSettings settings = TestHttpServer.options().build();
     BodyReader bodies =
         BodyReader.of(
             SystemMaterializer.get(TestHttpServer.SYSTEM).materializer(),
@@ -61,11 +62,11 @@ class RequestHandlerTest {
         ConnectionServer.bind(
             new InetSocketAddress("127.0.0.1", 0),
             new ConnectionServer.Limits(
-                9, HOUR, HOUR, new AdmissionQueue(Runnable::run, () -> 0, 1, 1)),
+                9, HOUR, HOUR, TestLimits.FACTOR, new AdmissionQueue(Runnable::run, () -> 0, 1, 1)),
             client::complete);
     try {
       new RawConnection(server.address()).close();
-      handler.handle(tooLong, client.get(1, TimeUnit.MINUTES));
+      handler.handle(tooLong, client.get(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS));
       assertThat(freeSlots(queue)).isEqualTo(freeSlots(stalledQueue()));
     } finally {
       server.close();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.core.quorum.Outcome;
 import aitta.server.frontend.http.settings.HttpServerSettings;
+import aitta.testing.TestLimits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,7 +30,7 @@ class StopTest {
       assertThat(idle.read().header("connection")).isNull();
       busy.send(GET);
       Awaitility.await().until(() -> http.server.open() == 1);
-      CompletionStage<Done> stopped = http.server.stop(Duration.ofSeconds(5));
+      CompletionStage<Done> stopped = http.server.stop(Duration.ofHours(1));
       Awaitility.await().untilAsserted(() -> assertThatThrownBy(http::connect).isNotNull());
       idle.send(TestHttpServer.request("GET /health/live", ""));
       RawConnection.Response last = idle.read();
@@ -41,7 +42,7 @@ class StopTest {
       assertThat(response.status()).isEqualTo(503);
       assertThat(response.header("connection")).isEqualTo("close");
       assertThat(busy.isAtEnd()).isTrue();
-      stopped.toCompletableFuture().get(5, TimeUnit.SECONDS);
+      stopped.toCompletableFuture().get(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 
@@ -53,7 +54,10 @@ class StopTest {
       read.send(GET);
       write.send(TestHttpServer.request("PUT /v1/buckets/b/keys/k", "x"));
       Awaitility.await().until(() -> http.server.open() == 2);
-      http.server.stop(Duration.ofMillis(300)).toCompletableFuture().get(5, TimeUnit.SECONDS);
+      http.server
+          .stop(Duration.ofMillis(300))
+          .toCompletableFuture()
+          .get(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS);
       assertThat(read.read().text()).contains("/problems/not-ready");
       assertThat(write.read().text()).contains("/problems/quorum-not-met", "may still take effect");
     }
@@ -61,9 +65,9 @@ class StopTest {
 
   @Test
   void httpServerFailsToStartIfItsPortIsInUse() {
-    Duration second = Duration.ofSeconds(1);
+
     int port = http.server.address().getPort();
-    HttpServerSettings same = TestHttpServer.settings(port, 9, 9, second);
+    HttpServerSettings same = TestHttpServer.options().port(port).build();
     assertThatThrownBy(() -> TestHttpServer.start(same)).hasMessageContaining("Bind failed");
   }
 }

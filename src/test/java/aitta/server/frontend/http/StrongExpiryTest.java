@@ -8,7 +8,6 @@ import aitta.core.strong.DecidedRows;
 import aitta.core.strong.request.ObjectRequestExecutor;
 import aitta.server.cluster.settings.BucketProperties;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -25,9 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StrongExpiryTest {
   private static final String DOOR = "/v1/buckets/b/keys/door";
 
-  @RegisterExtension
-  static final TestHttpServer http =
-      TestHttpServer.start(TestHttpServer.settings(64, Duration.ofSeconds(30)));
+  @RegisterExtension static final TestHttpServer http = TestHttpServer.start();
 
   private final DecidedRows rows = new DecidedRows();
   private final long logMillis = System.currentTimeMillis() - 45_000;

@@ -145,7 +145,7 @@ class TelemetryTest {
   private void start() {
     running =
         TestHttpServer.start(
-            TestHttpServer.settings(64, Duration.ofSeconds(30)),
+            TestHttpServer.options().build(),
             new Telemetry() {
               @Override
               public void answered(RequestKind kind, int status, long nanos) {

@@ -7,8 +7,10 @@ import aitta.server.frontend.http.request.Telemetry;
 import aitta.server.frontend.http.settings.HttpServerSettings;
 import aitta.server.frontend.http.settings.ServerNames;
 import aitta.server.store.Store;
+import aitta.server.support.config.TimeFactor;
 import aitta.server.support.memory.Accounts;
 import aitta.server.support.security.Protection;
+import aitta.testing.TestLimits;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -95,6 +97,7 @@ public final class TestHttpServer
                 protection)
             .toCompletableFuture()
             .join();
+    backend.administration.address = "127.0.0.1:" + server.address().getPort();
   }
 
   private static Store watched(Store backend, Queue<String> asked) {
@@ -113,7 +116,7 @@ public final class TestHttpServer
   }
 
   public static TestHttpServer start() {
-    return start(settings(64, Duration.ofSeconds(30)));
+    return start(options().build());
   }
 
   public static TestHttpServer start(HttpServerSettings settings) {
@@ -125,7 +128,7 @@ public final class TestHttpServer
   }
 
   static TestHttpServer start(Protection protection) {
-    return start(settings(64, Duration.ofSeconds(30)), protection);
+    return start(options().build(), protection);
   }
 
   static TestHttpServer start(HttpServerSettings settings, Protection protection) {
@@ -143,57 +146,94 @@ public final class TestHttpServer
   }
 
   public static HttpServerSettings settings(int maxRequests, Duration bodyStall) {
-    return settings(0, MAX_VALUE, maxRequests, bodyStall);
+    return options().maxRequests(maxRequests).bodyStall(bodyStall).build();
   }
 
-  /** Returns the default test settings with the given connection limit. */
-  static HttpServerSettings withConnections(int max) {
-    return settings(0, MAX_VALUE, 9, Duration.ofSeconds(1), Duration.ofSeconds(30), max, Set.of());
+  public static Options options() {
+    return new Options();
   }
 
-  static HttpServerSettings withoutLimitOnHeads() {
-    return settings(0, MAX_VALUE, 9, Duration.ofHours(1), Duration.ofSeconds(30), 9, Set.of());
-  }
+  /** Builds settings whose time limits are out of reach, except for those that a test sets. */
+  public static final class Options {
+    private static final Duration NEVER = Duration.ofHours(1);
 
-  static HttpServerSettings withAllowedOrigins(String... origins) {
-    Duration timeout = Duration.ofSeconds(30);
-    return settings(0, MAX_VALUE, 64, timeout, timeout, 4096, Set.of(origins));
-  }
+    private int port;
+    private int maxValueBytes = MAX_VALUE;
+    private int maxRequests = 64;
+    private int maxConnections = 4096;
+    private Duration defaultTimeout = TestLimits.REQUEST;
+    private Duration headTimeout = NEVER;
+    private Duration bodyStall = NEVER;
+    private TimeFactor timeFactor = TestLimits.FACTOR;
+    private Set<String> allowedOrigins = Set.of();
 
-  /**
-   * Returns settings with the default connection limit and the default timeout for request headers.
-   */
-  static HttpServerSettings settings(
-      int port, int maxValueBytes, int maxRequests, Duration bodyStall) {
-    return settings(
-        port, maxValueBytes, maxRequests, Duration.ofSeconds(1), bodyStall, 4096, Set.of());
-  }
+    private Options() {}
 
-  private static HttpServerSettings settings(
-      int port,
-      int maxValueBytes,
-      int maxRequests,
-      Duration head,
-      Duration bodyStall,
-      int maxConnections,
-      Set<String> allowedOrigins) {
-    return new HttpServerSettings(
-        "127.0.0.1",
-        port,
-        () -> 3,
-        maxValueBytes,
-        Duration.ofSeconds(2),
-        maxRequests,
-        head,
-        bodyStall,
-        1024,
-        maxConnections,
-        Duration.ofSeconds(90),
-        8192,
-        ContextTokens.DEFAULT_MAX_CHARACTERS,
-        Duration.ofSeconds(30),
-        new ServerNames(Set.of("edge", "aitta-0.aitta.svc.local"), Set.of("aitta.example")),
-        allowedOrigins);
+    public Options port(int value) {
+      port = value;
+      return this;
+    }
+
+    public Options maxValueBytes(int value) {
+      maxValueBytes = value;
+      return this;
+    }
+
+    public Options maxRequests(int value) {
+      maxRequests = value;
+      return this;
+    }
+
+    public Options maxConnections(int value) {
+      maxConnections = value;
+      return this;
+    }
+
+    public Options defaultTimeout(Duration value) {
+      defaultTimeout = value;
+      return this;
+    }
+
+    public Options headTimeout(Duration value) {
+      headTimeout = value;
+      return this;
+    }
+
+    public Options bodyStall(Duration value) {
+      bodyStall = value;
+      return this;
+    }
+
+    public Options timeFactor(TimeFactor value) {
+      timeFactor = value;
+      return this;
+    }
+
+    public Options allowedOrigins(String... origins) {
+      allowedOrigins = Set.of(origins);
+      return this;
+    }
+
+    public HttpServerSettings build() {
+      return new HttpServerSettings(
+          "127.0.0.1",
+          port,
+          () -> 3,
+          maxValueBytes,
+          defaultTimeout,
+          maxRequests,
+          headTimeout,
+          bodyStall,
+          1024,
+          maxConnections,
+          NEVER.multipliedBy(2),
+          8192,
+          ContextTokens.DEFAULT_MAX_CHARACTERS,
+          NEVER,
+          new ServerNames(Set.of("edge", "aitta-0.aitta.svc.local"), Set.of("aitta.example")),
+          allowedOrigins,
+          timeFactor);
+    }
   }
 
   @Override
@@ -218,7 +258,7 @@ public final class TestHttpServer
     server
         .stop(Duration.ofMillis(500))
         .toCompletableFuture()
-        .orTimeout(10, TimeUnit.SECONDS)
+        .orTimeout(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS)
         .join();
   }
 

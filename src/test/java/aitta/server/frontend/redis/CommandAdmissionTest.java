@@ -54,7 +54,7 @@ class CommandAdmissionTest {
         ConnectionServer.bind(
             new InetSocketAddress("127.0.0.1", 0),
             new ConnectionServer.Limits(
-                9, HOUR, HOUR, new AdmissionQueue(Runnable::run, () -> 0, 1, 1)),
+                9, HOUR, HOUR, TestLimits.FACTOR, new AdmissionQueue(Runnable::run, () -> 0, 1, 1)),
             client -> {
               client.disableTimeouts();
               RedisServer.serve(

@@ -60,7 +60,7 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
     this.pace = pace;
     this.room = room;
     this.nanos = nanos;
-    this.rest = new UnreadBody(announced);
+    this.rest = new UnreadBody(announced, pace.timeFactor());
   }
 
   /**
@@ -74,8 +74,7 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
   }
 
   /** Creates a sink that reads and discards one body. */
-  public static BodySink discarding(long announced) {
-    BodyPace.Limits pace = new BodyPace.Limits(UnreadBody.IDLE_TIMEOUT, 0);
+  public static BodySink discarding(long announced, BodyPace.Limits pace) {
     BodySink sink = new BodySink(announced, 0, pace, null, System::nanoTime);
     sink.result.cancel(false);
     return sink;
@@ -275,7 +274,7 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
       // Keep the stage alive even if upstream has failed, so that the timer still delays closing
       // the connection.
       setKeepGoing(true);
-      scheduleAtFixedRate(STALLED, UnreadBody.IDLE_TIMEOUT, UnreadBody.IDLE_TIMEOUT);
+      scheduleAtFixedRate(STALLED, rest.idleTimeout(), rest.idleTimeout());
     }
 
     @Override
@@ -283,7 +282,7 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
       long now = nanos.getAsLong();
       Duration quiet = arrival.quiet(now);
       if (result.isDone()) {
-        if (quiet.compareTo(UnreadBody.IDLE_TIMEOUT) >= 0 && !key.equals(STILL_SILENT)) {
+        if (quiet.compareTo(rest.idleTimeout()) >= 0 && !key.equals(STILL_SILENT)) {
           // The client may only seem idle because this process was paused while bytes waited in the
           // socket. Check again shortly.
           scheduleOnce(STILL_SILENT, RECHECK_DELAY);

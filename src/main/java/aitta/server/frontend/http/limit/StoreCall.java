@@ -3,6 +3,7 @@ package aitta.server.frontend.http.limit;
 import aitta.api.Problem;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.support.concurrent.Stages;
+import aitta.server.support.config.TimeFactor;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -16,7 +17,7 @@ import java.util.function.Supplier;
  *
  * @param grace how long after a request's own timeout the store's response is still awaited
  */
-public record StoreCall(BodyMemory memory, Duration grace) {
+public record StoreCall(BodyMemory memory, Duration grace, TimeFactor timeFactor) {
   /**
    * Runs one store call.
    *
@@ -46,7 +47,7 @@ public record StoreCall(BodyMemory memory, Duration grace) {
       outcome.completeExceptionally(e);
     }
     // The timer starts after the call, so that it cannot fire before the deadline of a write.
-    outcome.orTimeout(timeout.plus(grace).toNanos(), TimeUnit.NANOSECONDS);
+    outcome.orTimeout(timeFactor.dilate(timeout.plus(grace)).toNanos(), TimeUnit.NANOSECONDS);
     return answered;
   }
 

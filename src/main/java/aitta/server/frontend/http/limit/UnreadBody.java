@@ -1,5 +1,6 @@
 package aitta.server.frontend.http.limit;
 
+import aitta.server.support.config.TimeFactor;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -13,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class UnreadBody {
   /** The idle time after which the client is assumed to have stopped writing. */
-  static final Duration IDLE_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(1);
 
   /**
    * An unused body of up to this many bytes is drained before the response is sent, so that the
@@ -22,9 +23,10 @@ public final class UnreadBody {
   public static final int SHORT_BODY_BYTES = 64 * 1024;
 
   private static final int MAX_DRAIN_BYTES = 64 * 1024 * 1024;
-  private static final long MAX_DRAIN_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final Duration MAX_DRAIN = Duration.ofSeconds(10);
 
   private final long announced;
+  private final TimeFactor timeFactor;
   private final CompletableFuture<Boolean> shortly = new CompletableFuture<>();
   private final CompletableFuture<Void> finished = new CompletableFuture<>();
   private long startNanos;
@@ -35,8 +37,13 @@ public final class UnreadBody {
    *
    * @param announced the Content-Length, or -1 if it is unknown
    */
-  public UnreadBody(long announced) {
+  public UnreadBody(long announced, TimeFactor timeFactor) {
     this.announced = announced;
+    this.timeFactor = timeFactor;
+  }
+
+  Duration idleTimeout() {
+    return timeFactor.dilate(IDLE_TIMEOUT);
   }
 
   /**
@@ -79,8 +86,8 @@ public final class UnreadBody {
    */
   boolean wantsAfter(Duration quiet) {
     shortly.complete(false);
-    boolean late = System.nanoTime() - startNanos >= MAX_DRAIN_NANOS;
-    if (late || quiet.compareTo(IDLE_TIMEOUT) >= 0) {
+    boolean late = System.nanoTime() - startNanos >= timeFactor.dilate(MAX_DRAIN).toNanos();
+    if (late || quiet.compareTo(idleTimeout()) >= 0) {
       finished.complete(null);
     }
     return !finished.isDone();

@@ -33,7 +33,8 @@ public record BodyReader(Materializer materializer, BodyMemory memory, BodyPace.
   /** Creates a reader with the stall timeout and the minimum upload rate from the settings. */
   public static BodyReader of(
       Materializer materializer, BodyMemory memory, HttpServerSettings settings) {
-    BodyPace.Limits pace = new BodyPace.Limits(settings.bodyStall(), settings.minBodyRate());
+    BodyPace.Limits pace =
+        new BodyPace.Limits(settings.bodyStall(), settings.minBodyRate(), settings.timeFactor());
     return new BodyReader(materializer, memory, pace);
   }
 
@@ -129,7 +130,7 @@ public record BodyReader(Materializer materializer, BodyMemory memory, BodyPace.
       return CompletableFuture.completedFuture(given ? lingering(answer, sink.rest()) : answer);
     }
     long length = announced(call.request().entity());
-    UnreadBody rest = run(call, BodySink.discarding(length)).rest();
+    UnreadBody rest = run(call, BodySink.discarding(length, pace)).rest();
     if (length > UnreadBody.SHORT_BODY_BYTES) {
       return CompletableFuture.completedFuture(lingering(answer, rest));
     }

@@ -1,5 +1,6 @@
 package aitta.server.frontend.http.settings;
 
+import aitta.server.support.config.TimeFactor;
 import java.time.Duration;
 import java.util.Set;
 import java.util.function.IntSupplier;
@@ -29,6 +30,7 @@ import java.util.function.IntSupplier;
  * @param streamStall how long a streamed listing may make no progress before it is aborted
  * @param names the host names that the node accepts while access control is off
  * @param allowedOrigins the origins of the web pages that may call the API, as browsers send them
+ * @param timeFactor extends the time limits that are not listed here
  */
 public record HttpServerSettings(
     String host,
@@ -46,7 +48,8 @@ public record HttpServerSettings(
     int maxContextLength,
     Duration streamStall,
     ServerNames names,
-    Set<String> allowedOrigins) {
+    Set<String> allowedOrigins,
+    TimeFactor timeFactor) {
   public static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
   public static final Duration MAX_TIMEOUT = Duration.ofSeconds(60);
 

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.server.frontend.http.TestHttpServer;
+import aitta.server.support.config.TimeFactor;
 import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Permit;
+import aitta.testing.TestLimits;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class BodySinkTest {
-  private static final BodyPace.Limits PACE = new BodyPace.Limits(Duration.ofSeconds(30), 1);
+  private static final BodyPace.Limits PACE =
+      new BodyPace.Limits(Duration.ofHours(1), 1, TestLimits.FACTOR);
   private static final ByteString FIVE = ByteString.fromString("hello");
   private final Account requests = new Account("requests", 100);
 
@@ -31,7 +34,7 @@ class BodySinkTest {
   }
 
   private static byte[] got(CompletableFuture<byte[]> result) throws Exception {
-    return result.get(5, TimeUnit.SECONDS);
+    return result.get(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   @Test
@@ -79,7 +82,7 @@ class BodySinkTest {
   @Test
   void bodyThatDoesNotGetItsTurnIsRefusedAndDiscarded() throws Exception {
     takeTheTurn();
-    BodyPace.Limits brief = new BodyPace.Limits(Duration.ofMillis(20), 0);
+    BodyPace.Limits brief = new BodyPace.Limits(Duration.ofMillis(20), 0, TestLimits.FACTOR);
     AtomicLong nanos = new AtomicLong();
     BodySink sink = new BodySink(15, 15, brief, requests.newPermit(), nanos::get);
     Source.from(List.of(FIVE, FIVE, FIVE)).runWith(Sink.fromGraph(sink), TestHttpServer.SYSTEM);
@@ -89,7 +92,7 @@ class BodySinkTest {
         .until(() -> nanos.addAndGet(brief.stall().toNanos()) > 0 && sink.result().isDone());
 
     assertThatThrownBy(() -> got(sink.result())).hasMessageContaining("memory limit");
-    sink.rest().finished().get(5, TimeUnit.SECONDS);
+    sink.rest().finished().get(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   @Test
@@ -110,7 +113,12 @@ class BodySinkTest {
     Duration stall = Duration.ofMillis(20);
     AtomicLong nanos = new AtomicLong();
     BodySink sink =
-        new BodySink(-1, 25, new BodyPace.Limits(stall, 0), requests.newPermit(), nanos::get);
+        new BodySink(
+            -1,
+            25,
+            new BodyPace.Limits(stall, 0, TestLimits.FACTOR),
+            requests.newPermit(),
+            nanos::get);
     Source<ByteString, ?> arriving =
         Source.tick(stall.multipliedBy(2), stall.multipliedBy(2), FIVE)
             .take(5)
@@ -132,19 +140,21 @@ class BodySinkTest {
     assertThatThrownBy(() -> got(endless.result())).hasMessageContaining("9 bytes");
     BodySink sink = run(-1, 9, Source.from(excess).concat(Source.single(FIVE)));
     assertThatThrownBy(() -> got(sink.result())).hasMessageContaining("9 bytes");
-    assertThat(sink.rest().endedShortly().get(5, TimeUnit.SECONDS)).isTrue();
-    sink.rest().finished().get(5, TimeUnit.SECONDS);
+    assertThat(sink.rest().endedShortly().get(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS))
+        .isTrue();
+    sink.rest().finished().get(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   @Test
   void serverStopsDiscardingAnUnwantedRequestBodyThatStallsOrNeverEnds() throws Exception {
-    BodySink silent = BodySink.discarding(-1);
+    BodySink silent = BodySink.discarding(-1, new BodyPace.Limits(PACE.stall(), 1, TimeFactor.ONE));
     Source.<ByteString>maybe().runWith(Sink.fromGraph(silent), TestHttpServer.SYSTEM);
-    assertThat(silent.rest().endedShortly().get(5, TimeUnit.SECONDS)).isFalse();
-    silent.rest().finished().get(5, TimeUnit.SECONDS);
-    BodySink endless = BodySink.discarding(-1);
+    assertThat(silent.rest().endedShortly().get(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS))
+        .isFalse();
+    silent.rest().finished().get(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS);
+    BodySink endless = BodySink.discarding(-1, PACE);
     ByteString many = ByteString.fromArray(new byte[1 << 20]);
     Source.repeat(many).runWith(Sink.fromGraph(endless), TestHttpServer.SYSTEM);
-    endless.rest().finished().get(5, TimeUnit.SECONDS);
+    endless.rest().finished().get(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS);
   }
 }

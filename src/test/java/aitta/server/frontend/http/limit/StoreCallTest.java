@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.api.ProblemType;
 import aitta.server.frontend.http.response.Refusal;
+import aitta.server.support.config.TimeFactor;
 import aitta.server.support.memory.Accounts;
+import aitta.testing.TestLimits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -16,10 +18,10 @@ import org.junit.jupiter.api.Test;
 class StoreCallTest {
   private final BodyMemory memory =
       new BodyMemory(Accounts.of(new Accounts.Shares(1000, 1000, 1, 1, 1, 1, 1)));
-  private final StoreCall backendCall = new StoreCall(memory, Duration.ofMillis(1));
+  private final StoreCall backendCall = new StoreCall(memory, Duration.ofMillis(1), TimeFactor.ONE);
 
   private CompletableFuture<HttpResponse> run(Supplier<CompletionStage<Integer>> operation) {
-    return run(Duration.ofMinutes(1), operation);
+    return run(TestLimits.WAIT, operation);
   }
 
   private CompletableFuture<HttpResponse> run(
@@ -55,7 +57,7 @@ class StoreCallTest {
   @Test
   void callTimesOutIfTheStoreNeverResponds() {
     assertThat(run(Duration.ofMillis(1), CompletableFuture::new))
-        .failsWithin(Duration.ofMinutes(1))
+        .failsWithin(TestLimits.WAIT)
         .withThrowableOfType(ExecutionException.class)
         .havingCause()
         .withMessageContaining("may still take effect")

@@ -11,6 +11,7 @@ import aitta.server.cluster.settings.BucketSamples;
 import aitta.server.frontend.http.RawConnection;
 import aitta.server.frontend.http.TestHttpServer;
 import aitta.server.frontend.http.response.HttpDates;
+import aitta.testing.TestLimits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -216,8 +217,7 @@ class ObjectRoutesTest {
             read ->
                 assertThat(read)
                     .isEqualTo(
-                        new Request.Read(
-                            key, ConsistencyLevel.QUORUM, false, Duration.ofSeconds(2))));
+                        new Request.Read(key, ConsistencyLevel.QUORUM, false, TestLimits.REQUEST)));
   }
 
   @Test
@@ -243,7 +243,7 @@ class ObjectRoutesTest {
                 assertThat(read)
                     .isEqualTo(
                         new Request.Read(
-                            Key.of("b", "k"), ConsistencyLevel.ALL, true, Duration.ofSeconds(2))),
+                            Key.of("b", "k"), ConsistencyLevel.ALL, true, TestLimits.REQUEST)),
             request -> {
               Request.Write write = (Request.Write) request;
               assertThat(write.w()).isEqualTo(new ConsistencyLevel(2));

@@ -9,6 +9,8 @@ import aitta.core.quorum.Request;
 import aitta.server.frontend.http.RawConnection;
 import aitta.server.frontend.http.TestHttpServer;
 import aitta.server.frontend.http.object.BatchHandlers;
+import aitta.server.support.config.TimeFactor;
+import aitta.testing.TestLimits;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -32,7 +34,11 @@ class BodyReaderTest {
 
   @RegisterExtension
   static final TestHttpServer shortStallServer =
-      TestHttpServer.start(TestHttpServer.settings(64, Duration.ofMillis(300)));
+      TestHttpServer.start(
+          TestHttpServer.options()
+              .bodyStall(Duration.ofMillis(300))
+              .timeFactor(TimeFactor.ONE)
+              .build());
 
   private static String head(String... headers) {
     return TestHttpServer.request(PUT, "", headers);
@@ -226,7 +232,7 @@ class BodyReaderTest {
 
   @Test
   void errorResponseIsSentEvenIfTheBodyNeverArrives() throws Exception {
-    try (RawConnection connection = http.connect()) {
+    try (RawConnection connection = shortStallServer.connect()) {
       connection.send(TestHttpServer.request(PUT + "?bad=1", "", "Content-Length: 5"));
       assertThat(connection.read().status()).isEqualTo(400);
       assertThat(connection.isAtEnd()).isTrue();
@@ -258,7 +264,7 @@ class BodyReaderTest {
     HttpClient client = HttpClient.newHttpClient();
     URI uri =
         URI.create("http://127.0.0.1:" + http.server.address().getPort() + "/v1/buckets/b/keys/k");
-    var request = java.net.http.HttpRequest.newBuilder(uri).timeout(Duration.ofSeconds(10));
+    var request = java.net.http.HttpRequest.newBuilder(uri).timeout(TestLimits.WAIT);
     byte[] value = random(50_000);
     HttpResponse<Void> put =
         client.send(
