@@ -170,7 +170,9 @@ final class DataWiring {
         new Owners(self, () -> views.get().knownRing(), id -> views.get().isReachable(id));
     shared = new SharedContext(clock, new SecureRandom(), peers, owners);
     reports = new NodeReports(clock::nanos);
-    repairs = new RepairReports(peers, owners, () -> reports.hintTargets(views.get()));
+    repairs =
+        new RepairReports(
+            peers, owners, () -> reports.hintTargets(views.get()), settings.request().timeFactor());
     throttling = new TransferRates(system, clock, node.runtimeSettings());
     channels = ChannelWiring.start(system, node, peers);
     EngineWiring wiring = startEngines(guardian, node, storage);
@@ -196,7 +198,7 @@ final class DataWiring {
             () -> reports.staleness(views.get()),
             node.buckets(),
             local.signals());
-    control = new ControlPlane(shared);
+    control = new ControlPlane(shared, settings.request().timeFactor());
     consistency =
         new ConsistencyChange(
             self,
@@ -337,7 +339,11 @@ final class DataWiring {
             ring.ranges(),
             ring.initialReplicas()),
         new BackupSource(storage.store(), node.directory(), node.view(), replay::check),
-        new SettingsClient(node.runtimeSettings(), node.settingsKeeper(), system.scheduler()),
+        new SettingsClient(
+            node.runtimeSettings(),
+            node.settingsKeeper(),
+            system.scheduler(),
+            control.timeFactor()),
         node.keeper(),
         control,
         new RestoreIntake(

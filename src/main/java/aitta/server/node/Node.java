@@ -25,6 +25,7 @@ import aitta.server.cluster.settings.SettingsTable;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.concurrent.Stages;
 import aitta.server.support.config.Settings;
+import aitta.server.support.config.TimeFactor;
 import aitta.server.support.memory.Accounts;
 import java.time.Duration;
 import java.time.Instant;
@@ -185,7 +186,8 @@ public final class Node extends AbstractBehavior<Node.Command> {
                   }
                 },
                 () -> Instant.ofEpochMilli(wiring.clock().ownMillis()),
-                wiring.settings().clock().maxSkew()),
+                wiring.settings().clock().maxSkew(),
+                () -> pushFactor(board.get())),
             "settings-keeper",
             DispatcherSelector.blocking());
     List.of(membership, keeper, bootstrap, settingsKeeper).forEach(context::watch);
@@ -196,13 +198,24 @@ public final class Node extends AbstractBehavior<Node.Command> {
             directory,
             board,
             () -> readiness,
-            new BucketRegistry(context.getSystem(), settingsKeeper, snapshot),
+            new BucketRegistry(
+                context.getSystem(),
+                settingsKeeper,
+                snapshot,
+                wiring.settings().request().timeFactor()),
             runtimeSettings,
             settingsKeeper,
             membership,
             keeper);
     wiring.made().accept(node);
     start(wiring.front(), "front end", null);
+  }
+
+  /** A change of settings gives extra time to slow nodes, but not to unreachable ones. */
+  private TimeFactor pushFactor(ClusterView view) {
+    return view.peers().keySet().stream().allMatch(view::isDirect)
+        ? wiring.settings().request().timeFactor()
+        : TimeFactor.ONE;
   }
 
   @Override

@@ -5,17 +5,15 @@ import static org.awaitility.Awaitility.await;
 import aitta.cluster.FreeTestPorts;
 import aitta.server.cluster.NodeContext;
 import aitta.server.support.config.Settings;
+import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
 /** A complete single node in the test process, with its storage and its HTTP and Redis ports. */
 public final class ServingNode implements AutoCloseable {
-  /** The timeout is long because Jazzer instruments the classes while the node starts. */
-  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   public final int httpPort = FreeTestPorts.free();
   public final int redisPort = FreeTestPorts.free();
@@ -27,7 +25,7 @@ public final class ServingNode implements AutoCloseable {
   /** Starts the node, and waits until it is ready. */
   public ServingNode(Path home) throws IOException {
     backups = Files.createDirectories(home).resolve("backups");
-    Path config = Files.writeString(home.resolve("aitta.conf"), "aitta.request.timeout = 30s");
+    Path config = Files.writeString(home.resolve("aitta.conf"), TestLimits.NODE_CONFIG);
     Settings settings =
         Settings.load(
             Optional.of(config),
@@ -51,7 +49,6 @@ public final class ServingNode implements AutoCloseable {
     thread = new NodeThread(settings);
     loop = thread.loop();
     await("the node is ready")
-        .atMost(TIMEOUT)
         .until(() -> loop.context().filter(node -> node.readiness().get().ready()).isPresent());
   }
 
@@ -66,6 +63,6 @@ public final class ServingNode implements AutoCloseable {
   @Override
   public void close() throws IOException {
     loop.stop("end of test");
-    await("the node has stopped").atMost(TIMEOUT).until(thread.exit()::isDone);
+    await("the node has stopped").until(thread.exit()::isDone);
   }
 }

@@ -6,6 +6,7 @@ import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.ControlMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.support.config.TimeFactor;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,10 +31,12 @@ public final class ControlPlane implements ControlRequests {
   private static final Logger LOG = LoggerFactory.getLogger(ControlPlane.class);
 
   private final SharedContext shared;
+  private final TimeFactor timeFactor;
   private final Map<String, Function<String, CompletionStage<String>>> topics = new HashMap<>();
 
-  public ControlPlane(SharedContext shared) {
+  public ControlPlane(SharedContext shared, TimeFactor timeFactor) {
     this.shared = shared;
+    this.timeFactor = timeFactor;
   }
 
   /**
@@ -75,8 +78,19 @@ public final class ControlPlane implements ControlRequests {
   }
 
   @Override
+  public TimeFactor timeFactor() {
+    return timeFactor;
+  }
+
+  @Override
   public CompletionStage<String> ask(NodeId node, String topic, String document, int millis) {
-    return request(node, topic, document, millis)
+    return ask(node, topic, document, millis, timeFactor);
+  }
+
+  /** Sends a request with another time factor, for a timeout that the client has chosen. */
+  public CompletionStage<String> ask(
+      NodeId node, String topic, String document, int millis, TimeFactor factor) {
+    return request(node, topic, document, millis, factor)
         .thenApply(
             reply ->
                 reply instanceof ControlMessage.ControlResponse response
@@ -96,7 +110,7 @@ public final class ControlPlane implements ControlRequests {
     Map<NodeId, CompletableFuture<PeerMessage.PeerResponse>> asked = new HashMap<>();
     for (NodeId node : members) {
       if (isReachable(node)) {
-        asked.put(node, request(node, topic, document, millis));
+        asked.put(node, request(node, topic, document, millis, timeFactor));
       }
     }
     return CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new))
@@ -126,9 +140,8 @@ public final class ControlPlane implements ControlRequests {
   }
 
   private CompletableFuture<PeerMessage.PeerResponse> request(
-      NodeId node, String topic, String document, int millis) {
-    return shared
-        .peers()
+      NodeId node, String topic, String document, int millis, TimeFactor factor) {
+    return new DilatedRequests(shared.peers(), shared.owners(), factor)
         .request(node, id -> new ControlMessage.ControlRequest(id, topic, document), millis);
   }
 }

@@ -1,6 +1,7 @@
 package aitta.server.cluster.control;
 
 import aitta.core.model.NodeId;
+import aitta.server.support.config.TimeFactor;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
@@ -12,6 +13,11 @@ public interface ControlRequests {
   Set<NodeId> members();
 
   boolean isReachable(NodeId node);
+
+  /** Returns the factor by which {@link #ask} extends its timeout while the node is reachable. */
+  default TimeFactor timeFactor() {
+    return TimeFactor.ONE;
+  }
 
   /**
    * Sends a request to a node.

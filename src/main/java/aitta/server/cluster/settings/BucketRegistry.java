@@ -1,5 +1,6 @@
 package aitta.server.cluster.settings;
 
+import aitta.server.support.config.TimeFactor;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -12,7 +13,10 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
  * lookup.
  */
 public record BucketRegistry(
-    ActorSystem<?> system, ActorRef<SettingsKeeper.Command> keeper, BucketSnapshot snapshot) {
+    ActorSystem<?> system,
+    ActorRef<SettingsKeeper.Command> keeper,
+    BucketSnapshot snapshot,
+    TimeFactor timeFactor) {
   /** The timeout for a change, which waits for the local disk and briefly for the other nodes. */
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -43,7 +47,7 @@ public record BucketRegistry(
     return AskPattern.<SettingsKeeper.Command, Map<String, String>>askWithStatus(
             keeper,
             replyTo -> new SettingsKeeper.Change(bucket, change.changes(), replyTo),
-            TIMEOUT,
+            timeFactor.dilate(TIMEOUT),
             system.scheduler())
         .thenApply(texts -> BucketProperties.of(bucket, BucketProperties.of(texts)));
   }
@@ -57,7 +61,7 @@ public record BucketRegistry(
     return AskPattern.<SettingsKeeper.Command, SettingsTable>askWithStatus(
         keeper,
         replyTo -> new SettingsKeeper.Merge(bucket, received, replyTo),
-        TIMEOUT,
+        timeFactor.dilate(TIMEOUT),
         system.scheduler());
   }
 }

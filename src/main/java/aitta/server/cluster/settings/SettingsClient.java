@@ -1,5 +1,6 @@
 package aitta.server.cluster.settings;
 
+import aitta.server.support.config.TimeFactor;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -9,7 +10,10 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
 /** Reads and changes the runtime settings of the cluster from outside an actor. Thread-safe. */
 public record SettingsClient(
-    RuntimeSettings current, ActorRef<SettingsKeeper.Command> keeper, Scheduler scheduler) {
+    RuntimeSettings current,
+    ActorRef<SettingsKeeper.Command> keeper,
+    Scheduler scheduler,
+    TimeFactor timeFactor) {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /**
@@ -23,7 +27,7 @@ public record SettingsClient(
     return AskPattern.<SettingsKeeper.Command, Map<String, String>>askWithStatus(
             keeper,
             replyTo -> new SettingsKeeper.Change(SettingsTable.NODES, changes, replyTo),
-            TIMEOUT,
+            timeFactor.dilate(TIMEOUT),
             scheduler)
         .thenApply(changed -> current.values());
   }

@@ -4,10 +4,12 @@ import aitta.core.codec.MalformedException;
 import aitta.core.version.HybridTime;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.support.concurrent.ReplicatorClient;
+import aitta.server.support.config.TimeFactor;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -110,6 +112,7 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
   private final Listener listener;
   private final InstantSource clock;
   private final Duration maxSkew;
+  private final Supplier<TimeFactor> pushFactor;
   private final TimerScheduler<Command> timers;
   private final ReplicatorClient<Command, SettingsTable> replicator;
   private SettingsTable table;
@@ -121,19 +124,28 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
    *
    * @param maxSkew the tolerated clock skew; a received timestamp that is further in the future
    *     does not advance the actor's hybrid logical clock
+   * @param pushFactor extends the time for which a change waits for the other nodes
    */
   public static Behavior<Command> create(
       DataDirectory directory,
       ActorRef<Replicator.Command> replicator,
       Listener listener,
       InstantSource clock,
-      Duration maxSkew) {
+      Duration maxSkew,
+      Supplier<TimeFactor> pushFactor) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
                     new SettingsKeeper(
-                        context, timers, directory, replicator, listener, clock, maxSkew)));
+                        context,
+                        timers,
+                        directory,
+                        replicator,
+                        listener,
+                        clock,
+                        maxSkew,
+                        pushFactor)));
   }
 
   private SettingsKeeper(
@@ -143,7 +155,8 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
       ActorRef<Replicator.Command> distributedData,
       Listener listener,
       InstantSource clock,
-      Duration maxSkew)
+      Duration maxSkew,
+      Supplier<TimeFactor> pushFactor)
       throws IOException {
     super(context);
     context.setLoggerName(SettingsKeeper.class);
@@ -151,6 +164,7 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
     this.listener = listener;
     this.clock = clock;
     this.maxSkew = maxSkew;
+    this.pushFactor = pushFactor;
     this.timers = timers;
     this.table = load(directory);
     this.replicator =
@@ -289,7 +303,7 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
             new Replicator.Update<>(
                 new PartKey(SettingsTable.partOf(scope)),
                 SettingsTable.EMPTY,
-                new Replicator.WriteAll(PUSH),
+                new Replicator.WriteAll(pushFactor.get().dilate(PUSH)),
                 replyTo,
                 known -> known.mergeData(changed)),
         response -> new Pushed(response, changed.values(scope), client));

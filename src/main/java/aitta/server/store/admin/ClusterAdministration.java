@@ -74,9 +74,14 @@ public final class ClusterAdministration implements Administration {
     this.node = node;
     this.services = services;
     this.ownMetrics = ownMetrics;
-    this.members = new MemberAdmin(node.view(), node.keeper(), system);
+    this.members =
+        new MemberAdmin(node.view(), node.keeper(), system, node.settings().request().timeFactor());
     this.settings =
-        new SettingsClient(node.runtimeSettings(), node.settingsKeeper(), system.scheduler());
+        new SettingsClient(
+            node.runtimeSettings(),
+            node.settingsKeeper(),
+            system.scheduler(),
+            node.settings().request().timeFactor());
     this.startScripts = StartScripts.nextTo(node.settings().node().dataDir());
   }
 

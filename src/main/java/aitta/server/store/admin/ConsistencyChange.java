@@ -377,7 +377,7 @@ public final class ConsistencyChange {
             1,
             1,
             buckets.propertiesOf(bucket).latest(),
-            stepTimeout,
+            control.timeFactor().dilate(stepTimeout),
             ConsistencyLevel.ALL));
   }
 

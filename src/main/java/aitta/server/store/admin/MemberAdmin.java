@@ -8,6 +8,7 @@ import aitta.core.ring.Ring;
 import aitta.server.cluster.membership.RingChange;
 import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.membership.view.ClusterView;
+import aitta.server.support.config.TimeFactor;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,7 +26,10 @@ import org.slf4j.LoggerFactory;
  * requests.
  */
 public record MemberAdmin(
-    Supplier<ClusterView> views, ActorRef<RingKeeper.Command> keeper, ActorSystem<?> system) {
+    Supplier<ClusterView> views,
+    ActorRef<RingKeeper.Command> keeper,
+    ActorSystem<?> system,
+    TimeFactor timeFactor) {
   private static final Logger LOG = LoggerFactory.getLogger(MemberAdmin.class);
   private static final Duration RING_CHANGE_TIMEOUT = Duration.ofSeconds(15);
 
@@ -121,7 +125,7 @@ public record MemberAdmin(
         AskPattern.ask(
             keeper,
             replyTo -> new RingKeeper.Change(change, replyTo),
-            RING_CHANGE_TIMEOUT,
+            timeFactor.dilate(RING_CHANGE_TIMEOUT),
             system.scheduler());
     return kept.thenApply(
         answer -> {

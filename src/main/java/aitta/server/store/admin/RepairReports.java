@@ -7,11 +7,13 @@ import aitta.core.model.NodeId;
 import aitta.core.ring.NeededNodes;
 import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
+import aitta.server.cluster.control.DilatedRequests;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.RangeRepair;
 import aitta.server.support.concurrent.Stages;
+import aitta.server.support.config.TimeFactor;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,7 +33,8 @@ import java.util.stream.IntStream;
  *
  * @param lacking supplies the nodes for which other nodes hold hints
  */
-public record RepairReports(Peers peers, Owners owners, Supplier<Set<NodeId>> lacking) {
+public record RepairReports(
+    Peers peers, Owners owners, Supplier<Set<NodeId>> lacking, TimeFactor timeFactor) {
   private static final int REPORT_MILLIS = 1_000;
 
   /**
@@ -106,7 +109,7 @@ public record RepairReports(Peers peers, Owners owners, Supplier<Set<NodeId>> la
     for (NodeId node : reachable()) {
       asked.put(
           node,
-          peers
+          new DilatedRequests(peers, owners, timeFactor)
               .request(node, RangeMessage.FetchCaughtUp::new, REPORT_MILLIS)
               .thenApply(RepairReports::statusIn));
     }
@@ -199,7 +202,7 @@ public record RepairReports(Peers peers, Owners owners, Supplier<Set<NodeId>> la
   }
 
   private CompletableFuture<List<RangeRepair>> progressOf(NodeId node) {
-    return peers
+    return new DilatedRequests(peers, owners, timeFactor)
         .request(node, RangeMessage.RepairProgress::new, REPORT_MILLIS)
         .thenApply(
             reply ->

@@ -96,7 +96,7 @@ public final class ReplicaReports {
   private CompletionStage<String> ofThisNode() {
     return local
         .logs()
-        .progress(REPLICA_TIMEOUT)
+        .progress(control.timeFactor().dilate(REPLICA_TIMEOUT))
         .thenApplyAsync(
             raft -> {
               Map<NodeId, Long> hints = local.hints().counts();

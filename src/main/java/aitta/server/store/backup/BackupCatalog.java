@@ -17,6 +17,7 @@ import aitta.server.store.backup.full.NodeBackup;
 import aitta.server.store.backup.storage.BackupStorage;
 import aitta.server.store.backup.storage.StorageFailedException;
 import aitta.server.support.concurrent.Stages;
+import aitta.server.support.config.TimeFactor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
@@ -80,6 +81,7 @@ final class BackupCatalog {
   private final Supplier<BackupSchedule> schedules;
   private final Function<Supplier<String>, CompletionStage<String>> threads;
   private final Clock clock;
+  private final TimeFactor timeFactor;
   // The latest listing of this node's folder, and its deadline. This object's monitor guards both.
   private CompletableFuture<String> listing = CompletableFuture.completedFuture("");
   private Instant deadline = Instant.MIN;
@@ -98,7 +100,8 @@ final class BackupCatalog {
       ContinuousBackup continuous,
       Supplier<BackupSchedule> schedules,
       Function<Supplier<String>, CompletionStage<String>> threads,
-      Clock clock) {
+      Clock clock,
+      TimeFactor timeFactor) {
     this.root = root;
     this.node = node;
     this.full = full;
@@ -106,6 +109,7 @@ final class BackupCatalog {
     this.schedules = schedules;
     this.threads = threads;
     this.clock = clock;
+    this.timeFactor = timeFactor;
   }
 
   /**
@@ -116,7 +120,7 @@ final class BackupCatalog {
   synchronized CompletionStage<String> respond() {
     Instant now = clock.instant();
     if (listing.isDone() && now.isAfter(reusableUntil)) {
-      Instant due = now.plus(TIMEOUT);
+      Instant due = now.plus(timeFactor.dilate(TIMEOUT));
       deadline = due;
       listing = threads.apply(() -> readFolder(due)).toCompletableFuture();
     } else if (!listing.isDone() && now.isAfter(deadline)) {

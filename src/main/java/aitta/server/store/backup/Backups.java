@@ -18,6 +18,7 @@ import aitta.server.store.backup.full.NodeBackup;
 import aitta.server.store.backup.restore.RestoreBatch;
 import aitta.server.store.backup.restore.RestoreIntake;
 import aitta.server.store.backup.storage.BackupStorage;
+import aitta.server.support.config.TimeFactor;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -62,7 +63,7 @@ public final class Backups {
     this.intake = intake;
     InstantSource agreed = () -> Instant.ofEpochMilli(intake.peers().clusterClock().millis());
     Clock clock = agreed.withZone(ZoneOffset.UTC);
-    backup = new NodeBackup(root, identity, source, clock);
+    backup = new NodeBackup(root, identity, source, clock, control.timeFactor());
     continuous =
         new ContinuousBackup(root, identity, settings.current()::backupSchedule, source, clock);
     cleanup = new BackupCleanup(root, identity.node(), backup);
@@ -81,7 +82,8 @@ public final class Backups {
                           () -> BackupSteps.execute(backup, this::status, topic, document)),
                       backup,
                       topic,
-                      document)
+                      document,
+                      control.timeFactor())
                   : CompletableFuture.completedStage(BackupSteps.starting()));
     }
     BackupCatalog catalog =
@@ -92,9 +94,12 @@ public final class Backups {
             continuous,
             settings.current()::backupSchedule,
             threads::submit,
-            clock);
+            clock,
+            control.timeFactor());
     control.on(BackupCatalog.TOPIC, document -> catalog.respond());
-    control.on(RestoreIntake.SECRETS, document -> storeSecrets(system, keeper, document));
+    control.on(
+        RestoreIntake.SECRETS,
+        document -> storeSecrets(system, keeper, document, control.timeFactor()));
   }
 
   /**
@@ -123,7 +128,10 @@ public final class Backups {
    *     failure
    */
   public static CompletionStage<String> storeSecrets(
-      ActorSystem<?> system, ActorRef<RingKeeper.Command> keeper, String document) {
+      ActorSystem<?> system,
+      ActorRef<RingKeeper.Command> keeper,
+      String document,
+      TimeFactor factor) {
     List<byte[]> secrets;
     try {
       secrets = RestoreIntake.secretsOf(document);
@@ -133,7 +141,7 @@ public final class Backups {
     return AskPattern.<RingKeeper.Command, String>ask(
             keeper,
             replyTo -> new RingKeeper.AddSecrets(secrets, replyTo),
-            KEEPER_TIMEOUT,
+            factor.dilate(KEEPER_TIMEOUT),
             system.scheduler())
         .thenApply(problem -> problem.isEmpty() ? "{}" : problem)
         .exceptionally(Throwable::toString);

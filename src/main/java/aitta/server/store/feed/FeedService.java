@@ -6,6 +6,7 @@ import static aitta.server.support.concurrent.Supervision.restarting;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Route;
 import aitta.server.cluster.changes.ChangeSignals;
+import aitta.server.cluster.control.DilatedRequests;
 import aitta.server.cluster.membership.view.RouteTable;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.FeedMessage;
@@ -75,7 +76,8 @@ public final class FeedService {
     FeedSetup setup =
         new FeedSetup(
             shared,
-            shared.peers()::request,
+            new DilatedRequests(shared.peers(), shared.owners(), settings.request().timeFactor())
+                ::request,
             this::eventualOwners,
             this::reachableOwners,
             range -> routes.of(range).epoch(),

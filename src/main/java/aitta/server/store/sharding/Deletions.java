@@ -72,12 +72,12 @@ public final class Deletions {
   public CompletionStage<NodeReply<DeletionReport>> start(String bucket, String prefix, String to) {
     String id = self + "." + Long.toHexString(ThreadLocalRandom.current().nextLong());
     DeletionJob job = new DeletionJob(id, bucket, prefix, to, clock.millis());
-    long deadlineNanos = clock.nanos() + START_WITHIN.toNanos();
+    long deadlineNanos = clock.nanos() + nodes.timeFactor().dilate(START_WITHIN).toNanos();
     return Stages.<DeletionDispatcher.StartResponse>direct(
             AskPattern.ask(
                 dispatcher,
                 replyTo -> new DeletionDispatcher.Start(job, deadlineNanos, replyTo),
-                TIMEOUT,
+                nodes.timeFactor().dilate(TIMEOUT),
                 scheduler))
         .thenApply(
             response -> {
@@ -174,7 +174,7 @@ public final class Deletions {
             AskPattern.ask(
                 dispatcher,
                 replyTo -> new DeletionDispatcher.Find(id, replyTo),
-                LOOKUP_TIMEOUT,
+                nodes.timeFactor().dilate(LOOKUP_TIMEOUT),
                 scheduler))
         .thenApply(found -> found.map(Json::text).orElse(NOT_FOUND));
   }

@@ -10,6 +10,7 @@ import aitta.server.cluster.control.ControlPlane;
 import aitta.server.cluster.request.ExplainedReplica;
 import aitta.server.strong.table.RaftTables;
 import aitta.server.support.concurrent.Stages;
+import aitta.server.support.config.TimeFactor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -60,7 +61,7 @@ public final class StrongExplanation {
     for (NodeId owner : route.owners()) {
       CompletionStage<String> response =
           route.reachable().contains(owner)
-              ? control.ask(owner, TOPIC, asked, timeoutMillis)
+              ? control.ask(owner, TOPIC, asked, timeoutMillis, TimeFactor.ONE)
               : CompletableFuture.completedStage(null);
       answers.add(response.thenApply(document -> replica(owner, document)).toCompletableFuture());
     }

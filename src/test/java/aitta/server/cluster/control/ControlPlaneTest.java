@@ -9,7 +9,9 @@ import aitta.server.cluster.peer.message.ControlMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.store.backup.Backups;
 import aitta.server.store.backup.restore.RestoreIntake;
+import aitta.server.support.config.TimeFactor;
 import aitta.testing.DirectRef;
+import aitta.testing.TestLimits;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -29,10 +31,10 @@ class ControlPlaneTest {
   @Test
   void slowHandlerDoesNotDelayRequestsOnOtherTopics() {
     TestProbe<RingKeeper.Command> keeper = KIT.createTestProbe();
-    ControlPlane control = new ControlPlane(null);
+    ControlPlane control = new ControlPlane(null, TimeFactor.ONE);
     control.on(
         RestoreIntake.SECRETS,
-        document -> Backups.storeSecrets(KIT.system(), keeper.ref(), document));
+        document -> Backups.storeSecrets(KIT.system(), keeper.ref(), document, TestLimits.FACTOR));
     control.on("echo", CompletableFuture::completedStage);
     List<PeerMessage.PeerResponse> replies = new CopyOnWriteArrayList<>();
     String secrets = Json.text(new RestoreIntake.Secrets(List.of(new byte[16])));
@@ -49,7 +51,7 @@ class ControlPlaneTest {
   @Test
   void requestWithAnUnknownTopicIsRefused() {
     List<PeerMessage.PeerResponse> replies = new CopyOnWriteArrayList<>();
-    new ControlPlane(null)
+    new ControlPlane(null, TimeFactor.ONE)
         .answer(new ControlMessage.ControlRequest(3, "songs", "{}"), DirectRef.of(replies::add));
     assertThat(replies)
         .singleElement()

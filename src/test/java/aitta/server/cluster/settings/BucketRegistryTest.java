@@ -7,6 +7,8 @@ import aitta.api.BucketProperty;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.server.cluster.membership.directory.DataDirectory;
+import aitta.server.support.config.TimeFactor;
+import aitta.testing.TestLimits;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -57,8 +59,10 @@ class BucketRegistryTest {
                     DistributedData.get(kit.system()).replicator(),
                     snapshot::publish,
                     Clock.systemUTC(),
-                    Duration.ofMinutes(1))),
-            snapshot);
+                    Duration.ofMinutes(1),
+                    () -> TimeFactor.ONE)),
+            snapshot,
+            TestLimits.FACTOR);
   }
 
   /**

@@ -26,7 +26,9 @@ import aitta.server.cluster.settings.BucketUpdate;
 import aitta.server.cluster.settings.SettingsKeeper;
 import aitta.server.store.admin.ConsistencyChange.Keys;
 import aitta.server.support.clock.NodeClock;
+import aitta.server.support.config.TimeFactor;
 import aitta.testing.DirectRef;
+import aitta.testing.TestLimits;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -101,7 +103,7 @@ class ConsistencyChangeTest {
               },
               DirectRef::of);
       Owners owners = new Owners(id, () -> ring, nodes::containsKey);
-      control = new ControlPlane(new SharedContext(clock, null, peers, owners));
+      control = new ControlPlane(new SharedContext(clock, null, peers, owners), TimeFactor.ONE);
       BucketSnapshot snapshot = new BucketSnapshot();
       buckets =
           new BucketRegistry(
@@ -112,8 +114,10 @@ class ConsistencyChangeTest {
                       DistributedData.get(kit.system()).replicator(),
                       snapshot::publish,
                       Clock.systemUTC(),
-                      Duration.ofMinutes(1))),
-              snapshot);
+                      Duration.ofMinutes(1),
+                      () -> TimeFactor.ONE)),
+              snapshot,
+              TestLimits.FACTOR);
       // Wait until the settings have loaded.
       buckets.change("none", BucketUpdate.RESET).toCompletableFuture().join();
       change =

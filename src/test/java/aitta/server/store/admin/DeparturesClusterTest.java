@@ -7,6 +7,7 @@ import aitta.core.model.NodeId;
 import aitta.core.ring.Ring;
 import aitta.server.node.InProcessCluster;
 import aitta.server.node.InProcessNode;
+import aitta.testing.TestLimits;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -68,7 +69,8 @@ class DeparturesClusterTest {
   }
 
   private static CompletableFuture<MemberOutcome> leave(InProcessNode asked, String id) {
-    return new MemberAdmin(asked.context().view(), asked.context().keeper(), asked.system())
+    return new MemberAdmin(
+            asked.context().view(), asked.context().keeper(), asked.system(), TestLimits.FACTOR)
         .leave(id, false, false)
         .toCompletableFuture();
   }

@@ -17,6 +17,7 @@ import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.cluster.membership.view.Peer;
 import aitta.server.cluster.membership.view.Readiness;
+import aitta.testing.TestLimits;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,7 +56,8 @@ class MemberAdminTest {
               .toList(),
           16,
           3);
-  private final MemberAdmin admin = new MemberAdmin(this::view, keeper.ref(), kit.system());
+  private final MemberAdmin admin =
+      new MemberAdmin(this::view, keeper.ref(), kit.system(), TestLimits.FACTOR);
 
   @BeforeAll
   static void start() {

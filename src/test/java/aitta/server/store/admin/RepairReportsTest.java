@@ -15,6 +15,7 @@ import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.RangeRepair;
 import aitta.server.support.clock.NodeClock;
+import aitta.server.support.config.TimeFactor;
 import aitta.testing.DirectRef;
 import java.time.Duration;
 import java.util.List;
@@ -38,7 +39,7 @@ class RepairReportsTest {
   private static RepairReport.Range merged(Set<NodeId> away, Set<NodeId> lacking) {
     Ring ring = ring(3);
     Owners owners = new Owners(N1, () -> ring, node -> !away.contains(node));
-    return new RepairReports(null, owners, () -> lacking)
+    return new RepairReports(null, owners, () -> lacking, TimeFactor.ONE)
         .merge(
             List.of(
                 new RangeRepair(1, 1_000, 5, 2, false),
@@ -67,7 +68,7 @@ class RepairReportsTest {
   void rangeWithOneReplicaIsReportedAsInSyncWithoutRunningAntiEntropy() {
     Ring ring = ring(1);
     Owners owners = new Owners(N1, () -> ring, node -> true);
-    assertThat(new RepairReports(null, owners, Set::of).merge(List.of()))
+    assertThat(new RepairReports(null, owners, Set::of, TimeFactor.ONE).merge(List.of()))
         .hasSize(16)
         .allSatisfy(range -> assertThat(range.inSync() && range.lastRun() == null).isTrue());
   }
@@ -105,7 +106,8 @@ class RepairReportsTest {
             },
             DirectRef::of);
     RepairReports reports =
-        new RepairReports(peers[0], new Owners(N1, () -> ring, node -> true), Set::of);
+        new RepairReports(
+            peers[0], new Owners(N1, () -> ring, node -> true), Set::of, TimeFactor.ONE);
 
     LossReport report = reports.acceptLoss(RepairRequestHandler.ALL).toCompletableFuture().join();
     assertThat(report).isEqualTo(new LossReport(shared.size() - 1, List.of("n3")));
@@ -147,7 +149,8 @@ class RepairReportsTest {
             },
             DirectRef::of);
     RepairReports reports =
-        new RepairReports(peers[0], new Owners(N1, () -> ring, node -> true), Set::of);
+        new RepairReports(
+            peers[0], new Owners(N1, () -> ring, node -> true), Set::of, TimeFactor.ONE);
     assertThat(reports.acceptLoss(RepairRequestHandler.ALL).toCompletableFuture().join().accepted())
         .isEqualTo(1);
     assertThat(accepted).containsExactly(5);
@@ -164,7 +167,8 @@ class RepairReportsTest {
                 reply.tell(new RangeMessage.Progress(request.id(), List.of())),
             (to, envelope) -> true,
             DirectRef::of);
-    RepairReports alone = new RepairReports(peers, new Owners(N1, () -> ring, N1::equals), Set::of);
+    RepairReports alone =
+        new RepairReports(peers, new Owners(N1, () -> ring, N1::equals), Set::of, TimeFactor.ONE);
     assertThat(alone.report().toCompletableFuture().join().heldUpBy())
         .containsExactly(
             new HeldUpBy("n2", HeldUpBy.Reason.UNREACHABLE, 16),

@@ -29,6 +29,7 @@ import aitta.server.store.backup.storage.Directories;
 import aitta.server.store.backup.storage.DirectoryStorage;
 import aitta.server.store.backup.storage.UnreliableStorage;
 import aitta.server.strong.table.WrittenRaftLog;
+import aitta.server.support.config.TimeFactor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -337,7 +338,8 @@ class BackupTest {
     CompletionStage<String> response =
         new BackupThreads()
             .submit(() -> BackupSteps.execute(node.backup, node.backup::status, topic, step));
-    return BackupSteps.inTime(response, node.backup, topic, step).toCompletableFuture();
+    return BackupSteps.inTime(response, node.backup, topic, step, TimeFactor.ONE)
+        .toCompletableFuture();
   }
 
   @Test

@@ -22,6 +22,7 @@ import aitta.server.store.backup.format.NodeIdentity;
 import aitta.server.store.backup.full.NodeBackup;
 import aitta.server.store.backup.storage.BackupStorage;
 import aitta.server.store.backup.storage.DirectoryStorage;
+import aitta.server.support.config.TimeFactor;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -65,7 +66,7 @@ public final class SavedNode implements ContinuousBackup.Source, NodeBackup.Sour
     this.name = name;
     store = StateStore.open(home.resolve(name), StateSettings.defaults());
     NodeIdentity identity = new NodeIdentity("barn", "ring-1", name, RANGES, 3);
-    backup = new NodeBackup(backups, identity, this, clock);
+    backup = new NodeBackup(backups, identity, this, clock, TimeFactor.ONE);
   }
 
   public StateStore store() {

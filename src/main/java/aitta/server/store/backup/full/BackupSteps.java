@@ -4,6 +4,7 @@ import aitta.api.BackupName;
 import aitta.api.BackupReport;
 import aitta.api.Json;
 import aitta.core.model.ExplainedFailure;
+import aitta.server.support.config.TimeFactor;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.IOException;
@@ -115,16 +116,22 @@ public final class BackupSteps {
    * @param response the pending result of {@link #execute}
    */
   public static CompletionStage<String> inTime(
-      CompletionStage<String> response, NodeBackup backup, String topic, String document) {
+      CompletionStage<String> response,
+      NodeBackup backup,
+      String topic,
+      String document,
+      TimeFactor factor) {
     CompletableFuture<String> result = response.toCompletableFuture();
     if (topic.equals(PREPARE)) {
-      return orElse(result, BackupCoordinator.PREPARE_MILLIS, StepResponse.DONE);
+      return orElse(result, BackupCoordinator.PREPARE_MILLIS * factor.value(), StepResponse.DONE);
     }
     Step step = topic.equals(REPORT) ? Json.parse(document, Step.class) : null;
     return step == null || !BackupName.isLegal(step.name())
         ? result
         : orElse(
-            result, BackupCoordinator.REPORT_MILLIS, respond(backup.rememberedStatus(step.name())));
+            result,
+            BackupCoordinator.REPORT_MILLIS * factor.value(),
+            respond(backup.rememberedStatus(step.name())));
   }
 
   private static CompletionStage<String> orElse(

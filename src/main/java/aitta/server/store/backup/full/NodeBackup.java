@@ -14,6 +14,7 @@ import aitta.server.store.backup.format.NodeData;
 import aitta.server.store.backup.format.NodeIdentity;
 import aitta.server.store.backup.format.SavedShare;
 import aitta.server.store.backup.storage.BackupStorage;
+import aitta.server.support.config.TimeFactor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -99,6 +100,7 @@ public final class NodeBackup {
   private final NodeIdentity identity;
   private final Source source;
   private final Clock clock;
+  private final TimeFactor timeFactor;
   // The names of the backups on which a thread is currently working. That thread may hang long
   // after its backup was aborted. This object's monitor guards busy, failures and finished.
   private final Set<String> busy = new HashSet<>();
@@ -106,11 +108,17 @@ public final class NodeBackup {
   private final Map<String, Status> finished = BoundedMap.ofLastAdded(1);
   private volatile Running running;
 
-  public NodeBackup(BackupStorage root, NodeIdentity identity, Source source, Clock clock) {
+  public NodeBackup(
+      BackupStorage root,
+      NodeIdentity identity,
+      Source source,
+      Clock clock,
+      TimeFactor timeFactor) {
     this.root = root;
     this.identity = identity;
     this.source = source;
     this.clock = clock;
+    this.timeFactor = timeFactor;
   }
 
   /**
@@ -159,7 +167,8 @@ public final class NodeBackup {
     }
     // After a slow check, the coordinating node has gone on without the result. Its reports must
     // not show the existing backup as the outcome of this attempt.
-    if (clock.millis() - mine.started.toEpochMilli() >= BackupCoordinator.PREPARE_MILLIS / 2) {
+    if (clock.millis() - mine.started.toEpochMilli()
+        >= BackupCoordinator.PREPARE_MILLIS * timeFactor.value() / 2) {
       markFailed(mine, alreadyExists(name));
     } else {
       stop(mine, () -> failures.remove(name));

@@ -14,6 +14,7 @@ import aitta.server.store.backup.SavedNode;
 import aitta.server.store.backup.format.ClusterSecrets;
 import aitta.server.store.backup.format.NodeIdentity;
 import aitta.server.store.backup.storage.DirectoryStorage;
+import aitta.server.support.config.TimeFactor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -155,7 +156,9 @@ class BackupCoordinatorTest {
     Source source =
         new Source(() -> duringCheckpoint.getOrDefault(node, none -> {}).accept(reportProgress));
     NodeIdentity identity = new NodeIdentity("barn", "ring-1", node.value(), SavedNode.RANGES, 3);
-    running.put(node, new NodeBackup(new DirectoryStorage(backups), identity, source, clock));
+    running.put(
+        node,
+        new NodeBackup(new DirectoryStorage(backups), identity, source, clock, TimeFactor.ONE));
   }
 
   /** Extends the node's deadline, as a node of release 1.0.0 does while it copies a checkpoint. */
