@@ -23,6 +23,8 @@ import aitta.client.WriteOptions;
 import aitta.client.error.AnswerTooLargeException;
 import aitta.client.error.RefusedException;
 import aitta.core.model.Key;
+import aitta.testing.TestClients;
+import aitta.testing.TestLimits;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,7 +42,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 class ClientAdminIT {
-  private static final Duration SECONDS = Duration.ofSeconds(20);
 
   private final AittaClient client;
   private final String url;
@@ -49,12 +50,12 @@ class ClientAdminIT {
   ClientAdminIT(TestCluster cluster) {
     this.url = cluster.node(1).url();
     this.client =
-        AittaClient.builder()
+        TestClients.builder()
             .node(url)
             .followRing(true)
             .ringInterval(Duration.ofSeconds(1))
-            .connectTimeout(SECONDS)
-            .deadline(SECONDS)
+            .connectTimeout(TestLimits.WAIT)
+            .deadline(TestLimits.WAIT)
             .maxInFlight(8)
             .maxWaiting(10_000)
             .build();
@@ -71,15 +72,14 @@ class ClientAdminIT {
       puts.add(BatchOperation.put(Key.of(bucket, "k%04d".formatted(i)), Value.text("v" + i)));
     }
     // Each listing may read from a different owner, so all owners must have the keys.
-    List<BatchResult> done = client.batch(puts, BatchOptions.DEFAULT.w("all").timeout(SECONDS));
+    List<BatchResult> done =
+        client.batch(puts, BatchOptions.DEFAULT.w("all").timeout(TestLimits.REQUEST));
     assertThat(((BatchResult.Done) done.get(0)).written().context()).isNotEmpty();
     awaitListed(keys);
   }
 
   private void awaitListed(int keys) {
-    await()
-        .atMost(Duration.ofSeconds(30))
-        .until(() -> client.buckets().scan(bucket, ListOptions.DEFAULT).count() == keys);
+    await().until(() -> client.buckets().scan(bucket, ListOptions.DEFAULT).count() == keys);
   }
 
   @Test
@@ -89,7 +89,7 @@ class ClientAdminIT {
         ListOptions.DEFAULT
             .prefix("k00".getBytes(StandardCharsets.UTF_8))
             .include(Include.VALUES)
-            .timeout(SECONDS);
+            .timeout(TestLimits.REQUEST);
     try (Stream<ListedKey> keys = client.buckets().scan(bucket, some)) {
       List<ListedKey> found = keys.toList();
       assertThat(found).hasSize(100);
@@ -102,9 +102,7 @@ class ClientAdminIT {
     assertThat(client.buckets().list(bucket)).containsExactly(bucket);
 
     String place = client.buckets().deleteKeys(bucket, "k0".getBytes(StandardCharsets.UTF_8));
-    await()
-        .atMost(Duration.ofSeconds(60))
-        .until(() -> client.buckets().deletion(place).state() == DeletionReport.State.DONE);
+    await().until(() -> client.buckets().deletion(place).state() == DeletionReport.State.DONE);
     assertThat(client.buckets().deletion(place).deleted()).isEqualTo(1000);
     assertThat(client.buckets().deleteAllKeys(bucket)).contains("/deletions/");
     awaitListed(0);
@@ -129,18 +127,16 @@ class ClientAdminIT {
     assertThat(refused.type()).contains(ProblemType.NOT_FOUND);
     String name = Paths.fresh("client-backup");
     assertThat(client.cluster().backup(name).nodes()).hasSize(3);
-    await()
-        .atMost(Duration.ofSeconds(60))
-        .until(() -> client.cluster().backupStatus(name).state().name().equals("DONE"));
+    await().until(() -> client.cluster().backupStatus(name).state().name().equals("DONE"));
   }
 
   @Test
   void supportsTimeoutsJsonValuesTombstoneSiblingsAndConflictModes() {
     Key key = Key.of(bucket, "times");
     Value json = Value.json("{\"a\":1}".getBytes(StandardCharsets.UTF_8));
-    client.put(key, json, WriteOptions.DEFAULT.timeout(SECONDS));
+    client.put(key, json, WriteOptions.DEFAULT.timeout(TestLimits.REQUEST));
     ReadResult.Found found =
-        (ReadResult.Found) client.get(key, ReadOptions.DEFAULT.timeout(SECONDS).r(3));
+        (ReadResult.Found) client.get(key, ReadOptions.DEFAULT.timeout(TestLimits.REQUEST).r(3));
     assertThat(found.value().contentType()).isEqualTo("application/json");
     // A delete with an empty context supersedes nothing, so its tombstone becomes a sibling.
     client.delete(key, WriteOptions.DEFAULT.beside());
@@ -160,7 +156,7 @@ class ClientAdminIT {
     Key key = Key.of(bucket, "large");
     client.put(key, Value.of(new byte[200_000]));
     try (AittaClient small =
-        AittaClient.builder().node(url).maxAnswerBytes(100_000).maxInFlight(1).build()) {
+        TestClients.builder().node(url).maxAnswerBytes(100_000).maxInFlight(1).build()) {
       AnswerTooLargeException refusal =
           catchThrowableOfType(AnswerTooLargeException.class, () -> small.get(key));
       assertThat(refusal.limit()).isEqualTo(100_000);

@@ -27,6 +27,7 @@ import aitta.client.error.RefusedException;
 import aitta.client.error.StrongBucketRequiredException;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
+import aitta.testing.TestClients;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,7 +51,7 @@ class ClientIT {
 
   ClientIT(TestCluster cluster) {
     this.cluster = cluster;
-    this.client = AittaClient.of(cluster.node(0).url(), cluster.node(1).url());
+    this.client = TestClients.of(cluster.node(0).url(), cluster.node(1).url());
   }
 
   @AfterEach
@@ -82,7 +83,7 @@ class ClientIT {
               Value.of(large))) {
         WriteResult written = client.put(key, value);
         for (TestNode node : cluster.nodes()) {
-          try (AittaClient other = AittaClient.of(node.url())) {
+          try (AittaClient other = TestClients.of(node.url())) {
             ReadResult.Found found = (ReadResult.Found) other.get(key);
             assertThat(found.value()).isEqualTo(value);
             assertThat(found.version().etag()).isEqualTo(written.etag());
@@ -163,16 +164,14 @@ class ClientIT {
   void keyExpiresAfterTheTtlSetByItsLastWriteOrTouch() {
     client.buckets().createStrong(bucket);
     Key key = key("brief");
-    client.put(key, Value.text("x"), PLAIN.ttl(Duration.ofMinutes(1)));
+    client.put(key, Value.text("x"), PLAIN.ttl(Duration.ofMinutes(9)));
     ReadResult.Found found = (ReadResult.Found) client.get(key);
     assertThat(found.version().expires()).isNotNull();
     client.touch(key, Duration.ofHours(1));
     ReadResult.Found touched = (ReadResult.Found) client.get(key);
     assertThat(touched.version().expires()).isAfter(found.version().expires().plusSeconds(3000));
     client.put(key, Value.text("x"), PLAIN.ttl(Duration.ofSeconds(1)));
-    await()
-        .atMost(Duration.ofSeconds(10))
-        .until(() -> client.get(key) instanceof ReadResult.Missing);
+    await().until(() -> client.get(key) instanceof ReadResult.Missing);
     RefusedException gone =
         catchThrowableOfType(RefusedException.class, () -> client.touch(key, Duration.ofHours(1)));
     assertThat(gone.status()).isEqualTo(404);

@@ -3,13 +3,13 @@ package aitta.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import aitta.testing.TestLimits;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.spi.ToolProvider;
@@ -29,7 +29,9 @@ class ClientJarIT {
 
       class Program {
         public static void main(String[] args) {
-          try (AittaClient client = AittaClient.of(args[0])) {
+          var limit = java.time.Duration.parse(args[2]);
+          try (AittaClient client = AittaClient.builder().node(args[0])
+              .deadline(limit).connectTimeout(limit).networkAllowance(limit).build()) {
             Key key = Key.of(args[1], "rye");
             client.put(key, Value.text("twelve sacks"));
             System.out.println(client.get(key).single().orElseThrow().asText());
@@ -86,11 +88,12 @@ class ClientJarIT {
                     classPath,
                     source.toString(),
                     cluster.nodes().get(0).url(),
-                    Paths.fresh("client-jar"))
+                    Paths.fresh("client-jar"),
+                    TestLimits.WAIT.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile()));
 
-    await().atMost(Duration.ofMinutes(2)).until(() -> !program.isAlive());
+    await().until(() -> !program.isAlive());
     assertThat(output).content().isEqualToIgnoringNewLines("twelve sacks");
   }
 }

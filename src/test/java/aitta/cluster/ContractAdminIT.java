@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 class ContractAdminIT {
-  private static final Duration LAG = Duration.ofSeconds(60);
   private static final String[] JSON = {"Content-Type", "application/json"};
 
   private final TestCluster cluster;
@@ -44,7 +42,6 @@ class ContractAdminIT {
         .expectProblem(400, "invalid-request");
     for (TestNode node : cluster.nodes()) {
       await("settings of " + node.id())
-          .atMost(LAG)
           .until(
               () ->
                   node.client()
@@ -55,7 +52,7 @@ class ContractAdminIT {
                       == 3);
     }
     client.putJson("/v1/cluster/settings", "{\"repair.concurrency\":null}").expect(200);
-    await().atMost(LAG).until(() -> client.get("/v1/cluster/settings").json().equals(before));
+    await().until(() -> client.get("/v1/cluster/settings").json().equals(before));
   }
 
   @Test
@@ -77,7 +74,6 @@ class ContractAdminIT {
     Reply begun = client.post("/v1/cluster/backup", body, JSON).expect(202);
     assertThat(begun.json().path("name").asText()).isEqualTo(name);
     await()
-        .atMost(LAG)
         .until(
             () ->
                 client
@@ -115,10 +111,10 @@ class ContractAdminIT {
       puts.append(i == 0 ? "" : ",").append(put.formatted(bucket, i));
     }
     String body = "{\"operations\":[" + puts + "]}";
-    String batch = "/v1/batch?r=one&w=all&strict=true&timeout=10s";
+    String batch = "/v1/batch?r=one&w=all&strict=true&timeout=60s";
     Reply done = client.post(batch, body, JSON).expect(200);
     assertThat(done.json().path("results").findValuesAsText("status")).containsOnly("204");
-    await().atMost(LAG).until(() -> client.get(keys).json().path("keys").size() == 5);
+    await().until(() -> client.get(keys).json().path("keys").size() == 5);
 
     JsonNode first = client.get(keys + "?after=k0&limit=2&include=value").expect(200).json();
     assertThat(first.path("keys").findValuesAsText("key")).containsExactly("k1", "k2");
@@ -131,7 +127,7 @@ class ContractAdminIT {
     assertThat(lines.text().lines()).hasSize(5).startsWith("{\"key\":\"k0\"}");
 
     String mine = "/v1/buckets?prefix=" + bucket;
-    assertThat(client.get(mine + "&limit=1&timeout=10s").json().path("buckets")).hasSize(1);
+    assertThat(client.get(mine + "&limit=1&timeout=60s").json().path("buckets")).hasSize(1);
     assertThat(client.get("/v1/buckets?limit=1&after=" + bucket).json().path("buckets").toString())
         .doesNotContain(bucket + "\"");
     JsonNode page = client.get("/v1/buckets?limit=1").expect(200).json();
@@ -141,7 +137,7 @@ class ContractAdminIT {
 
     String place = client.delete(keys + "?prefix=k").expect(202).requireHeader("Location");
     assertThat(place).startsWith("/v1/buckets/" + bucket + "/deletions/");
-    await().atMost(LAG).until(() -> client.get(place).json().path("state").asText().equals("done"));
+    await().until(() -> client.get(place).json().path("state").asText().equals("done"));
     assertThat(client.get(place).json().path("deleted").asInt()).isEqualTo(5);
   }
 

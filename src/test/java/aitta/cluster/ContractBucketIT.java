@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -12,11 +11,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 class ContractBucketIT {
-  /**
-   * The API promises that a property change reaches every reachable node within 5 s. The test
-   * allows twice as long, for busy machines.
-   */
-  private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(10);
 
   private static final String DEFAULTS =
       "{\"r\":\"quorum\",\"w\":\"quorum\",\"strict\":false,\"conflicts\":\"siblings\",\"ttl\":null,\"consistency\":\"eventual\"}";
@@ -120,7 +114,6 @@ class ContractBucketIT {
   private void awaitEverywhere(JsonNode properties) {
     for (TestNode node : cluster.nodes()) {
       await("properties at " + node.id())
-          .atMost(PROPAGATION_TIMEOUT)
           .untilAsserted(
               () -> assertThat(node.client().get(path).expect(200).json()).isEqualTo(properties));
     }

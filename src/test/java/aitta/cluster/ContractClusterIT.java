@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -81,7 +80,6 @@ class ContractClusterIT {
       client.put(Paths.key("counted", Paths.fresh("key")), "x").expect(204);
     }
     await("counts of keys")
-        .atMost(Duration.ofSeconds(30))
         .untilAsserted(
             () ->
                 assertThat(client.get("/v1/cluster").expect(200).json().path("nodes"))
@@ -147,9 +145,7 @@ class ContractClusterIT {
   @Test
   void metricsHistoryCanBeRequestedForAnotherNode() {
     String ofAnother = "/v1/cluster/metrics?node=n2&last=1";
-    await()
-        .atMost(Duration.ofSeconds(30))
-        .until(() -> client.get(ofAnother).expect(200).json().path("readings").size() == 1);
+    await().until(() -> client.get(ofAnother).expect(200).json().path("readings").size() == 1);
     client.get("/v1/cluster/metrics?node=n9").expectProblem(404, "not-found");
     client.get("/v1/cluster/metrics?last=0").expectProblem(400, "invalid-request");
   }

@@ -82,7 +82,7 @@ class ContractExplainIT {
   void reportShowsTombstonesAsStored() {
     client.put(path, "one", "Aitta-Context", "none").expect(204);
     client.delete(path + "?w=all&strict=true", "Aitta-Context", "none").expect(204);
-    JsonNode report = cluster.client(1).get(path + "?explain=true&timeout=5s").expect(200).json();
+    JsonNode report = cluster.client(1).get(path + "?explain=true&timeout=60s").expect(200).json();
     assertThat(owners(report)).hasSize(3);
     assertThat(owners(report).get(0).path("versions").findValuesAsText("deleted")).contains("true");
   }

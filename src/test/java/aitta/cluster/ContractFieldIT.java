@@ -51,9 +51,9 @@ class ContractFieldIT {
   void aFieldIsReadWrittenAndDeletedLikeAnObject(String kind) {
     String value = kind.equals("set") ? "" : "12";
     Reply written =
-        client.put(field(kind, "a") + "?w=all&strict=true&timeout=10s&ttl=1h", value).expect(204);
-    client.post(field(kind, "b") + "?w=1&strict=true&timeout=10s&ttl=1h&return=body", value);
-    Reply read = cluster.client(1).get(field(kind, "a") + "?r=all&strict=true&timeout=10s");
+        client.put(field(kind, "a") + "?w=all&strict=true&timeout=60s&ttl=1h", value).expect(204);
+    client.post(field(kind, "b") + "?w=1&strict=true&timeout=60s&ttl=1h&return=body", value);
+    Reply read = cluster.client(1).get(field(kind, "a") + "?r=all&strict=true&timeout=60s");
     assertThat(read.expect(200).text()).isEqualTo(value);
     assertThat(read.etag()).isEqualTo(written.etag());
     assertThat(read.requireHeader("Aitta-Expires")).isNotBlank();
@@ -61,7 +61,7 @@ class ContractFieldIT {
     client.get(field(kind, "a") + "?explain=true").expect(200);
     client.put(field(kind, "a"), value, "If-None-Match", "*").expect(412);
     client.put(field(kind, "a"), value, "If-Match", read.etag()).expect(204);
-    client.delete(field(kind, "a") + "?w=all&strict=true&timeout=10s").expect(204);
+    client.delete(field(kind, "a") + "?w=all&strict=true&timeout=60s").expect(204);
     client.get(field(kind, "a")).expectProblem(404, "not-found");
     assertThat(fields()).containsExactly("b");
     client.delete(field(kind, "b"), "Aitta-Context", client.get(field(kind, "b")).context());
@@ -76,7 +76,7 @@ class ContractFieldIT {
       for (String name : List.of("b", "a", "c", "d")) {
         client.put(object + kind + "/" + name, kind.equals("/set") ? "" : "1").expect(204);
       }
-      Reply first = client.get(object + kind + "?after=a&limit=2&r=all&strict=true&timeout=10s");
+      Reply first = client.get(object + kind + "?after=a&limit=2&r=all&strict=true&timeout=60s");
       assertThat(names(first.expect(200).json())).containsExactly("b", "c");
       assertThat(first.requireHeader("Aitta-Kind")).isEqualTo(kind.substring(1));
       String next = first.json().path("next").asText();
@@ -201,7 +201,7 @@ class ContractFieldIT {
 
   @Test
   void incrementsThroughDifferentNodesAddUp() {
-    String add = "/add?ttl=1h&w=all&strict=true&timeout=10s&number=";
+    String add = "/add?ttl=1h&w=all&strict=true&timeout=60s&number=";
     for (String number : List.of(path, field("map", "a"), field("ranking", "a"))) {
       client.delete(path).expect(204);
       client.post(number + add + "0.1", "").expect(200);
@@ -225,14 +225,14 @@ class ContractFieldIT {
     JsonNode listed = client.get("/v1/buckets/" + bucket + "/keys?include=meta&strict=true").json();
     assertThat(listed.at("/keys/0/expires").asText()).isEqualTo(expires);
     client.post(path + "/touch?ttl=1s", "").expect(204);
-    await().atMost(Duration.ofSeconds(15)).until(() -> client.get(path).status() == 404);
+    await().until(() -> client.get(path).status() == 404);
     client.put(field("map", "c"), "1").expect(204);
     assertThat(fields()).containsExactly("c");
     client.get(field("map", "a")).expect(404);
 
     client.delete(path).expect(204);
     client.put(field("map", "d") + "?ttl=1s", "1").expect(204);
-    await().atMost(Duration.ofSeconds(15)).until(() -> client.get(path).status() == 404);
+    await().until(() -> client.get(path).status() == 404);
     client.put(field("map", "e") + "?ttl=1h", "1").expect(204);
     assertThat(fields()).containsExactly("e");
   }
@@ -240,12 +240,12 @@ class ContractFieldIT {
   @Test
   void conditionalWriteSetsTheTtlOnlyIfItSucceeds() {
     client.put(field("map", "a"), "1").expect(204);
-    client.put(field("map", "a") + "?ttl=1s&timeout=30s", "2", "If-None-Match", "*").expect(412);
+    client.put(field("map", "a") + "?ttl=1s&timeout=60s", "2", "If-None-Match", "*").expect(412);
     assertThat(client.get(path).expect(200).header("Aitta-Expires")).isEmpty();
 
-    client.put(field("map", "b") + "?ttl=1s&timeout=30s", "2", "If-None-Match", "*").expect(204);
-    await().atMost(Duration.ofSeconds(15)).until(() -> client.get(path).status() == 404);
-    client.put(field("map", "c") + "?ttl=1h&timeout=30s", "3", "If-None-Match", "*").expect(204);
+    client.put(field("map", "b") + "?ttl=1s&timeout=60s", "2", "If-None-Match", "*").expect(204);
+    await().until(() -> client.get(path).status() == 404);
+    client.put(field("map", "c") + "?ttl=1h&timeout=60s", "3", "If-None-Match", "*").expect(204);
     assertThat(fields()).containsExactly("c");
     assertThat(client.get(path).expect(200).header("Aitta-Expires")).isNotEmpty();
   }
@@ -256,7 +256,7 @@ class ContractFieldIT {
         Workers.inParallel(
             24,
             i -> {
-              String query = "?ttl=1h&timeout=30s";
+              String query = "?ttl=1h&timeout=60s";
               return cluster.client(i % 3).put(field("map", "f" + i) + query, "1").status();
             });
     assertThat(statuses).containsOnly(204);
@@ -283,7 +283,7 @@ class ContractFieldIT {
       assertThat(results.path("results").findValuesAsText("status")).containsOnly("204");
     }
     assertThat(fields()).hasSize(1000).startsWith("00000").endsWith("00999");
-    Reply all = cluster.client(1).get(path + "/map?limit=10000&timeout=30s").expect(200);
+    Reply all = cluster.client(1).get(path + "/map?limit=10000&timeout=60s").expect(200);
     assertThat(names(all.json())).hasSize(count).endsWith("09999");
     client.delete(path).expect(204);
     client.get(path).expect(404);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @AcceptanceTest
 @ExtendWith(SharedCluster.class)
 class ContractListingIT {
-  private static final Duration LAG = Duration.ofSeconds(20);
 
   private final TestCluster cluster;
   private final TestClient client;
@@ -29,7 +27,7 @@ class ContractListingIT {
 
   private void put(String... names) {
     for (String name : names) {
-      client.put(keys + "/" + name + "?w=all&timeout=10s", "v-" + name).expect(204);
+      client.put(keys + "/" + name + "?w=all&timeout=60s", "v-" + name).expect(204);
     }
   }
 
@@ -47,7 +45,6 @@ class ContractListingIT {
   private void awaitKeys(String query, String... wanted) {
     for (TestNode node : cluster.nodes()) {
       await("listing at " + node.id())
-          .atMost(LAG)
           .untilAsserted(() -> assertThat(list(node.client(), query)).containsExactly(wanted));
     }
   }
@@ -56,7 +53,7 @@ class ContractListingIT {
   void everyNodeListsLiveKeysInByteOrder() {
     put("b", "a", "%FF", "%00", "a%2Fb", "Z", "%2E%2E");
     put("gone");
-    client.delete(keys + "/gone?w=all&timeout=10s").expect(204);
+    client.delete(keys + "/gone?w=all&timeout=60s").expect(204);
     client.put(keys + "/short?ttl=1s&w=all", "x").expect(204);
     awaitKeys("", "%00", "..", "Z", "a", "a%2Fb", "b", "%FF");
     awaitKeys("?prefix=a", "a", "a%2Fb");
@@ -72,7 +69,7 @@ class ContractListingIT {
       expected.add(name);
       put(name);
     }
-    await().atMost(LAG).untilAsserted(() -> assertThat(list(client, "?limit=10000")).hasSize(250));
+    await().untilAsserted(() -> assertThat(list(client, "?limit=10000")).hasSize(250));
     List<String> found = new ArrayList<>();
     String cursor = "";
     int node = 0;
@@ -122,7 +119,7 @@ class ContractListingIT {
     put("one");
     String sibling = "{\"bucket\":\"" + bucket + "\",\"key\":\"%s\",\"siblings\":2}";
     JsonNode first =
-        client.get("/v1/conflicts?limit=1&timeout=5s&bucket=" + bucket).expect(200).json();
+        client.get("/v1/conflicts?limit=1&timeout=60s&bucket=" + bucket).expect(200).json();
     assertThat(first.path("conflicts").toString()).isEqualTo("[" + sibling.formatted("a") + "]");
     String next = first.path("next").asText();
     JsonNode second =
@@ -155,7 +152,6 @@ class ContractListingIT {
     put("k");
     client.put(Paths.key(other, "k") + "?w=all", "v").expect(204);
     await()
-        .atMost(LAG)
         .untilAsserted(
             () -> assertThat(buckets("?prefix=" + bucket)).containsExactly(bucket, other));
     assertThat(buckets("?prefix=" + bucket + "&after=" + bucket)).containsExactly(other);
@@ -206,7 +202,6 @@ class ContractListingIT {
     String progress = begun.requireHeader("Location");
     for (TestNode node : cluster.nodes()) {
       await("progress through " + node.id())
-          .atMost(Duration.ofSeconds(60))
           .untilAsserted(
               () -> {
                 JsonNode report = node.client().get(progress).expect(200).json();

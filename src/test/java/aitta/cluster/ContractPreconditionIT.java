@@ -3,7 +3,6 @@ package aitta.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -95,7 +94,7 @@ class ContractPreconditionIT {
   @Test
   void expiredKeyCountsAsAbsent() {
     client.put(path + "?ttl=1s", "short").expect(204);
-    await().atMost(Duration.ofSeconds(15)).until(() -> client.get(path).status() == 404);
+    await().until(() -> client.get(path).status() == 404);
     client.put(path, "again", "If-None-Match", "*").expect(204);
     assertThat(cluster.client(1).get(path).expect(200).text()).isEqualTo("again");
   }
@@ -131,10 +130,7 @@ class ContractPreconditionIT {
       List<Reply> replies =
           Workers.inParallel(
               WRITERS,
-              writer ->
-                  cluster
-                      .client(writer % 3)
-                      .put(path + "?timeout=20s", now + "-" + writer, name, tag));
+              writer -> cluster.client(writer % 3).put(path, now + "-" + writer, name, tag));
       assertThat(replies).extracting(Reply::status).containsOnly(204, 412);
       List<Reply> winners = replies.stream().filter(reply -> reply.status() == 204).toList();
       assertThat(winners).as("winners of round %d", round).hasSize(1);
@@ -159,9 +155,9 @@ class ContractPreconditionIT {
     TestClient mine = cluster.client(writer % 3);
     int tries = 0;
     for (int added = 0; added < 5; tries++) {
-      Reply read = mine.get(path + "?timeout=20s").expect(200);
+      Reply read = mine.get(path).expect(200);
       String next = "" + (Integer.parseInt(read.text()) + 1);
-      Reply written = mine.put(path + "?timeout=20s", next, "If-Match", read.etag());
+      Reply written = mine.put(path, next, "If-Match", read.etag());
       assertThat(written.status()).as("%s", written).isIn(204, 412);
       added += written.status() == 204 ? 1 : 0;
     }

@@ -8,8 +8,8 @@ import aitta.client.AittaClient;
 import aitta.client.Examples;
 import aitta.client.Value;
 import aitta.core.model.Key;
+import aitta.testing.TestClients;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -118,7 +118,7 @@ class ContractStrongIT {
     client.put(key + "/map/oats", "9").expect(204);
     client.put(key, "value", "Aitta-Context", shown.context()).expect(412);
     assertThat(other.post(key + "/touch?ttl=1s", "").status()).isEqualTo(204);
-    await().atMost(Duration.ofSeconds(15)).until(() -> client.get(key).status() == 404);
+    await().until(() -> client.get(key).status() == 404);
     other.post(key + "/touch?ttl=1s", "").expect(404);
     client.put(key + "/map/rye", "12").expect(204);
     client.put(key, "value", "Aitta-Context", other.get(key).expect(200).context()).expect(204);
@@ -128,7 +128,6 @@ class ContractStrongIT {
   void explainReportsTheValueOnEveryOwner() {
     client.put(key, "sack").expect(204);
     await()
-        .atMost(Duration.ofSeconds(15))
         .until(
             () -> other.get(key + "?explain=true").expect(200).json().findValuesAsText("size"),
             sizes -> sizes.equals(List.of("4", "4", "4")));
@@ -201,7 +200,7 @@ class ContractStrongIT {
     Examples examples = new Examples();
     Key sold = Key.of(bucket, "{hall}sold");
     AtomicInteger booked = new AtomicInteger();
-    try (AittaClient guests = AittaClient.of(cluster.node(0).url(), cluster.node(1).url())) {
+    try (AittaClient guests = TestClients.of(cluster.node(0).url(), cluster.node(1).url())) {
       IntStream.range(0, 60)
           .parallel()
           .forEach(

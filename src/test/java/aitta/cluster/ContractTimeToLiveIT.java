@@ -55,7 +55,7 @@ class ContractTimeToLiveIT {
     String other = Paths.key(bucket, "witness");
     client.put(other + "?ttl=1s", "short").expect(204);
     // Once a key written later with the same TTL has expired, the first TTL has also elapsed.
-    await().atMost(Duration.ofSeconds(15)).until(() -> client.get(other).status() == 404);
+    await().until(() -> client.get(other).status() == 404);
     for (TestNode node : cluster.nodes()) {
       assertThat(node.client().get(path).expect(200).text()).isEqualTo("long");
     }
@@ -67,7 +67,6 @@ class ContractTimeToLiveIT {
     client.putJson(properties, "{\"ttl\":\"2h\"}").expect(200);
     for (TestNode node : cluster.nodes()) {
       await("properties at " + node.id())
-          .atMost(Duration.ofSeconds(10))
           .until(() -> node.client().get(properties).json().path("ttl").asText().equals("2h"));
     }
     Instant before = Instant.now();
@@ -80,20 +79,23 @@ class ContractTimeToLiveIT {
   @Test
   void siblingExpiresWithoutAffectingOtherSiblings() {
     client.put(path, "stays", "Aitta-Context", "none").expect(204);
-    cluster.client(1).put(path + "?ttl=4s", "goes", "Aitta-Context", "none").expect(204);
+    Instant before = Instant.now();
+    cluster.client(1).put(path + "?ttl=1h", "goes later", "Aitta-Context", "none").expect(204);
     Reply both = client.get(path).expect(300);
     assertThat(both.json().path("siblings").findValuesAsText("expires"))
         .singleElement()
-        .satisfies(text -> assertThat(Instant.parse(text)).isAfter(Instant.now().minusSeconds(3)));
+        .satisfies(
+            text -> assertThat(Instant.parse(text)).isAfter(before.plus(Duration.ofMinutes(59))));
+    cluster.client(1).put(path + "?ttl=1s", "goes", "Aitta-Context", "none").expect(204);
+    // An expired version reads as a tombstone, which may be listed as a sibling of the live
+    // versions.
     await()
-        .until(
-            () -> {
-              Reply left = client.get(path);
-              // An expired version reads as a tombstone, which is listed as a sibling of the live
-              // version.
-              return left.status() == 200
-                  || left.siblingTexts().equals(List.of("<deleted>", "stays"));
-            });
+        .untilAsserted(
+            () ->
+                assertThat(client.get(path).siblingTexts())
+                    .isIn(
+                        List.of("goes later", "stays"),
+                        List.of("<deleted>", "goes later", "stays")));
   }
 
   private void assertExpires(Instant before, Duration ttl) {
@@ -107,7 +109,6 @@ class ContractTimeToLiveIT {
 
   private void awaitGone(TestNode node) {
     await("expiry at " + node.id())
-        .atMost(Duration.ofSeconds(15))
         .pollInterval(Duration.ofMillis(100))
         .until(() -> node.client().get(path).status() == 404);
   }

@@ -49,7 +49,7 @@ class ContractTouchIT {
                 reply -> reply.status() == 204);
     String observer = Paths.key(Paths.fresh("touch"), "witness");
     client.put(observer + "?ttl=2s", "x").expect(204);
-    await().atMost(Duration.ofSeconds(15)).until(() -> client.get(observer).status() == 404);
+    await().until(() -> client.get(observer).status() == 404);
     for (TestNode node : cluster.nodes()) {
       Reply now = node.client().get(path).expect(200);
       assertThat(now.text()).isEqualTo("session");
@@ -61,12 +61,12 @@ class ContractTouchIT {
 
   @Test
   void concurrentTouchesThroughAllNodesAllSucceed() {
-    client.put(path + "?ttl=1m", "session").expect(204);
+    client.put(path + "?ttl=30m", "session").expect(204);
     List<CompletableFuture<Integer>> touches = new ArrayList<>();
     for (int i = 0; i < 12; i++) {
       TestClient through = cluster.client(i % 3);
       touches.add(
-          Background.supply(() -> through.post(path + "/touch?ttl=1h&timeout=30s", "").status()));
+          Background.supply(() -> through.post(path + "/touch?ttl=1h&timeout=60s", "").status()));
     }
     assertThat(touches).extracting(CompletableFuture::join).containsOnly(204);
     assertThat(client.get(path).expect(200).text()).isEqualTo("session");

@@ -2,6 +2,7 @@ package aitta.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -29,7 +30,7 @@ class DelayingProxyTest {
       answering.setDaemon(true);
       answering.start();
       try (Socket socket = new Socket("127.0.0.1", relay.port())) {
-        socket.setSoTimeout(10_000);
+        socket.setSoTimeout(TestLimits.WAIT_MILLIS);
         for (int i = 0; i < 3; i++) {
           byte[] sent = {1, 2, (byte) i};
           long start = System.nanoTime();

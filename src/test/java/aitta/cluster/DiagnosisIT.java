@@ -9,6 +9,7 @@ import aitta.api.TopReport;
 import aitta.cli.CommandLineRun;
 import aitta.client.AittaClient;
 import aitta.server.frontend.redis.RespClient;
+import aitta.testing.TestClients;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Tests the reports with which an operator finds out what a cluster is doing. */
 @AcceptanceTest
 class DiagnosisIT {
-  private static final Duration LIMIT = Duration.ofSeconds(60);
 
   private final String fresh = Paths.fresh("diagnosis");
 
@@ -25,10 +25,9 @@ class DiagnosisIT {
   @ExtendWith(SharedCluster.class)
   void leadersNameTheLeaderOfARedisDatabase(TestCluster cluster) {
     try (RespClient redis = cluster.node(0).redis();
-        AittaClient client = AittaClient.builder().node(cluster.node(1).url()).build()) {
+        AittaClient client = TestClients.builder().node(cluster.node(1).url()).build()) {
       assertThat(redis.ask("SET", fresh, "x")).isEqualTo("+OK");
       await()
-          .atMost(LIMIT)
           .untilAsserted(
               () -> {
                 LeaderReport report = client.cluster().leaders();
@@ -41,7 +40,7 @@ class DiagnosisIT {
                     .extracting("lag")
                     .containsExactly(0L, 0L);
               });
-      await().atMost(LIMIT).until(() -> client.cluster().okToStop("n2").ok());
+      await().until(() -> client.cluster().okToStop("n2").ok());
     }
     CommandLineRun aitta = new CommandLineRun(cluster.node(2).url());
     assertThat(aitta.run("leaders")).isZero();
@@ -56,7 +55,6 @@ class DiagnosisIT {
     byte[] large = new byte[900_000];
     CommandLineRun aitta = new CommandLineRun(cluster.node(2).url());
     await()
-        .atMost(LIMIT)
         .untilAsserted(
             () -> {
               cluster.client(0).put(Paths.key("barn", fresh), large, "User-Agent", "bulk/1.0");
@@ -74,9 +72,8 @@ class DiagnosisIT {
         "{'operations':[{'op':'get','bucket':'barn','key':'K-1'},{'op':'get','bucket':'barn','key':'K-2'}]}"
             .replace('\'', '"')
             .replace("K", fresh);
-    try (AittaClient client = AittaClient.builder().node(cluster.node(1).url()).build()) {
+    try (AittaClient client = TestClients.builder().node(cluster.node(1).url()).build()) {
       await()
-          .atMost(LIMIT)
           .pollInterval(Duration.ofMillis(10))
           .untilAsserted(
               () -> {
@@ -95,14 +92,15 @@ class DiagnosisIT {
   @Test
   @ExtendWith(SharedCluster.class)
   void slowScriptIsListedWithItsClientAndKeyButWithoutValues(TestCluster cluster) {
-    String script = "for i = 1, 10000000 do end return redis.call('SET', KEYS[1], ARGV[1])";
+    // The loop keeps even the fastest machine above the cluster's threshold of 1 ms.
+    String script = "for i = 1, 500000 do end return redis.call('SET', KEYS[1], ARGV[1])";
     for (TestNode node : cluster.nodes()) {
       try (RespClient redis = node.redis()) {
         assertThat(redis.ask("CLIENT", "SETNAME", "reporter")).isEqualTo("+OK");
         assertThat(redis.ask("EVAL", script, "1", fresh, "confidential")).isEqualTo("+OK");
       }
     }
-    try (AittaClient client = AittaClient.builder().node(cluster.node(1).url()).build()) {
+    try (AittaClient client = TestClients.builder().node(cluster.node(1).url()).build()) {
       assertThat(client.cluster().slowRequests().requests())
           .filteredOn(request -> fresh.equals(request.key()))
           .allMatch(request -> request.executingMicros() > 0 && request.replicatingMicros() > 0)
@@ -129,7 +127,7 @@ class DiagnosisIT {
   void nodeMayStopOnlyAfterAnotherOwnerHasReturnedAndCaughtUp(Faults faults) {
     CommandLineRun aitta = new CommandLineRun(faults.node(0).url());
     try (RespClient redis = faults.node(0).redis()) {
-      await().atMost(LIMIT).until(() -> redis.ask("SET", fresh, "x").equals("+OK"));
+      await().until(() -> redis.ask("SET", fresh, "x").equals("+OK"));
     }
     assertThat(aitta.run("ok-to-stop n1 --wait 2m")).as(aitta.out()).isZero();
 
@@ -143,7 +141,7 @@ class DiagnosisIT {
     assertThat(aitta.run("ok-to-stop n1 --wait 2m")).as(aitta.out()).isZero();
     faults.node(0).kill();
     try (RespClient redis = faults.node(2).redis()) {
-      await().atMost(LIMIT).until(() -> redis.ask("GET", fresh).equals("\"x\""));
+      await().until(() -> redis.ask("GET", fresh).equals("\"x\""));
     }
   }
 }

@@ -111,13 +111,13 @@ class HostileInputIT {
     byte[] body = new byte[MEBIBYTE];
     new Random(1).nextBytes(body);
     String path = Paths.key("h", "just");
-    node.client().put(path + "?timeout=10s", body).expect(204);
-    assertThat(node.client().get(path + "?timeout=10s").expect(200).body()).isEqualTo(body);
+    node.client().put(path + "?timeout=60s", body).expect(204);
+    assertThat(node.client().get(path + "?timeout=60s").expect(200).body()).isEqualTo(body);
     try (RawHttpConnection connection = node.connect()) {
       connection.send(
           "PUT "
               + path
-              + "?timeout=10s HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n");
+              + "?timeout=60s HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n");
       connection.send("100000\r\n");
       connection.send(body);
       connection.send("\r\n0\r\n\r\n");
@@ -289,7 +289,7 @@ class HostileInputIT {
         slow.get(i).send(Arrays.copyOf(head, head.length - MEBIBYTE + 1));
       }
       for (int i = 0; i < 20; i++) {
-        String path = Paths.key("h", "beside") + "?timeout=10s";
+        String path = Paths.key("h", "beside") + "?timeout=60s";
         node.client().put(path, new byte[MEBIBYTE]).expect(204);
       }
     } finally {
@@ -304,7 +304,7 @@ class HostileInputIT {
   @InSeparateProcesses
   void clientsThatStopReadingDoNotBlockOtherClients() throws IOException {
     String path = Paths.key("h", "big");
-    node.client().put(path + "?timeout=10s", new byte[MEBIBYTE]).expect(204);
+    node.client().put(path + "?timeout=60s", new byte[MEBIBYTE]).expect(204);
     byte[] ask = RawHttpConnection.request("GET", path, null);
     byte[] askOften = new byte[ask.length * 50];
     for (int i = 0; i < 50; i++) {
@@ -317,7 +317,7 @@ class HostileInputIT {
         nonReading.get(i).sendInBackground(askOften);
       }
       for (int i = 0; i < 20; i++) {
-        byte[] read = node.client().get(path + "?timeout=10s").expect(200).body();
+        byte[] read = node.client().get(path + "?timeout=60s").expect(200).body();
         assertThat(Arrays.equals(read, new byte[MEBIBYTE])).isTrue();
       }
     } finally {

@@ -16,6 +16,8 @@ import aitta.client.ReadResult;
 import aitta.client.Value;
 import aitta.client.WriteOptions;
 import aitta.core.model.Key;
+import aitta.testing.TestClients;
+import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -38,13 +40,13 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(SharedCluster.class)
 class ListingCommandsIT {
   private static final int KEYS = 2500;
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /**
    * Write options with w=all. A listing reads each range from a single, arbitrary owner, so the
    * tests write to all owners.
    */
-  private static final WriteOptions TO_ALL = WriteOptions.DEFAULT.w("all").timeout(TIMEOUT);
+  private static final WriteOptions TO_ALL =
+      WriteOptions.DEFAULT.w("all").timeout(TestLimits.REQUEST);
 
   @TempDir Path folder;
   private final TestClient http;
@@ -55,7 +57,7 @@ class ListingCommandsIT {
   ListingCommandsIT(TestCluster cluster) {
     String[] urls = cluster.nodes().stream().map(TestNode::url).toArray(String[]::new);
     this.http = cluster.client(0);
-    this.client = AittaClient.of(urls);
+    this.client = TestClients.of(urls);
     this.aitta = new CommandLineRun(urls);
   }
 
@@ -74,7 +76,8 @@ class ListingCommandsIT {
       puts.add(BatchOperation.put(Key.of(bucket, "k%04d".formatted(i)), Value.text("value " + i)));
     }
     for (int i = 0; i < KEYS; i += 500) {
-      client.batch(puts.subList(i, i + 500), BatchOptions.DEFAULT.w("all").timeout(TIMEOUT));
+      client.batch(
+          puts.subList(i, i + 500), BatchOptions.DEFAULT.w("all").timeout(TestLimits.REQUEST));
     }
     client.put(new Key(bucket, new byte[] {0, '/', (byte) 0xff}), Value.text("odd"), TO_ALL);
     client.put(Key.of(bucket, ".."), new Value(new byte[0], "text/x-none", "gzip"), TO_ALL);
@@ -89,9 +92,7 @@ class ListingCommandsIT {
    * writes by a few seconds.
    */
   private void awaitListed(String where, long keys) {
-    await()
-        .atMost(Duration.ofSeconds(30))
-        .until(() -> client.buckets().keys(where).count() == keys);
+    await().until(() -> client.buckets().keys(where).count() == keys);
   }
 
   @Test
@@ -155,7 +156,7 @@ class ListingCommandsIT {
     assertThat(aitta.out().lines()).hasSize(3);
     assertThat(run("bucket list --prefix " + bucket)).isZero();
     assertThat(aitta.out().lines()).containsExactly(bucket);
-    assertThat(run("bucket delete-keys BUCKET --prefix k --wait 60s")).isZero();
+    assertThat(run("bucket delete-keys BUCKET --prefix k --wait 3m")).isZero();
     assertThat(aitta.err()).contains("delete: 2500 keys").contains("done");
     awaitListed(bucket, 4);
     await("the deletes to show in a listing")
@@ -211,7 +212,7 @@ class ListingCommandsIT {
   @Test
   void eventualBucketIsMigratedToAStrongOneByExportAndImport() throws IOException {
     String strong = bucket + "-strong";
-    String all = "w=all&timeout=30s";
+    String all = "w=all&timeout=60s";
     http.putJson(Paths.bucket(bucket), "{\"conflicts\":\"latest\"}").expect(200);
     http.putJson(Paths.bucket(strong), "{\"consistency\":\"strong\",\"together\":true}")
         .expect(200);

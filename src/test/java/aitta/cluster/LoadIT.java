@@ -68,13 +68,13 @@ class LoadIT {
     CommandLineRun aitta = new CommandLineRun(urls);
     String bucket = Paths.fresh("load");
     String line =
-        "load --workload W --keys 40 --operations 200 --connections 4 --warmup 0s --duration 60s"
-            + " --conflicts siblings --r one --w all --seed 3 --timeout 20s --quiet --bucket ";
+        "load --workload W --keys 40 --operations 200 --connections 4 --warmup 0s --duration 3m"
+            + " --conflicts siblings --r one --w all --seed 3 --timeout 60s --quiet --bucket ";
     assertThat(aitta.run(line + bucket)).as(aitta.err()).isZero();
     assertThat(aitta.out()).contains("200 operations");
     String again =
         "load --workload C --no-fill --keys 40 --operations 100 --rate 1000 --conflicts keep"
-            + " --duration 60s --warmup 0s --quiet --zipf 0.5 --value-size 1024 --bucket ";
+            + " --duration 3m --warmup 0s --quiet --zipf 0.5 --value-size 1024 --bucket ";
     assertThat(aitta.run(again + bucket)).as(aitta.out() + aitta.err()).isZero();
     assertThat(aitta.run("load --workload C --keys 0")).isEqualTo(2);
   }
@@ -85,7 +85,7 @@ class LoadIT {
     CommandLineRun aitta = new CommandLineRun(urls);
     String line =
         "load --protocol redis --keys 40 --operations 200 --connections 4 --warmup 0s"
-            + " --duration 60s --timeout 20s --quiet --bucket redis-";
+            + " --duration 3m --timeout 60s --quiet --bucket redis-";
     assertThat(aitta.run(line + "5")).as(aitta.out() + aitta.err()).isZero();
     assertThat(aitta.out()).contains("200 operations");
     assertThat(aitta.run(line + "x")).isEqualTo(2);

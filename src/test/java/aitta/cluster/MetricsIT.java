@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -51,7 +50,6 @@ class MetricsIT {
     client.put(path, "value").expect(204);
     assertThat(number(client.get("/metrics").text(), series)).isEqualTo(before + 2);
     await()
-        .atMost(Duration.ofSeconds(10))
         .untilAsserted(
             () ->
                 assertThat(number(client.get("/metrics").text(), "aitta_replica_keys"))

@@ -1,5 +1,6 @@
 package aitta.cluster;
 
+import aitta.testing.TestLimits;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
@@ -19,11 +20,6 @@ import java.util.TreeMap;
  * pipelining, and for bulk work, where it is much cheaper than the JDK's client. Not thread-safe.
  */
 final class RawHttpConnection implements AutoCloseable {
-  /**
-   * The default read timeout. It exceeds both the longest request {@code timeout} and the node's 30
-   * s timeout for request bodies.
-   */
-  private static final int READ_LIMIT_MILLIS = 70_000;
 
   private final Socket socket = new Socket();
   private final InputStream in;
@@ -31,19 +27,19 @@ final class RawHttpConnection implements AutoCloseable {
   private String lastSent = "nothing sent";
 
   RawHttpConnection(String host, int port) throws IOException {
-    this(host, port, READ_LIMIT_MILLIS);
+    this(host, port, TestLimits.WAIT_MILLIS);
   }
 
   /**
    * Opens the connection.
    *
-   * @param limitMillis the timeout for reads and (capped at 10 s) for connecting
+   * @param limitMillis the timeout for reads and for connecting
    */
   RawHttpConnection(String host, int port, int limitMillis) throws IOException {
     try {
       socket.setTcpNoDelay(true);
       socket.setSoTimeout(limitMillis);
-      socket.connect(new InetSocketAddress(host, port), Math.min(10_000, limitMillis));
+      socket.connect(new InetSocketAddress(host, port), limitMillis);
       in = new BufferedInputStream(socket.getInputStream(), 1 << 16);
       out = socket.getOutputStream();
     } catch (IOException e) {

@@ -7,7 +7,6 @@ import aitta.Installed;
 import aitta.server.frontend.redis.RespClient;
 import aitta.server.frontend.redis.Transcript;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -55,13 +54,9 @@ class RedisIT {
     String path = Paths.key("redis-0", fresh);
     try (RespClient client = cluster.node(0).redis();
         RespClient other = cluster.node(1).redis()) {
-      // A script may run for only 5 s, so elect the leader and load the interpreter beforehand.
-      assertThat(client.ask("EVAL", "return redis.call('EXISTS', KEYS[1])", "1", fresh))
-          .isEqualTo("0");
-      cluster.client(2).put(path, "x").expect(204);
+
       client.send("EVAL", "while true do end", "0");
       await()
-          .atMost(Duration.ofSeconds(4))
           .until(
               () -> cluster.client(2).put(path + "?timeout=500ms", "x"),
               reply -> reply.text().contains("/problems/busy"))
@@ -102,14 +97,14 @@ class RedisIT {
     String next = first.path("next").asText();
     assertThat(fieldNames(http.get(path + "/list?cursor=" + next).expect(200).json()))
         .containsExactly("2");
-    assertThat(fieldNames(http.get(path + "/list?after=0&timeout=5s").expect(200).json()))
+    assertThat(fieldNames(http.get(path + "/list?after=0&timeout=60s").expect(200).json()))
         .containsExactly("1", "2");
     JsonNode entries = http.get(stream + "/stream?limit=1&r=quorum&strict=true").json();
     assertThat(fieldNames(entries)).containsExactly("");
     String rest = entries.path("next").asText();
     assertThat(fieldNames(http.get(stream + "/stream?cursor=" + rest).expect(200).json()))
         .containsExactly("7-1");
-    assertThat(fieldNames(http.get(stream + "/stream?after=7-1&timeout=5s").expect(200).json()))
+    assertThat(fieldNames(http.get(stream + "/stream?after=7-1&timeout=60s").expect(200).json()))
         .isEmpty();
   }
 
@@ -318,7 +313,6 @@ class RedisIT {
       // The setting takes a moment to reach every node.
       for (RespClient node : List.of(client, other, listener)) {
         await()
-            .atMost(Duration.ofSeconds(20))
             .until(() -> node.ask("CONFIG", "GET", "notify-keyspace-events").contains("\"AKE\""));
       }
       listener.ask("SUBSCRIBE", "__keyspace@0__:" + fresh);

@@ -1,8 +1,12 @@
 package aitta.cluster;
 
+import aitta.testing.TestLimits;
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
+import org.slf4j.LoggerFactory;
 
 /**
  * A JUnit extension that injects one three-node cluster, shared by all test classes that use it.
@@ -15,6 +19,12 @@ final class SharedCluster implements ParameterResolver {
    */
   static final String LENIENT_FAILURE_DETECTOR =
       "pekko.cluster.failure-detector.acceptable-heartbeat-pause = 10s";
+
+  /** {@link HostileInputIT} waits for this timeout. */
+  private static final String SHORT_BODY_TIMEOUT = "aitta.http.body-timeout = 10s";
+
+  /** {@link DiagnosisIT} needs requests that count as slow. */
+  private static final String LOWEST_SLOW_THRESHOLD = "aitta.log.slow-request = 1ms";
 
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
@@ -36,10 +46,10 @@ final class SharedCluster implements ParameterResolver {
     TestCluster cluster =
         TestCluster.of((separate ? "shared-" : "embedded-") + FreeTestPorts.FORK, 3)
             .config(
-                LENIENT_FAILURE_DETECTOR,
-                "aitta.cluster.join-timeout = 60s",
-                "aitta.request.timeout = 30s",
-                "aitta.http.body-timeout = 10s");
+                TestLimits.FAULTLESS_CLUSTER_CONFIG,
+                separate ? SHORT_BODY_TIMEOUT : LOWEST_SLOW_THRESHOLD);
+    // With that threshold, these lines would crowd out the useful ones in the log of a failed test.
+    ((Logger) LoggerFactory.getLogger("aitta.slow-request")).setLevel(Level.OFF);
     (separate ? cluster : cluster.embedded()).start();
     // A node can be ready before it sees all other nodes up and its replicas have caught up.
     cluster.awaitHealthy();

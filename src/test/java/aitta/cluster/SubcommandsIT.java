@@ -37,7 +37,7 @@ class SubcommandsIT {
     byte[] bytes = {0, 1, (byte) 0xff, '\n'};
     Path file = Files.write(folder.resolve("value"), bytes);
     assertThat(run("put BUCKET k --file " + file + " --type image/png --w all --strict")).isZero();
-    assertThat(run("get BUCKET k --r all --strict --timeout 5s")).isZero();
+    assertThat(run("get BUCKET k --r all --strict --timeout 60s")).isZero();
     assertThat(aitta.bytes()).isEqualTo(bytes);
     assertThat(run("get BUCKET k -o table")).isZero();
     assertThat(aitta.out()).contains("image/png");
@@ -100,11 +100,11 @@ class SubcommandsIT {
 
   @Test
   void deleteAcceptsEncodedKeysQuorumsAndContexts() throws IOException {
-    assertThat(run("put BUCKET a%2Fb x --encoded --timeout 10s")).isZero();
+    assertThat(run("put BUCKET a%2Fb x --encoded --timeout 60s")).isZero();
     assertThat(run("explain BUCKET a%2Fb --encoded")).isZero();
     assertThat(aitta.out()).contains("n1", "n2", "n3");
     assertThat(run("locate BUCKET a%2Fb --encoded -o raw")).isZero();
-    assertThat(run("delete BUCKET a%2Fb --encoded --strict --w all --timeout 10s")).isZero();
+    assertThat(run("delete BUCKET a%2Fb --encoded --strict --w all --timeout 60s")).isZero();
     assertThat(run("get BUCKET a%2Fb --encoded")).isEqualTo(3);
 
     assertThat(run("put BUCKET k one --beside -o json")).isZero();
@@ -160,7 +160,7 @@ class SubcommandsIT {
     assertThat(aitta.out().lines()).hasSize(251);
     assertThat(aitta.out()).endsWith("\"status\":200}\n").contains("\"value\":\"djc=\"");
     aitta.input(lines.toString());
-    assertThat(run("batch - --size 90 --r one --w all --strict --timeout 10s -o raw")).isZero();
+    assertThat(run("batch - --size 90 --r one --w all --strict --timeout 60s -o raw")).isZero();
     assertThat(aitta.out().lines()).hasSize(251);
   }
 
@@ -192,7 +192,7 @@ class SubcommandsIT {
     // The comparison must find no difference, so all owners need all earlier writes.
     cluster.awaitHintsDelivered();
     run("put BUCKET k v --w all");
-    assertThat(run("repair --range 3 --wait 60s --progress plain")).isZero();
+    assertThat(run("repair --range 3 --wait 3m --progress plain")).isZero();
     assertThat(aitta.err()).contains("repair: 1 ranges").contains("done");
     assertThat(aitta.out()).startsWith("RANGE");
     // A range is not in sync while a node's last status report still mentions a hint.

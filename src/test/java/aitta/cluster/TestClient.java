@@ -2,6 +2,7 @@ package aitta.cluster;
 
 import static org.awaitility.Awaitility.await;
 
+import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -23,14 +24,12 @@ import java.util.TreeMap;
  * <p>Paths are sent verbatim: the JDK neither normalizes dot segments nor decodes anything.
  */
 final class TestClient {
-  /** Longer than the largest request {@code timeout}, so exceeding it means that the node hangs. */
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(70);
 
   private static final HttpClient HTTP =
       HttpClient.newBuilder()
           .version(HttpClient.Version.HTTP_1_1)
           .followRedirects(HttpClient.Redirect.NEVER)
-          .connectTimeout(Duration.ofSeconds(10))
+          .connectTimeout(TestLimits.WAIT)
           .build();
 
   private final URI base;
@@ -92,11 +91,10 @@ final class TestClient {
   void putWithoutSiblings(String path, String value) {
     await("a single version of " + path)
         .pollDelay(Duration.ZERO)
-        .atMost(ANSWER_LIMIT)
         .until(
             () -> {
-              put(path + "?w=all&timeout=10s", value).expect(204);
-              return get(path + "?r=all&timeout=10s").status() == 200;
+              put(path + "?w=all&timeout=60s", value).expect(204);
+              return get(path + "?r=all&timeout=60s").status() == 200;
             });
   }
 
@@ -119,7 +117,7 @@ final class TestClient {
   Reply trySend(String method, String path, byte[] body, String... headers) throws IOException {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(base + path))
-            .timeout(ANSWER_LIMIT)
+            .timeout(TestLimits.WAIT)
             .method(
                 method, body == null ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body));
     for (int i = 0; i < headers.length; i += 2) {

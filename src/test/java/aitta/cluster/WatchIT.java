@@ -13,6 +13,7 @@ import aitta.client.WatchOptions;
 import aitta.client.WriteOptions;
 import aitta.core.model.Key;
 import aitta.testing.Background;
+import aitta.testing.TestClients;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -48,7 +49,7 @@ class WatchIT {
 
   WatchIT(TestCluster cluster) {
     urls = cluster.nodes().stream().map(TestNode::url).toArray(String[]::new);
-    client = AittaClient.of(urls);
+    client = TestClients.of(urls);
   }
 
   @AfterEach
@@ -142,7 +143,7 @@ class WatchIT {
     CompletableFuture<Void> following =
         Background.run(() -> examples.dropChanged(client, bucket, cache));
     await("an empty cache").until(cache::isEmpty);
-    try (AittaClient other = AittaClient.of(urls)) {
+    try (AittaClient other = TestClients.of(urls)) {
       for (int i = 0; i < 20; i++) {
         Value value = Value.text("" + i);
         other.put(rye, value);
@@ -161,7 +162,7 @@ class WatchIT {
     client.put(rye, Value.text("twelve sacks"), TO_ALL);
     Examples.SearchIndex first = new Examples.SearchIndex(file);
     CompletableFuture<Void> following;
-    try (AittaClient program = AittaClient.of(urls)) {
+    try (AittaClient program = TestClients.of(urls)) {
       following = follow(first, program);
       await("the existing key to be indexed").until(() -> first.find("sacks").contains("rye"));
       client.put(Key.of(bucket, "oats"), Value.text("two sacks"), TO_ALL);
@@ -172,7 +173,7 @@ class WatchIT {
     client.delete(rye, TO_ALL);
     Examples.SearchIndex second = new Examples.SearchIndex(file);
     assertThat(second.find("sacks")).containsExactly("oats", "rye");
-    try (AittaClient program = AittaClient.of(urls)) {
+    try (AittaClient program = TestClients.of(urls)) {
       follow(second, program);
       await("the delete").until(() -> second.find("sacks").equals(List.of("oats")));
     }

@@ -27,8 +27,8 @@ final class WellBehavedClient implements AutoCloseable {
   private void round() {
     try {
       byte[] value = ("round " + rounds).getBytes(StandardCharsets.US_ASCII);
-      connection.exchange("PUT", path + "?timeout=10s", value).expect(204);
-      Reply read = connection.exchange("GET", path + "?timeout=10s", null).expect(200);
+      connection.exchange("PUT", path, value).expect(204);
+      Reply read = connection.exchange("GET", path, null).expect(200);
       assertThat(read.body()).as("%s", read).isEqualTo(value);
       connection.exchange("GET", "/health/ready", null).expect(200);
       rounds++;

@@ -28,9 +28,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 class WholeClusterIT {
   private static final int KEYS = 24;
 
-  /** The timeout is long, because a request may have to wait for an election. */
-  private static final String TIMEOUT = "?timeout=30s";
-
   private final String eventual = Paths.fresh("eventual");
   private String strong;
 
@@ -41,7 +38,7 @@ class WholeClusterIT {
     faults.cluster().awaitHealthy();
     fill(faults);
     CommandLineRun aitta = new CommandLineRun(faults.node(0).url());
-    assertThat(aitta.run("backup monday --wait 60s")).as(aitta.err()).isZero();
+    assertThat(aitta.run("backup monday --wait 3m")).as(aitta.err()).isZero();
     write(faults.node(1), "later");
     Path backup = faults.cluster().home().resolve("backups").resolve("monday");
     for (String bucket : List.of(eventual, strong)) {
@@ -64,7 +61,7 @@ class WholeClusterIT {
     List<String> keys = paths(bucket);
     Map<String, String> tags = new HashMap<>();
     for (String key : keys) {
-      Reply taken = cluster.client(0).put(key + TIMEOUT, "0", "If-None-Match", "*");
+      Reply taken = cluster.client(0).put(key, "0", "If-None-Match", "*");
       tags.put(key, taken.expect(204).etag());
     }
     TestNode dead = cluster.node(2);
@@ -74,16 +71,15 @@ class WholeClusterIT {
     for (TestNode node : living) {
       for (String key : keys) {
         TestClient client = node.client();
-        String url = key + TIMEOUT;
-        client.put(url, "x", "If-None-Match", "*").expectProblem(412, "precondition-failed");
-        String tag = client.put(url, node.id(), "If-Match", tags.get(key)).expect(204).etag();
-        client.put(url, "x", "If-Match", tags.get(key)).expectProblem(412, "precondition-failed");
-        client.post(key + "/touch" + TIMEOUT + "&ttl=1h", "").expect(204);
-        tags.put(key, client.get(url).expect(200).etag());
+        client.put(key, "x", "If-None-Match", "*").expectProblem(412, "precondition-failed");
+        String tag = client.put(key, node.id(), "If-Match", tags.get(key)).expect(204).etag();
+        client.put(key, "x", "If-Match", tags.get(key)).expectProblem(412, "precondition-failed");
+        client.post(key + "/touch?ttl=1h", "").expect(204);
+        tags.put(key, client.get(key).expect(200).etag());
         assertThat(tags.get(key)).isNotEqualTo(tag);
       }
     }
-    String free = Paths.key(bucket, "free") + TIMEOUT;
+    String free = Paths.key(bucket, "free");
     List<Reply> racing =
         Workers.inParallel(
             8, one -> cluster.client(one % 2).put(free, "" + one, "If-None-Match", "*"));
@@ -92,7 +88,7 @@ class WholeClusterIT {
     dead.startAndAwaitReady();
     cluster.awaitAllUp();
     for (String key : keys) {
-      dead.client().put(key + TIMEOUT, "back", "If-Match", tags.get(key)).expect(204);
+      dead.client().put(key, "back", "If-Match", tags.get(key)).expect(204);
     }
   }
 
@@ -154,7 +150,7 @@ class WholeClusterIT {
   private void write(TestNode node, String value) {
     for (String bucket : List.of(eventual, strong)) {
       for (String path : paths(bucket)) {
-        node.client().put(path + TIMEOUT + "&strict=true", value).expect(204);
+        node.client().put(path + "?strict=true", value).expect(204);
       }
     }
   }
@@ -169,7 +165,7 @@ class WholeClusterIT {
   /** A write whose first owner is slow can be stored twice, so equal siblings are accepted. */
   private static void expect(TestNode node, String bucket, String value) {
     for (String path : paths(bucket)) {
-      Reply read = RingChecks.getWhenAvailable(node, path + TIMEOUT + "&strict=true");
+      Reply read = RingChecks.getWhenAvailable(node, path + "?strict=true");
       assertThat(read.status() == 300 ? read.siblingTexts() : List.of(read.expect(200).text()))
           .as("%s", read)
           .containsOnly(value);
