@@ -257,7 +257,8 @@ class ContractObjectIT {
   @Test
   void moreThan100SiblingsAreRefused() {
     for (int i = 0; i < 100; i++) {
-      any(i).put(path, "" + i, "Aitta-Context", "none").expect(204);
+      // The coordinator counts the siblings that it has, so all owners must have them.
+      any(i).put(path + "?w=all", "" + i, "Aitta-Context", "none").expect(204);
     }
     client
         .put(path, "one too many", "Aitta-Context", "none")

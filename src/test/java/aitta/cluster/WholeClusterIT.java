@@ -28,12 +28,23 @@ import org.junit.jupiter.api.TestMethodOrder;
 class WholeClusterIT {
   private static final int KEYS = 24;
 
+  /**
+   * A stall of the whole machine must not make the nodes suspect each other or close their
+   * connections. The first limit cannot be out of reach, because one test waits until a paused node
+   * is suspected.
+   */
+  private static final String FAILURE_DETECTOR =
+      """
+      pekko.cluster.failure-detector.acceptable-heartbeat-pause = 5s
+      pekko.remote.artery.advanced.stop-idle-outbound-after = 30s
+      """;
+
   private final String eventual = Paths.fresh("eventual");
   private String strong;
 
   @Test
   @Order(1)
-  @FaultyCluster(nodes = 3)
+  @FaultyCluster(nodes = 3, config = FAILURE_DETECTOR)
   void backupRestoresValuesThatWereOverwrittenLater(Faults faults) {
     faults.cluster().awaitHealthy();
     fill(faults);
@@ -54,7 +65,7 @@ class WholeClusterIT {
   /** The killed node was the preferred Raft leader for about a third of the keys. */
   @Test
   @Order(2)
-  @FaultyCluster(nodes = 3)
+  @FaultyCluster(nodes = 3, config = FAILURE_DETECTOR)
   void conditionalWritesAndTtlChangesNeedOnlyAMajorityOfOwners(Faults faults) {
     TestCluster cluster = faults.cluster();
     String bucket = cluster.client(0).createStrongBucket("locks");
@@ -87,6 +98,7 @@ class WholeClusterIT {
 
     dead.startAndAwaitReady();
     cluster.awaitAllUp();
+    Leaders.awaitPreferred(dead.client(), bucket);
     for (String key : keys) {
       dead.client().put(key, "back", "If-Match", tags.get(key)).expect(204);
     }
@@ -94,7 +106,7 @@ class WholeClusterIT {
 
   @Test
   @Order(3)
-  @FaultyCluster(nodes = 3)
+  @FaultyCluster(nodes = 3, config = FAILURE_DETECTOR)
   void pausedNodeServesNoStaleValueWhenItResumes(Faults faults) {
     fill(faults);
     TestNode paused = faults.node(1);
@@ -109,7 +121,7 @@ class WholeClusterIT {
 
   @Test
   @Order(4)
-  @FaultyCluster(nodes = 3)
+  @FaultyCluster(nodes = 3, config = FAILURE_DETECTOR)
   void acknowledgedWritesSurviveKillingAllNodes(Faults faults) {
     fill(faults);
     faults.cluster().killAll();
@@ -119,7 +131,7 @@ class WholeClusterIT {
 
   @Test
   @Order(5)
-  @FaultyCluster(nodes = 3)
+  @FaultyCluster(nodes = 3, config = FAILURE_DETECTOR)
   void wipedNodeRecoversAllDataFromItsPeers(Faults faults) {
     fill(faults);
     TestNode wiped = faults.node(2);
@@ -132,7 +144,7 @@ class WholeClusterIT {
 
   @Test
   @Order(6)
-  @FaultyCluster(nodes = 3)
+  @FaultyCluster(nodes = 3, config = FAILURE_DETECTOR)
   void joiningNodeReceivesItsShareOfTheData(Faults faults) {
     fill(faults);
     TestNode joining = faults.cluster().addNode("n4");
@@ -144,6 +156,7 @@ class WholeClusterIT {
 
   private void fill(Faults faults) {
     strong = faults.node(0).client().createStrongBucket("strong");
+    Leaders.awaitPreferred(faults.node(0).client(), strong);
     write(faults.node(0), "first");
   }
 
