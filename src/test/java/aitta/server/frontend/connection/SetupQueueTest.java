@@ -2,6 +2,7 @@ package aitta.server.frontend.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.server.support.config.TimeFactor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -31,7 +32,10 @@ class SetupQueueTest {
         channel.configureBlocking(false);
         ClientConnection client =
             new ClientConnection(
-                channel, channel.register(selector, 0), new PauseDetector(() -> 0));
+                channel,
+                channel.register(selector, 0),
+                new PauseDetector(() -> 0, TimeFactor.ONE),
+                TimeFactor.ONE);
         crowd.add(client);
         setups.addEagerly(client, () -> served.add(client));
       }
