@@ -10,7 +10,6 @@ import aitta.cluster.PastedBlock.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -63,7 +62,6 @@ class ArchiveIT {
     PastedBlock node = paste(block("bin/aitta node").commands());
     try {
       await("the node to start")
-          .atMost(Duration.ofMinutes(2))
           .until(() -> !node.isRunning() || node.output().contains(": Ready"));
       assertThat(node.isRunning()).as("%s", node).isTrue();
       check(block("bin/aitta put"));

@@ -30,7 +30,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 @AcceptanceTest
 @Tag("external")
 class BalancedProgramsIT {
-  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Path SCRIPTS = Path.of("src/external/resources/aitta/cluster");
 
   private final String fresh = Paths.fresh("balanced");
@@ -78,7 +77,6 @@ class BalancedProgramsIT {
     List<Integer> targets =
         programs.stream().map(program -> program.lines(start).size() + more).toList();
     await("all programs to make progress")
-        .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(50))
         .failFast("a program has exited", () -> !programs.stream().allMatch(LineProcess::isAlive))
         .until(
@@ -112,7 +110,6 @@ class BalancedProgramsIT {
     killAndRestartNode(faults, "");
 
     await("both rate limits to be reached, and the per-second limit to reset")
-        .atMost(TIMEOUT)
         .until(
             () ->
                 !limits.lines("/hour 429").isEmpty()
@@ -172,7 +169,9 @@ class BalancedProgramsIT {
       throws Exception {
     startLoadBalancer(faults);
     for (int i = 0; i < 2; i++) {
-      programs.add(LockedCounter.start(library, "127.0.0.1", balancer.port(), folder));
+      programs.add(
+          LockedCounter.start(
+              library, "127.0.0.1", balancer.port(), folder, Duration.ofSeconds(10)));
     }
     killAndRestartNode(faults, LockedCounter.FREE);
     List<Integer> before = programs.stream().map(one -> LockedCounter.waits(one).size()).toList();
@@ -234,7 +233,6 @@ class BalancedProgramsIT {
     sender.end();
     List<String> sent = sender.lines("sent");
     await("all jobs to complete, except those lost with a broken connection")
-        .atMost(TIMEOUT)
         .until(
             () ->
                 lost(sent.subList(early, sent.size())).isEmpty()
@@ -243,7 +241,7 @@ class BalancedProgramsIT {
   }
 
   private void awaitJobs(int count) {
-    await(count + " jobs to be done").atMost(TIMEOUT).until(() -> done().size() >= count);
+    await(count + " jobs to be done").until(() -> done().size() >= count);
   }
 
   private Set<String> done() {
@@ -262,7 +260,6 @@ class BalancedProgramsIT {
     for (LineProcess from : programs) {
       String own = text + programs.indexOf(from);
       await(own + " to reach every server")
-          .atMost(TIMEOUT)
           .until(
               () -> {
                 from.say(own);

@@ -11,9 +11,10 @@ import aitta.cli.CommandLineRun;
 import aitta.client.AittaClient;
 import aitta.client.BucketChange;
 import aitta.client.Value;
-import aitta.client.WriteOptions;
 import aitta.core.model.Key;
 import aitta.testing.Background;
+import aitta.testing.TestClients;
+import aitta.testing.TestLimits;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,9 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("external")
 class BucketBackupIT {
   private static final String ROOT = "s3://" + SeaweedFs.BUCKET + "/farm";
-  private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final List<Key> NOTES = List.of(Key.of("notes", "k"), Key.of("locks", "k"));
-  private static final WriteOptions PATIENT = WriteOptions.DEFAULT.timeout(Duration.ofSeconds(20));
 
   /** Together, these values fill more than one part of an upload. */
   private static final int LARGE_VALUES = 24;
@@ -55,10 +54,9 @@ class BucketBackupIT {
       store = started;
       Instant chosen;
       try (TestCluster lost = start("bucket-lost", 3);
-          AittaClient client = AittaClient.of(lost.node(0).url())) {
+          AittaClient client = TestClients.of(lost.node(0).url())) {
         chosen = backUpWhileTheStoreCrashes(client, new CommandLineRun(lost.node(0).url()));
         await("the list of backups")
-            .atMost(LIMIT)
             .untilAsserted(
                 () ->
                     assertThat(listedBackups(lost.node(0)))
@@ -71,7 +69,7 @@ class BucketBackupIT {
                         .doesNotContain(SeaweedFs.KEY_ID, SeaweedFs.SECRET));
       }
       try (TestCluster empty = start("bucket-restored", 1);
-          AittaClient client = AittaClient.of(empty.node(0).url())) {
+          AittaClient client = TestClients.of(empty.node(0).url())) {
         TestNode node = empty.node(0);
         assertThat(restore(node, "shop --verify-only")).contains("n1", "n2", "n3", "'large'");
         restore(node, "shop --at " + chosen);
@@ -88,7 +86,7 @@ class BucketBackupIT {
       throws IOException {
     client.buckets().change("locks", BucketChange.nothing().with("consistency", "strong"));
     writeNotes(client, "before");
-    assertThat(aitta.run("backup monday --wait 120s")).as(aitta.out()).isZero();
+    assertThat(aitta.run("backup monday --wait 3m")).as(aitta.out()).isZero();
     assertThat(aitta.out()).contains(ROOT + "/monday/n3");
     client.cluster().backup(BackupSchedule.parse("shop every 2s keep 1h"));
     awaitBackupsAfter(client, Instant.now());
@@ -106,7 +104,6 @@ class BucketBackupIT {
     writeNotes(client, "by mistake");
     awaitBackupsAfter(client, Instant.now());
     await("the parts of the interrupted upload to be deleted")
-        .atMost(LIMIT)
         .until(() -> store.openUploads("farm/").isEmpty());
     return chosen;
   }
@@ -119,13 +116,11 @@ class BucketBackupIT {
               for (int i = 0; i < LARGE_VALUES || !isKilled.get(); i++) {
                 byte[] value = new byte[LARGE_BYTES];
                 new Random(i).nextBytes(value);
-                client.put(
-                    Key.of("large", "k" + i % LARGE_VALUES), new Value(value, "a/b", ""), PATIENT);
+                client.put(Key.of("large", "k" + i % LARGE_VALUES), new Value(value, "a/b", ""));
               }
             });
     try {
       await("a multipart upload")
-          .atMost(LIMIT)
           .pollInterval(Duration.ofMillis(20))
           .until(() -> writer.isDone() || !store.openUploads("farm/").isEmpty());
       store.kill();
@@ -143,9 +138,13 @@ class BucketBackupIT {
   }
 
   private TestCluster start(String name, int size) {
-    TestCluster cluster = TestCluster.of(name, size).with("AITTA_BACKUP_DIR", ROOT);
+    TestCluster cluster =
+        TestCluster.of(name, size)
+            .config(TestLimits.FAULTLESS_CLUSTER_CONFIG)
+            .with("AITTA_BACKUP_DIR", ROOT);
     store.environment().forEach(cluster::with);
-    return cluster.start();
+    cluster.start().awaitAllUp();
+    return cluster;
   }
 
   private static void awaitBackupsAfter(AittaClient client, Instant time) {
@@ -161,7 +160,6 @@ class BucketBackupIT {
 
   private static void awaitAll(AittaClient client, Predicate<BackupReport.Node> condition) {
     await()
-        .atMost(LIMIT)
         .untilAsserted(
             () ->
                 assertThat(client.cluster().backupStatus("shop").nodes())
@@ -170,7 +168,7 @@ class BucketBackupIT {
   }
 
   private static void writeNotes(AittaClient client, String text) {
-    NOTES.forEach(key -> client.put(key, Value.text(text), PATIENT));
+    NOTES.forEach(key -> client.put(key, Value.text(text)));
   }
 
   private static List<String> notes(AittaClient client) {
@@ -185,6 +183,7 @@ class BucketBackupIT {
   private String restore(TestNode node, String arguments) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of("sh", System.getProperty("aitta.jar")));
     command.addAll(List.of(("restore " + ROOT + "/" + arguments).split(" ")));
+    command.addAll(TestClients.OPTIONS);
     Path output = home.resolve("restore.log");
     ProcessBuilder builder =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
@@ -193,7 +192,7 @@ class BucketBackupIT {
     builder.environment().put("JAVA_OPTS", "-Xmx180m");
     Process process = ChildProcesses.start(builder);
     try {
-      assertThat(process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+      assertThat(process.waitFor(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
     } finally {
       process.destroyForcibly();
     }

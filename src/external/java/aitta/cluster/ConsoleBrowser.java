@@ -3,6 +3,7 @@ package aitta.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.Installed;
+import aitta.testing.TestLimits;
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.BrowserType;
@@ -43,7 +44,7 @@ final class ConsoleBrowser implements AutoCloseable {
           "--no-first-run",
           "--disable-component-update",
           "--disable-sync");
-  private static final int WAIT_MILLIS = 30_000;
+
   private static final String FAULTS = resource("/aitta/console/faults.js");
 
   private final HostNetworkLock network = HostNetworkLock.forBrowser();
@@ -66,7 +67,7 @@ final class ConsoleBrowser implements AutoCloseable {
   static ConsoleBrowser start() {
     Installed.requireFile(CHROMIUM, "chromium");
     Installed.requireNpmPackage("axe-core");
-    PlaywrightAssertions.setDefaultAssertionTimeout(WAIT_MILLIS);
+    PlaywrightAssertions.setDefaultAssertionTimeout(TestLimits.WAIT_MILLIS);
     return new ConsoleBrowser();
   }
 
@@ -111,7 +112,7 @@ final class ConsoleBrowser implements AutoCloseable {
                 .setColorScheme(look.scheme)
                 .setIgnoreHTTPSErrors(ignoresCertificates)
                 .setReducedMotion(com.microsoft.playwright.options.ReducedMotion.REDUCE));
-    context.setDefaultTimeout(WAIT_MILLIS);
+    context.setDefaultTimeout(TestLimits.WAIT_MILLIS);
     context.addInitScript(
         "document.addEventListener('securitypolicyviolation', (e) =>"
             + " console.error('policy violated: ' + e.violatedDirective + ' ' + e.blockedURI))");

@@ -10,6 +10,8 @@ import aitta.api.Json;
 import aitta.cluster.ReplayedImage.Container;
 import aitta.cluster.ReplayedImage.Mount;
 import aitta.cluster.ReplayedImage.Running;
+import aitta.testing.TestClients;
+import aitta.testing.TestLimits;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.Socket;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,7 +39,6 @@ import org.yaml.snakeyaml.Yaml;
 @AcceptanceTest
 @Tag("external")
 class ContainersIT {
-  private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final String PEERS = ".aitta-peers.default.svc.cluster.local";
 
   @TempDir static Path imageFolder;
@@ -86,7 +88,9 @@ class ContainersIT {
     List<Container> containers = new ArrayList<>();
     for (String name : names) {
       containers.add(service(services.path(name), containers.size()));
-      nodes.add(image.start(containers.get(nodes.size()), image.command(List.of(), List.of())));
+      nodes.add(
+          image.start(
+              containers.get(nodes.size()), withTestLimits(image.command(List.of(), List.of()))));
     }
     for (int i = 0; i < names.size(); i++) {
       awaitHealthy(containers.get(i), nodes.get(i));
@@ -102,7 +106,9 @@ class ContainersIT {
     JsonNode restore = services.path("restore");
     List<String> arguments = List.of("/backups/monday", "--bucket", "carts");
     image
-        .start(service(restore, 5), image.command(texts(restore.path("entrypoint")), arguments))
+        .start(
+            service(restore, 5),
+            image.command(texts(restore.path("entrypoint")), patient(arguments)))
         .succeed();
     assertThat(exec(first, "aitta get carts anna")).isEqualTo("rye");
   }
@@ -127,7 +133,7 @@ class ContainersIT {
       pods.add(pod(set, "aitta-" + i, i));
     }
     for (int i = 0; i < 3; i++) {
-      nodes.add(image.start(pods.get(i), command(set)));
+      nodes.add(image.start(pods.get(i), withTestLimits(command(set))));
     }
     for (int i = 0; i < 3; i++) {
       awaitHealthy(pods.get(i), nodes.get(i));
@@ -136,15 +142,15 @@ class ContainersIT {
     assertThat(exec(first, "aitta status")).contains("aitta-0", "aitta-1", "aitta-2");
 
     backUpAndDeleteCarts(first);
-    image.start(pod(job, "aitta-restore", 5), command(job)).succeed();
+    image.start(pod(job, "aitta-restore", 5), patient(command(job))).succeed();
 
-    nodes.add(image.start(pods.get(3), command(set)));
+    nodes.add(image.start(pods.get(3), withTestLimits(command(set))));
     awaitHealthy(pods.get(3), nodes.get(3));
-    await().atMost(LIMIT).until(() -> exec(first, "aitta status").contains("aitta-3"));
+    await().until(() -> exec(first, "aitta status").contains("aitta-3"));
     exec(first, "aitta leave aitta-3");
     nodes.get(3).succeed();
     // Kubernetes restarts the container until the operator decreases the number of replicas.
-    nodes.add(image.start(pods.get(3), command(set)));
+    nodes.add(image.start(pods.get(3), withTestLimits(command(set))));
     assertThat(nodes.get(4).succeed()).contains("does not rejoin");
     assertThat(exec(first, "aitta status")).doesNotContain("aitta-3");
     assertThat(exec(first, "aitta get carts anna")).isEqualTo("rye");
@@ -204,7 +210,7 @@ class ContainersIT {
         .path("environment")
         .properties()
         .forEach(one -> environment.put(one.getKey(), one.getValue().asText()));
-    List<Mount> mounts = new ArrayList<>(List.of(hosts()));
+    List<Mount> mounts = new ArrayList<>(List.of(hosts(), limits()));
     shell("install -d -m 1777 " + folder.resolve("tmp-" + host));
     mounts.add(new Mount(folder.resolve("tmp-" + host), "/tmp", false));
     for (JsonNode volume : service.path("volumes")) {
@@ -269,7 +275,7 @@ class ContainersIT {
               + " "
               + volumes.get(volume));
     }
-    List<Mount> mounts = new ArrayList<>(List.of(hosts()));
+    List<Mount> mounts = new ArrayList<>(List.of(hosts(), limits()));
     for (JsonNode mount : pod.at("/containers/0/volumeMounts")) {
       mounts.add(
           new Mount(
@@ -330,9 +336,25 @@ class ContainersIT {
     return new Mount(folder.resolve("hosts"), "/etc/hosts", true);
   }
 
+  private Mount limits() throws IOException {
+    Path source = folder.resolve("limits");
+    if (!Files.exists(source)) {
+      Files.writeString(Files.createDirectory(source).resolve("node.conf"), TestLimits.NODE_CONFIG);
+      shell("chmod -R a+rX " + source);
+    }
+    return new Mount(source, "/limits", true);
+  }
+
+  private static List<String> withTestLimits(List<String> node) {
+    return Stream.concat(node.stream(), Stream.of("--config", "/limits/node.conf")).toList();
+  }
+
+  private static List<String> patient(List<String> subcommand) {
+    return Stream.concat(subcommand.stream(), TestClients.OPTIONS.stream()).toList();
+  }
+
   private static void awaitHealthy(Container container, Running node) {
     await()
-        .atMost(LIMIT)
         .pollInterval(Duration.ofSeconds(1))
         .failFast(
             () -> assertThat(node.process().isAlive()).as(Files.readString(node.log())).isTrue())
@@ -345,7 +367,7 @@ class ContainersIT {
 
   /** Runs a subcommand in a container and returns its output. */
   private static String exec(Container container, String command) throws Exception {
-    return image.start(container, List.of(command.split(" "))).succeed();
+    return image.start(container, patient(List.of(command.split(" ")))).succeed();
   }
 
   private static String shell(String script) throws IOException {

@@ -2,6 +2,7 @@ package aitta.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.testing.TestLimits;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
@@ -55,7 +56,9 @@ final class LineProcess implements AutoCloseable {
    */
   String end() throws Exception {
     input.close();
-    assertThat(process.waitFor(1, TimeUnit.MINUTES)).as("%s ends", reading.getName()).isTrue();
+    assertThat(process.waitFor(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS))
+        .as("%s ends", reading.getName())
+        .isTrue();
     reading.join();
     assertThat(process.exitValue()).as("%s: exit code", reading.getName()).isZero();
     List<String> all = lines("");

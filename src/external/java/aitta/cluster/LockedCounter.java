@@ -3,6 +3,7 @@ package aitta.cluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,32 +21,29 @@ import org.springframework.integration.redis.util.RedisLockRegistry;
  * processes for a Redis lock, whose waiters are woken through pub/sub.
  */
 final class LockedCounter {
-  /** The lock expires after this time unless its holder renews it. */
-  private static final long LEASE_MILLIS = 10_000;
-
   /** The client libraries that provide the distributed lock. */
   enum Library {
     SPRING {
       @Override
-      Lock lock(String host, int port, String name) {
+      Lock lock(String host, int port, String name, long leaseMillis) {
         LettuceConnectionFactory redis = new LettuceConnectionFactory(host, port);
         redis.afterPropertiesSet();
         redis.start();
-        RedisLockRegistry locks = new RedisLockRegistry(redis, name, LEASE_MILLIS);
+        RedisLockRegistry locks = new RedisLockRegistry(redis, name, leaseMillis);
         locks.setRedisLockType(RedisLockRegistry.RedisLockType.PUB_SUB_LOCK);
         return locks.obtain("counter");
       }
     },
     REDISSON {
       @Override
-      Lock lock(String host, int port, String name) {
-        Config config = new Config().setLockWatchdogTimeout(LEASE_MILLIS);
+      Lock lock(String host, int port, String name, long leaseMillis) {
+        Config config = new Config().setLockWatchdogTimeout(leaseMillis);
         config.useSingleServer().setAddress("redis://" + host + ":" + port);
         return Redisson.create(config).getLock(name);
       }
     };
 
-    abstract Lock lock(String host, int port, String name);
+    abstract Lock lock(String host, int port, String name, long leaseMillis);
   }
 
   static final String FREE = "free for ms: ";
@@ -56,14 +54,16 @@ final class LockedCounter {
    * Starts a counting process.
    *
    * @param folder holds the counter file; the folder's name is also the name of the lock
+   * @param lease the time after which the lock expires unless its holder renews it
    */
-  static LineProcess start(Library library, String host, int port, Path folder) throws IOException {
+  static LineProcess start(Library library, String host, int port, Path folder, Duration lease)
+      throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of(TestCluster.FAST_STARTUP_OPTIONS.split(" ")));
     command.addAll(List.of("-Xmx128m", "-cp", System.getProperty("java.class.path")));
     command.addAll(List.of(LockedCounter.class.getName(), library.name(), host, "" + port));
-    command.add(folder.toString());
+    command.addAll(List.of(folder.toString(), Long.toString(lease.toMillis())));
     return new LineProcess(Map.of(), command);
   }
 
@@ -81,7 +81,11 @@ final class LockedCounter {
     Path folder = Path.of(arguments[3]);
     Lock lock =
         Library.valueOf(arguments[0])
-            .lock(arguments[1], Integer.parseInt(arguments[2]), folder.getFileName().toString());
+            .lock(
+                arguments[1],
+                Integer.parseInt(arguments[2]),
+                folder.getFileName().toString(),
+                Long.parseLong(arguments[4]));
     AtomicBoolean isOver = new AtomicBoolean();
     Thread input =
         new Thread(

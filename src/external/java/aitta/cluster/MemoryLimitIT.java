@@ -21,6 +21,7 @@ class MemoryLimitIT {
     try (TestCluster cluster =
         TestCluster.of("memory-limit", 3).config(SharedCluster.LENIENT_FAILURE_DETECTOR)) {
       cluster.with("JAVA_OPTS", TestCluster.FAST_STARTUP_OPTIONS + " -XX:MaxRAM=512m").start();
+      cluster.awaitAllUp();
       String strong = "{\"consistency\":\"strong\"}";
       cluster
           .client(0)

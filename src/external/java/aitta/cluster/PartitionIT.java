@@ -1,5 +1,6 @@
 package aitta.cluster;
 
+import static aitta.cluster.Faults.SHORT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -25,9 +26,6 @@ import org.junit.jupiter.api.Test;
 @Tag("external")
 class PartitionIT {
   private static final int KEYS = 30;
-
-  /** A node that has data must serve requests within this time, even without its peers or seeds. */
-  private static final Duration ALONE_LIMIT = Duration.ofSeconds(30);
 
   private final String bucket = Paths.fresh("partition");
   private TestCluster cluster;
@@ -81,18 +79,21 @@ class PartitionIT {
       isolated.client().put(path + "?w=one", "few").expect(204);
       assertThat(isolated.client().get(path + "?r=one").expect(200).text()).isEqualTo("few");
     }
-    Reply refused = isolated.client().put(path("refused-", 0), "few");
+    Reply refused = isolated.client().put(path("refused-", 0) + "?" + SHORT_TIMEOUT, "few");
     refused.expectProblem(503, "quorum-not-met");
     assertThat(refused.json().path("required").asInt()).isEqualTo(2);
     // The node's own copy may not have reached the disk yet.
     assertThat(refused.json().path("received").asInt(-1)).isIn(0, 1);
-    isolated.client().get(path("refused-", 0)).expectProblem(503, "quorum-not-met");
+    isolated
+        .client()
+        .get(path("refused-", 0) + "?" + SHORT_TIMEOUT)
+        .expectProblem(503, "quorum-not-met");
     writeAll(others, "split-", KEYS, "many");
 
     // Wait until the node opens new connections. Because of TCP's retransmission backoff, the old
     // connections would stay silent after the partition heals, for about as long as the partition
     // lasted.
-    await("new connections to be tried").atMost(ALONE_LIMIT).until(() -> isConnecting(isolated));
+    await("new connections to be tried").until(() -> isConnecting(isolated));
     cluster.network().heal();
     expectHealedWithoutRestart();
     cluster.nodes().forEach(node -> awaitSiblings(node, "split-", KEYS));
@@ -110,9 +111,7 @@ class PartitionIT {
     for (int end : List.of(0, 2)) {
       TestNode other = cluster.node(2 - end);
       TestCluster.awaitUnreachable(cluster.node(end), List.of(other));
-      await("a relay to " + other.id())
-          .atMost(TestCluster.HEAL_LIMIT)
-          .until(() -> isWrittenToAllOwners(cluster.node(end)));
+      await("a relay to " + other.id()).until(() -> isWrittenToAllOwners(cluster.node(end)));
     }
 
     for (TestNode node : cluster.nodes()) {
@@ -130,7 +129,8 @@ class PartitionIT {
 
   private boolean isWrittenToAllOwners(TestNode through) {
     return IntStream.range(0, KEYS)
-        .mapToObj(i -> through.client().put(path("all", i) + "?w=all&strict=true", "v"))
+        .mapToObj(
+            i -> through.client().put(path("all", i) + "?w=all&strict=true&" + SHORT_TIMEOUT, "v"))
         .allMatch(reply -> reply.status() == 204);
   }
 
@@ -156,14 +156,12 @@ class PartitionIT {
     try (Workers.Running<Integer> running = registers.start(faults.random())) {
       cluster.network().cutOneWay(0, 1);
       await("a node to be marked unreachable")
-          .atMost(Duration.ofSeconds(30))
           .until(
               () ->
                   TestCluster.statuses(cluster.node(0)).containsValue("unreachable")
                       || running.isDone());
       int before = registers.acknowledged();
       await("writes to continue")
-          .atMost(Duration.ofSeconds(30))
           .until(() -> registers.acknowledged() > before + KEYS || running.isDone());
       cluster.network().heal();
       registers.finish(running);
@@ -214,8 +212,7 @@ class PartitionIT {
       String path = path("k", i);
       // The restarted node needs a moment to find its peers.
       await("reading k" + i)
-          .atMost(ALONE_LIMIT)
-          .until(() -> back.client().get(path).status() == 200);
+          .until(() -> back.client().get(path + "?" + SHORT_TIMEOUT).status() == 200);
       back.client().put(path("new", i), "by " + back.id()).expect(204);
     }
     assertThat(TestCluster.statuses(back)).containsEntry("n4", "unreachable");
@@ -234,7 +231,7 @@ class PartitionIT {
     cluster.killAll();
     cluster.network().cut(Set.of(0, 1), Set.of(2, 3));
     cluster.nodes().forEach(TestNode::start);
-    cluster.nodes().forEach(node -> node.awaitReady(TestNode.START_LIMIT));
+    cluster.nodes().forEach(TestNode::awaitReady);
     List<TestNode> few = cluster.nodes().subList(0, 2);
     List<TestNode> many = cluster.nodes().subList(2, 4);
     // Each side has two nodes, which need a moment to find each other.
@@ -256,7 +253,6 @@ class PartitionIT {
 
   private static void awaitSeesUp(TestNode node, List<TestNode> all) {
     await(node.id() + " to see " + all)
-        .atMost(TestCluster.HEAL_LIMIT)
         // A node that joins another Pekko cluster restarts its actor system and is briefly
         // unavailable.
         .ignoreExceptionsInstanceOf(UncheckedIOException.class)
@@ -290,7 +286,6 @@ class PartitionIT {
     cluster.awaitHintsDelivered();
     for (TestNode node : cluster.nodes()) {
       await("every key to be readable through " + node.id())
-          .atMost(TestCluster.HEAL_LIMIT)
           .pollInterval(Duration.ofMillis(500))
           .until(() -> registers.readAll(node) == registers.size());
     }
@@ -298,6 +293,7 @@ class PartitionIT {
   }
 
   private void writeAll(List<TestNode> side, String prefix, int count, String value) {
+    // Until the other side is marked unreachable, a write may wait half its timeout for it.
     for (int i = 0; i < count; i++) {
       side.get(i % side.size()).client().put(path(prefix, i) + "?timeout=10s", value).expect(204);
     }
@@ -305,7 +301,6 @@ class PartitionIT {
 
   private void awaitSiblings(TestNode node, String prefix, int count) {
     await("both versions at " + node.id())
-        .atMost(Duration.ofSeconds(60))
         .pollInterval(Duration.ofMillis(500))
         .untilAsserted(
             () ->

@@ -11,6 +11,7 @@ import aitta.cluster.ConsoleBrowser.Viewport;
 import aitta.cluster.FaultyProxy.AbortFeed;
 import aitta.cluster.FaultyProxy.Forward;
 import aitta.cluster.FaultyProxy.LoseResponse;
+import aitta.testing.TestLimits;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.sun.net.httpserver.HttpExchange;
@@ -24,7 +25,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
@@ -52,8 +52,6 @@ class PythonAndJavaScriptIT {
 
   /** The profile {@code external} copies the generator to this path. */
   private static final Path GENERATOR = Path.of("target", "tools", "openapi-generator-cli.jar");
-
-  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   @TempDir static Path folder;
 
@@ -182,7 +180,7 @@ class PythonAndJavaScriptIT {
         awaitOutput(watch, "changed while stopped");
         send("DELETE", keys + "while%20stopped", "");
         awaitOutput(watch, "deleted while stopped");
-        await().atMost(TIMEOUT).until(() -> !Files.readString(cursorFile(bucket)).equals(cursor));
+        await().until(() -> !Files.readString(cursorFile(bucket)).equals(cursor));
         assertThat(watch.output()).doesNotContain("old", "reset");
       } finally {
         watch.end();
@@ -300,7 +298,7 @@ class PythonAndJavaScriptIT {
         HttpRequest.newBuilder(URI.create(nodes.url(0) + path))
             .method(method, HttpRequest.BodyPublishers.ofString(body))
             .header("Authorization", "Bearer " + admin)
-            .timeout(TIMEOUT);
+            .timeout(TestLimits.WAIT);
     if (headers.length > 0) {
       request.headers(headers);
     }
@@ -344,7 +342,6 @@ class PythonAndJavaScriptIT {
 
   private static void awaitOutput(PastedBlock program, String text) {
     await()
-        .atMost(TIMEOUT)
         .failFast(() -> assertThat(program.isRunning()).as("%s", program).isTrue())
         .untilAsserted(() -> assertThat(program.output()).contains(text));
   }

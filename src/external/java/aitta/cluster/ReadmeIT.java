@@ -9,7 +9,6 @@ import aitta.cluster.PastedBlock.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("external")
 class ReadmeIT {
   private static final String BUILD = "mvn -B -DskipTests package && ";
-  private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int NODES = 3;
 
   /**
@@ -100,7 +98,6 @@ class ReadmeIT {
       // enough not to need this.
       TestClient first = new TestClient("127.0.0.1", http);
       await("the killed node to be marked unreachable")
-          .atMost(Duration.ofSeconds(30))
           .until(() -> first.get("/v1/cluster").text().contains("unreachable"));
     }
     PastedBlock running = paste(shell, Map.of(), block.commands());
@@ -142,7 +139,6 @@ class ReadmeIT {
 
   private static void awaitOrEnd(PastedBlock running, BooleanSupplier goal) {
     await("the nodes from the README to start")
-        .atMost(LIMIT)
         .until(() -> !running.isRunning() || goal.getAsBoolean());
     assertThat(running.isRunning()).as("%s", running).isTrue();
   }

@@ -11,7 +11,6 @@ import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +30,6 @@ class RealClusterIT {
   private static final int NODES = 3;
   private static final int INTRUDER = NODES;
   private static final int PEER_PORT = 7600;
-  private static final Duration LIMIT = Duration.ofMinutes(2);
 
   private final Path program =
       Path.of(System.getProperty("aitta.jar", "target/aitta.jar")).toAbsolutePath();
@@ -77,10 +75,10 @@ class RealClusterIT {
     String bearer = "Bearer " + made.output();
     for (int node = 0; node < NODES; node++) {
       TestClient client = client(node);
-      await("node " + node).atMost(LIMIT).until(() -> isReady(client));
+      await("node " + node).until(() -> isReady(client));
     }
     String path = Paths.key("barn", "rye");
-    client(0).put(path, "twelve", "Authorization", bearer).expect(204);
+    client(0).put(path + "?timeout=60s", "twelve", "Authorization", bearer).expect(204);
 
     expectIntrudersRejected();
     changeTheSecret(() -> expectWhole(path, bearer));
@@ -98,7 +96,6 @@ class RealClusterIT {
     for (int node = 0; node < NODES; node++) {
       TestClient client = client(node);
       await("n" + (node + 1) + " to reach all")
-          .atMost(LIMIT)
           .until(
               () ->
                   client.get(path + "?r=all&strict=true", "Authorization", bearer).status() == 200);
@@ -121,7 +118,6 @@ class RealClusterIT {
       }
       int times = step;
       await("all nodes to have taken step " + step)
-          .atMost(LIMIT)
           .until(() -> nodes.stream().allMatch(node -> times == reloads(node)));
       check.run();
     }
@@ -153,10 +149,8 @@ class RealClusterIT {
                 + "target/aitta secret --file secret\n"
                 + "AITTA_SECRET_FILE=secret target/aitta node");
     await("the node with the wrong secret to log the mismatch")
-        .atMost(LIMIT)
         .until(() -> other.output().contains("Both nodes need the same AITTA_SECRET_FILE"));
     await("the node without a secret to try to join")
-        .atMost(LIMIT)
         .until(() -> open.output().contains("joining the cluster; asking"));
     for (int node = 0; node < NODES; node++) {
       try (Socket socket = new Socket(network.address(node), PEER_PORT)) {

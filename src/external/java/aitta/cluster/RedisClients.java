@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.cluster.RedisVisits.Client;
+import aitta.testing.TestLimits;
 import io.lettuce.core.api.sync.RedisStringCommands;
 import java.io.IOException;
 import java.net.CookieManager;
@@ -13,7 +14,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -132,11 +132,9 @@ final class RedisClients {
       server = ChildProcesses.start(builder);
       request =
           HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port))
-              .timeout(Duration.ofSeconds(10))
+              .timeout(TestLimits.WAIT)
               .build();
-      await("the application to listen")
-          .atMost(Duration.ofMinutes(1))
-          .until(() -> !server.isAlive() || listens(port));
+      await("the application to listen").until(() -> !server.isAlive() || listens(port));
       assertThat(server.isAlive()).as("%s runs", SCRIPT).isTrue();
     }
 

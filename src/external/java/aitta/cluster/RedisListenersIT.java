@@ -3,6 +3,7 @@ package aitta.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -33,8 +34,6 @@ import org.springframework.session.events.SessionExpiredEvent;
 @AcceptanceTest
 @Tag("external")
 class RedisListenersIT {
-  private static final Duration TIMEOUT = Duration.ofMinutes(1);
-
   private final String fresh = Paths.fresh("listeners");
   private final List<Runnable> cleanups = new CopyOnWriteArrayList<>();
 
@@ -116,7 +115,6 @@ class RedisListenersIT {
     String id = logIn(sessions, "anna", seconds);
     meanwhile.run();
     await("the session to expire")
-        .atMost(TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(events)
@@ -131,9 +129,12 @@ class RedisListenersIT {
       FindByIndexNameSessionRepository<S> sessions, String name, int seconds) {
     S session = sessions.createSession();
     session.setAttribute(FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, name);
-    session.setMaxInactiveInterval(Duration.ofSeconds(seconds));
     sessions.save(session);
     assertThat(sessions.findByPrincipalName(name)).containsOnlyKeys(session.getId());
+    // The session gets its short lifetime only now, so that it cannot expire before it is found.
+    S found = sessions.findById(session.getId());
+    found.setMaxInactiveInterval(Duration.ofSeconds(seconds));
+    sessions.save(found);
     return session.getId();
   }
 
@@ -144,18 +145,20 @@ class RedisListenersIT {
     List<LineProcess> counting = new ArrayList<>();
     for (TestNode node : cluster.nodes().subList(0, 2)) {
       LineProcess process =
-          LockedCounter.start(LockedCounter.Library.SPRING, node.host(), node.redisPort(), folder);
+          LockedCounter.start(
+              LockedCounter.Library.SPRING, node.host(), node.redisPort(), folder, TestLimits.WAIT);
       cleanups.add(process::close);
       counting.add(process);
     }
     await("both to have had the lock")
-        .atMost(TIMEOUT)
         .until(
             () -> counting.stream().allMatch(process -> LockedCounter.waits(process).size() >= 30));
     int counted = 0;
     for (LineProcess process : counting) {
       process.end();
-      assertThat(LockedCounter.waits(process)).allMatch(millis -> millis < 5_000);
+      // A waiter that is not woken sleeps for the whole lease.
+      assertThat(LockedCounter.waits(process))
+          .allMatch(millis -> millis < TestLimits.WAIT_MILLIS / 2);
       counted += LockedCounter.waits(process).size();
     }
     assertThat(folder.resolve("count")).hasContent("" + counted);

@@ -9,6 +9,7 @@ import aitta.cluster.RedisClients.Express;
 import aitta.cluster.RedisClients.OfJedis;
 import aitta.cluster.RedisClients.OfLettuce;
 import aitta.cluster.RedisClients.OfShell;
+import aitta.testing.TestLimits;
 import io.lettuce.core.api.StatefulRedisConnection;
 import java.io.IOException;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.data.redis.connection.RedisClusterConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.RedisClusterClient;
@@ -81,13 +83,13 @@ class RedisProgramsIT {
 
   /** Adds the programs with standalone clients, each connected to one node that is not killed. */
   private void addPlain(TestNode one, TestNode other) throws IOException {
-    UnifiedJedis jedis = RedisClient.create(one.host(), one.redisPort());
+    UnifiedJedis jedis = jedis(one);
     programs.add(new RedisVisits("jedis", new OfJedis(jedis), visits, 0));
     programs.add(new RedisPrograms.Limiter(jedis, fresh + "-limit"));
     AtomicInteger counted = new AtomicInteger();
     AtomicInteger uncertain = new AtomicInteger();
     for (TestNode node : List.of(one, other)) {
-      UnifiedJedis redis = RedisClient.create(node.host(), node.redisPort());
+      UnifiedJedis redis = jedis(node);
       cleanups.add(redis::close);
       programs.add(new RedisPrograms.Locked(redis, fresh + "-locked", counted, uncertain));
     }
@@ -103,6 +105,14 @@ class RedisProgramsIT {
     programs.add(new RedisVisits("shell", new OfShell(other), visits, 0));
     programs.add(new Benchmark(one));
     programs.add(new Express(other));
+  }
+
+  private static UnifiedJedis jedis(TestNode node) {
+    return RedisClient.builder()
+        .hostAndPort(node.host(), node.redisPort())
+        .clientConfig(
+            DefaultJedisClientConfig.builder().timeoutMillis(TestLimits.WAIT_MILLIS).build())
+        .build();
   }
 
   private LettuceConnectionFactory started(LettuceConnectionFactory spring) {
@@ -165,7 +175,6 @@ class RedisProgramsIT {
       targets.add(done.get(i) + more);
     }
     await("all programs to make progress")
-        .atMost(Duration.ofMinutes(2))
         .pollInterval(Duration.ofMillis(50))
         .untilAsserted(
             () -> {

@@ -74,7 +74,7 @@ class RegionLatencyIT {
     try (Workers.Running<Integer> writers = updates.start()) {
       regions.nodesIn("eu").forEach(TestNode::pause);
       updates.markFaultStart();
-      await("all objects to accept writes").atMost(RingChecks.LIMIT).until(updates::hasRecovered);
+      await("all objects to accept writes").until(updates::hasRecovered);
       System.out.printf(
           "%s: failover in %d ms%n", layout, Collections.max(updates.recoveryMillis().values()));
       regions.awaitLeadersIn("us");
@@ -153,7 +153,6 @@ class RegionLatencyIT {
       awaitFollowers();
       regions.awaitLeadersIn("eu");
       await("the Raft terms to stay the same under load")
-          .atMost(RingChecks.LIMIT)
           .until(
               () -> {
                 List<JsonNode> terms = RegionalCluster.raftGroups(eu.get(0)).findValues("term");
@@ -183,7 +182,6 @@ class RegionLatencyIT {
   private void awaitFollowers() {
     long begun = System.nanoTime();
     await("all followers to catch up")
-        .atMost(RingChecks.LIMIT)
         .pollInterval(Duration.ofMillis(500))
         .untilAsserted(
             () ->

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.core.ring.ReplicationPlan;
+import aitta.testing.TestLimits;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,7 +53,7 @@ final class RegionalCluster implements AutoCloseable {
       cluster.node(i).env().put("AITTA_ZONE", regions.get(i) + "-" + i);
       cluster.node(i).start();
     }
-    cluster.nodes().forEach(node -> node.awaitReady(TestNode.START_LIMIT.multipliedBy(2)));
+    cluster.nodes().forEach(node -> node.awaitReady(TestLimits.WAIT.multipliedBy(2)));
     cluster.awaitAllUp();
     cluster.awaitNewestFeatureLevel();
     cluster.node(0).run("replicas " + plan + " --wait 4m");
@@ -85,7 +86,6 @@ final class RegionalCluster implements AutoCloseable {
   void awaitLeadersIn(String region) {
     List<TestNode> nodes = nodesIn(region);
     await("all leaders to be in " + region)
-        .atMost(RingChecks.LIMIT)
         .pollInterval(Duration.ofMillis(500))
         .untilAsserted(
             () ->

@@ -10,23 +10,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests a partition between regions and the loss of a region, with a round trip of 100 ms. */
 @AcceptanceTest
 @Tag("external")
-@Timeout(value = 15, unit = TimeUnit.MINUTES)
 class RegionsIT {
   private static final Duration ROUND_TRIP = Duration.ofMillis(100);
 
   /** Keeps a busy machine from making local owners look slow. */
   private static final String LATE_FALLBACK = "aitta.request.fallback-after = 5s";
+
+  /**
+   * Lets {@link #readUntilServed} outlast the other requests, some of which a lost region never
+   * answers.
+   */
+  private static final String SHORTER_TIMEOUT = "aitta.request.timeout = 30s";
 
   /** The size of the admission queue. It is small, so that a few clients could fill it. */
   private static final int SLOTS = 16;
@@ -44,6 +47,7 @@ class RegionsIT {
         new RegionalCluster(
             "two-regions",
             "eu=3,us=3",
+            SHORTER_TIMEOUT,
             LATE_FALLBACK,
             "aitta.http.max-requests-in-flight = " + SLOTS,
             "aitta.repair.interval = 10s",
@@ -56,7 +60,6 @@ class RegionsIT {
     TestClient client = eu.get(0).client();
     String strong = Paths.key(client.createStrongBucket("strong"), "k");
     await("the first leader to confirm a write")
-        .atMost(RingChecks.LIMIT)
         .until(() -> client.put(strong, "before").status() == 204);
     String contested = Paths.key("eventual", "contested");
     client.putWithoutSiblings(contested, "before");
@@ -79,9 +82,7 @@ class RegionsIT {
       try (Workers.Running<Reply> waiting =
           Workers.start(
               2 * (SLOTS + 1), i -> readUntilServed(oneOfEach.get(i % 2), strong, refusing))) {
-        await("strong reads to fail in both regions")
-            .atMost(RingChecks.LIMIT)
-            .until(() -> refusing.size() == 2);
+        await("strong reads to fail in both regions").until(() -> refusing.size() == 2);
         loads.forEach(InsertWorkload::awaitMore);
         eu.get(0).client().put(contested, "eu").expect(204);
         us.get(0).client().put(contested, "us").expect(204);
@@ -124,7 +125,6 @@ class RegionsIT {
   /** Waits until all six owners store the expected versions, without the help of read repair. */
   private void awaitOnAllOwners(String path, Predicate<List<String>> expected) {
     await("the owners of " + path + " to converge")
-        .atMost(RingChecks.LIMIT)
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(500))
         .untilAsserted(
@@ -136,7 +136,8 @@ class RegionsIT {
 
   @Test
   void strongBucketsStayLinearizableWhenTheRegionOfTheLeadersIsLost() {
-    regions = new RegionalCluster("three-regions", "eu=3,us=3,ap=1", LATE_FALLBACK);
+    regions =
+        new RegionalCluster("three-regions", "eu=3,us=3,ap=1", SHORTER_TIMEOUT, LATE_FALLBACK);
     regions.start(ROUND_TRIP);
     List<TestNode> lost = regions.nodesIn("eu");
     List<TestNode> left = regions.nodesIn("us", "ap");
@@ -175,8 +176,6 @@ class RegionsIT {
   private static void awaitUpdatesOfAllObjects(
       OrderedUpdateWorkload updates, Workers.Running<Integer> writers) {
     updates.markFaultStart();
-    await("all objects to accept writes")
-        .atMost(RingChecks.LIMIT)
-        .until(() -> writers.isDone() || updates.hasRecovered());
+    await("all objects to accept writes").until(() -> writers.isDone() || updates.hasRecovered());
   }
 }

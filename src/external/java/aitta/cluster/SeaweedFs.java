@@ -112,7 +112,6 @@ public final class SeaweedFs implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile()));
     await("SeaweedFS to accept writes")
-        .atMost(Duration.ofMinutes(2))
         .pollInterval(Duration.ofMillis(250))
         .ignoreExceptionsInstanceOf(SdkException.class)
         .failFast(() -> assertThat(process.isAlive()).as(Files.readString(log)).isTrue())

@@ -12,10 +12,8 @@ import aitta.cluster.ConsoleBrowser.Viewport;
 import aitta.core.model.Key;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
-import com.microsoft.playwright.assertions.LocatorAssertions.ContainsTextOptions;
 import com.microsoft.playwright.options.AriaRole;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
@@ -31,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(OrderAnnotation.class)
 class SecureConsoleIT {
   private static final int KEYS = 60;
-  private static final ContainsTextOptions LONG_WAIT = new ContainsTextOptions().setTimeout(60_000);
 
   @TempDir static Path folder;
 
@@ -78,15 +75,15 @@ class SecureConsoleIT {
     Locator main = page.locator("main");
     page.navigate(base + "/#/data/barn");
     signIn(page, admin + "x");
-    assertThat(main).containsText("The node does not recognize this token.", LONG_WAIT);
+    assertThat(main).containsText("The node does not recognize this token.");
     signIn(page, reader);
-    assertThat(main).containsText("k17", LONG_WAIT);
+    assertThat(main).containsText("k17");
     page.navigate(base + "/#/data/barn/k17");
-    assertThat(main).containsText("sacks 17", LONG_WAIT);
+    assertThat(main).containsText("sacks 17");
     page.navigate(base + "/#/data/mill/k17");
-    assertThat(main).containsText("lacks the role", LONG_WAIT);
+    assertThat(main).containsText("lacks the role");
     page.navigate(base + "/");
-    assertThat(main).containsText("All 3 nodes are up", LONG_WAIT);
+    assertThat(main).containsText("All 3 nodes are up");
     browser.check(page, "encrypted");
     page.navigate(base + "/#/backups");
     assertThat(page.getByRole(AriaRole.ALERT))
@@ -109,12 +106,12 @@ class SecureConsoleIT {
     page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName("Sign out")).click();
     signIn(page, admin);
     click(page, "Let n3 leave");
-    assertThat(dialog).containsText("would move", LONG_WAIT);
+    assertThat(dialog).containsText("would move");
     dialog.locator("button.danger").click();
     assertThat(dialog).hasCount(0);
 
-    assertThat(nodes.cluster.node(2).awaitExit(Duration.ofMinutes(2))).as("exit code").isZero();
-    assertThat(page.locator("main")).containsText("All 2 nodes are up", LONG_WAIT);
+    assertThat(nodes.cluster.node(2).awaitExit()).as("exit code").isZero();
+    assertThat(page.locator("main")).containsText("All 2 nodes are up");
     browser.expectNoViolations();
     try (AittaClient client = nodes.client(admin)) {
       for (int i = 0; i < KEYS; i++) {

@@ -8,7 +8,6 @@ import aitta.server.frontend.redis.RespClient;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.api.sync.RedisCommands;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.Test;
 @Tag("external")
 class SentinelIT {
   private static final Path SCRIPTS = Path.of("src/external/resources/aitta/cluster");
-  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private final String key = Paths.fresh("sentinel");
 
@@ -48,7 +46,6 @@ class SentinelIT {
       awaitProgress(redis, ioredis, python);
       TestNode successor = agreedMaster(nodes.stream().filter(node -> node != master).toList());
       await("Sentinel to announce the new master")
-          .atMost(TIMEOUT)
           .until(
               () ->
                   ioredis.lines("switch mymaster").stream()
@@ -78,7 +75,6 @@ class SentinelIT {
    */
   private static TestNode agreedMaster(List<TestNode> nodes) {
     return await("agreement on a master")
-        .atMost(TIMEOUT)
         .until(
             () ->
                 nodes.stream()
@@ -100,12 +96,10 @@ class SentinelIT {
     for (LineProcess program : programs) {
       int target = program.lines("added").size() + 20;
       await("further writes")
-          .atMost(TIMEOUT)
           .failFast("the client has exited", () -> !program.isAlive())
           .until(() -> program.lines("added").size() >= target);
     }
     await("a write through Lettuce")
-        .atMost(TIMEOUT)
         .ignoreExceptions()
         .until(() -> lettuce.set(key, "x").equals("OK"));
   }

@@ -53,7 +53,7 @@ class UpgradeIT {
 
         restart(cluster, cluster.node(2), newer, load);
         cluster.awaitNewestFeatureLevel();
-        first.run("replicas 2 --wait 2m");
+        first.run("replicas 2 --wait 3m");
         restart(cluster, first, newer, load);
         TestNode added = cluster.addNode("n4");
         added.startAndAwaitReady();

@@ -7,12 +7,10 @@ import aitta.cluster.ConsoleBrowser.Viewport;
 import aitta.server.frontend.redis.RespClient;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
-import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.options.AriaRole;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -59,7 +57,7 @@ class WebConsoleIT {
       Files.createFile(folder.resolve("start-" + id));
     }
     cluster.nodes().forEach(TestNode::start);
-    cluster.nodes().forEach(node -> node.awaitReady(TestNode.START_LIMIT));
+    cluster.nodes().forEach(TestNode::awaitReady);
     base = cluster.node(0).url();
     TestClient client = cluster.client(0);
     for (String value : new String[] {"ten sacks", "nine sacks"}) {
@@ -106,8 +104,7 @@ class WebConsoleIT {
   }
 
   private void awaitText(String text) {
-    assertThat(page.locator("main"))
-        .containsText(text, new LocatorAssertions.ContainsTextOptions().setTimeout(30_000));
+    assertThat(page.locator("main")).containsText(text);
   }
 
   @Order(1)
@@ -162,7 +159,6 @@ class WebConsoleIT {
     Locator reads = page.locator(".plot").first().locator(".line-0 .value");
     TestClient client = cluster.client(0);
     Awaitility.await()
-        .atMost(Duration.ofSeconds(30))
         .until(
             () -> {
               client.get(Paths.key(BUCKET, "cart")).expect(200);
@@ -188,14 +184,12 @@ class WebConsoleIT {
     try (RespClient redis = cluster.node(1).redis()) {
       assertThat(redis.ask("CLIENT", "SETNAME", "<b>" + "w".repeat(120))).isEqualTo("+OK");
       Awaitility.await()
-          .atMost(Duration.ofSeconds(60))
           .until(
               () ->
                   redis
                       .ask("EVAL", "for i = 1, 10000000 do end return 1", "1", hostile)
                       .equals("1"));
       Awaitility.await()
-          .atMost(Duration.ofSeconds(30))
           .until(
               () -> {
                 redis.ask("GET", hostile);
@@ -413,7 +407,6 @@ class WebConsoleIT {
 
   private static void awaitCompletion(String name) {
     Awaitility.await()
-        .atMost(Duration.ofSeconds(30))
         .until(
             () ->
                 cluster
@@ -453,8 +446,7 @@ class WebConsoleIT {
     open("", Viewport.DESKTOP_LIGHT);
     awaitText("All 3 nodes are up");
     cluster.addNode("n4").start();
-    assertThat(page.locator(".transfers li").first())
-        .containsText("n4", new LocatorAssertions.ContainsTextOptions().setTimeout(60_000));
+    assertThat(page.locator(".transfers li").first()).containsText("n4");
     assertThat(page.locator("[data-pending=n4]").first()).isVisible();
     browser.check(page, "transfer-under-way");
   }
@@ -516,10 +508,7 @@ class WebConsoleIT {
     open("", Viewport.PHONE_DARK);
     awaitText("n3 cannot be reached");
     page.context().setOffline(true);
-    assertThat(page.locator("#stale"))
-        .containsText(
-            "The data shown is from",
-            new LocatorAssertions.ContainsTextOptions().setTimeout(90_000));
+    assertThat(page.locator("#stale")).containsText("The data shown is from");
     assertThat(page.locator("body")).hasClass("stale");
     // The last known state stays visible. Nodes other than n3 may also have been unreachable then.
     assertThat(page.locator("tr.away").last()).containsText("unreachable");
@@ -529,7 +518,6 @@ class WebConsoleIT {
     page.context().setOffline(false);
     // There are two such buttons: one for buckets and one for conflicts.
     button("Try again").first().click();
-    assertThat(page.locator("#stale"))
-        .isHidden(new LocatorAssertions.IsHiddenOptions().setTimeout(60_000));
+    assertThat(page.locator("#stale")).isHidden();
   }
 }

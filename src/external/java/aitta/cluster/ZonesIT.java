@@ -26,7 +26,7 @@ class ZonesIT {
   private static final String ADVERTISED = "127.0.0.2";
   private static final Duration ONE_WAY = Duration.ofMillis(20);
   private static final int KEYS = 24;
-  private static final String STRICT = "?strict=true&timeout=30s";
+  private static final String STRICT = "?strict=true";
 
   private final TestCluster cluster = TestCluster.of("zones", ZONES.size());
   private final List<DelayingProxy> relays = new ArrayList<>();
@@ -89,7 +89,7 @@ class ZonesIT {
             .collect(Collectors.joining(","));
     cluster.nodes().forEach(node -> node.env().put("AITTA_SEEDS", seeds));
     cluster.nodes().forEach(TestNode::start);
-    cluster.nodes().forEach(node -> node.awaitReady(TestNode.START_LIMIT));
+    cluster.nodes().forEach(TestNode::awaitReady);
     cluster.awaitHealthy();
   }
 }

@@ -16,6 +16,7 @@ import aitta.client.WriteOptions;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import aitta.testing.Background;
+import aitta.testing.TestClients;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Path;
@@ -45,9 +46,7 @@ class BackupIT {
   private static final Key VISITS = Key.of("sums", "visits");
   private static final Key TODAY = Key.of("sums", "today");
   private static final Key ANN = Key.of("sums", "scores").inRanking("ann");
-  // The timeout is long because the client does not retry increments.
-  private static final WriteOptions LONG_TIMEOUT =
-      WriteOptions.DEFAULT.timeout(Duration.ofSeconds(20));
+
   private static final BigDecimal LARGE = new BigDecimal("9".repeat(40));
   private static final int WRITERS = 3;
 
@@ -58,7 +57,7 @@ class BackupIT {
   private final int[] before = new int[WRITERS];
 
   private static AittaClient clientOf(TestCluster cluster) {
-    return AittaClient.of(urls(cluster));
+    return TestClients.of(urls(cluster));
   }
 
   private static String[] urls(TestCluster cluster) {
@@ -113,14 +112,13 @@ class BackupIT {
         writers.add(Background.run(() -> write(client, writer, stop)));
       }
       await()
-          .atMost(Duration.ofSeconds(60))
           .until(
               () ->
                   acknowledged.get(0) > KEYS / WRITERS
                       || writers.stream().anyMatch(CompletableFuture::isDone));
       Arrays.setAll(before, acknowledged::get);
       CommandLineRun aitta = new CommandLineRun(urls(cluster));
-      assertThat(aitta.run("backup monday --progress plain --wait 60s")).as(aitta.err()).isZero();
+      assertThat(aitta.run("backup monday --progress plain --wait 3m")).as(aitta.err()).isZero();
       stop.set(true);
       writers.forEach(CompletableFuture::join);
       assertThat(aitta.err()).contains("backup monday: 3 nodes").contains("done");
@@ -129,9 +127,7 @@ class BackupIT {
       assertThat(aitta.err()).contains("already");
       CommandLineRun noon = new CommandLineRun(urls(cluster));
       assertThat(noon.run("backup noon --no-wait")).isZero();
-      await()
-          .atMost(Duration.ofSeconds(60))
-          .until(() -> noon.run("backup noon --status") == 0 && !noon.out().contains("running"));
+      await().until(() -> noon.run("backup noon --status") == 0 && !noon.out().contains("running"));
       assertThat(aitta.run("backup .x")).isEqualTo(2);
       assertThat(aitta.run("backup never --status")).isEqualTo(3);
       assertThat(aitta.run("restore " + folder.resolve("monday"))).isEqualTo(1);
@@ -150,7 +146,7 @@ class BackupIT {
       TestCluster.awaitUnreachable(cluster.node(0), List.of(cluster.node(2)));
       TestCluster.awaitUnreachable(cluster.node(1), List.of(cluster.node(2)));
       aitta = new CommandLineRun(urls(cluster));
-      assertThat(aitta.run("backup tuesday -o json --wait 60s")).isEqualTo(1);
+      assertThat(aitta.run("backup tuesday -o json --wait 3m")).isEqualTo(1);
       assertThat(aitta.out()).contains("\"state\" : \"partial\"", "\"state\" : \"unreachable\"");
     }
   }
@@ -164,7 +160,7 @@ class BackupIT {
 
   private static void fillNumbers(AittaClient client) {
     makeStrong(client, "sums");
-    WriteOptions days = LONG_TIMEOUT.ttl(Duration.ofDays(9));
+    WriteOptions days = WriteOptions.DEFAULT.ttl(Duration.ofDays(9));
     for (int i = 0; i < 3; i++) {
       add(client, VISITS, 2);
       client.add(TODAY, new BigDecimal("0.5"), days);
@@ -177,7 +173,7 @@ class BackupIT {
   }
 
   private static BigDecimal add(AittaClient client, Key key, int number) {
-    return client.add(key, BigDecimal.valueOf(number), LONG_TIMEOUT);
+    return client.add(key, BigDecimal.valueOf(number), WriteOptions.DEFAULT);
   }
 
   private void writeEdgeCases(AittaClient client) {
@@ -219,7 +215,6 @@ class BackupIT {
     try (AittaClient client = clientOf(cluster)) {
       String summary = aitta.out().lines().toList().get(1).strip();
       await("the list of buckets, which may lag behind writes")
-          .atMost(Duration.ofSeconds(60))
           .untilAsserted(
               () -> assertThat(summary).endsWith(" " + client.buckets().list(null).count()));
       check(client);

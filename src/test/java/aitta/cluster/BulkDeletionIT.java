@@ -3,7 +3,6 @@ package aitta.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -12,8 +11,6 @@ import org.junit.jupiter.api.Test;
 @AcceptanceTest
 @Tag("extended")
 class BulkDeletionIT {
-  private static final Duration LIMIT = Duration.ofSeconds(60);
-
   private final String bucket = Paths.fresh("bulk");
 
   @Test
@@ -22,7 +19,6 @@ class BulkDeletionIT {
     TestCluster cluster = faults.cluster();
     for (TestNode origin : cluster.nodes()) {
       await("a sharded deletion from " + origin.id())
-          .atMost(LIMIT)
           .until(() -> delete(origin, cluster.nodes()).endsWith("-sharded"));
     }
 
@@ -41,7 +37,7 @@ class BulkDeletionIT {
    */
   private String delete(TestNode origin, List<TestNode> observers) {
     String key = Paths.key(bucket, "p-1");
-    origin.client().put(key + "?strict=true&timeout=30s", "x").expect(204);
+    origin.client().put(key + "?strict=true", "x").expect(204);
     String location =
         origin
             .client()
@@ -50,14 +46,13 @@ class BulkDeletionIT {
             .requireHeader("Location");
     for (TestNode observer : observers) {
       await("progress at " + observer.id())
-          .atMost(LIMIT)
           .untilAsserted(
               () ->
                   assertThat(
                           observer.client().get(location).expect(200).json().path("state").asText())
                       .isEqualTo("done"));
     }
-    origin.client().get(key + "?strict=true&timeout=30s").expect(404);
+    origin.client().get(key + "?strict=true").expect(404);
     return location;
   }
 }

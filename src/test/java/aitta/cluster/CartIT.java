@@ -1,11 +1,13 @@
 package aitta.cluster;
 
+import static aitta.cluster.Faults.SHORT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.client.AittaClient;
 import aitta.client.Value;
 import aitta.core.model.Key;
+import aitta.testing.TestClients;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -54,8 +56,7 @@ class CartIT {
     long[] seeds = random.longs(CLIENTS).toArray();
     TestNode killed = cluster.node(random.nextInt(3));
     JsonNode ring = ring();
-    try (AittaClient javaClient =
-            AittaClient.builder().node(killed.url()).deadline(Duration.ofSeconds(30)).build();
+    try (AittaClient javaClient = TestClients.of(killed.url());
         Workers.Running<Integer> calling = Workers.start(2, caller -> call(javaClient, caller));
         Workers.Running<Integer> shopping =
             Workers.start(CLIENTS, client -> shop(client, new Random(seeds[client])))) {
@@ -78,8 +79,7 @@ class CartIT {
     System.out.println("items acknowledged: " + count);
     for (String cart : attempted.keySet()) {
       for (TestNode node : cluster.nodes()) {
-        Collection<String> items =
-            items(RingChecks.getWhenAvailable(node, cart + "?r=quorum&timeout=30s"));
+        Collection<String> items = items(RingChecks.getWhenAvailable(node, cart + "?r=quorum"));
         assertThat(items)
             .as("%s at %s", cart, node.id())
             .containsAll(itemsOf(acknowledged, cart))
@@ -108,7 +108,6 @@ class CartIT {
   private void awaitItems(Workers.Running<Integer> shopping, int more) {
     int target = count.get() + more;
     await("items to be added")
-        .atMost(Duration.ofSeconds(60))
         .pollInterval(Duration.ofMillis(5))
         .until(() -> shopping.isDone() || count.get() >= target);
     if (shopping.isDone()) {
@@ -139,8 +138,9 @@ class CartIT {
    * machine.
    */
   private boolean tryAddItem(String cart, String item, Random random) {
+    String path = cart + "?" + SHORT_TIMEOUT;
     try {
-      Reply found = cluster.client(random.nextInt(3)).trySend("GET", cart, null);
+      Reply found = cluster.client(random.nextInt(3)).trySend("GET", path, null);
       if (found.status() == 429 || found.status() == 503) {
         return false;
       }
@@ -150,7 +150,7 @@ class CartIT {
       byte[] body = String.join("\n", items).getBytes(StandardCharsets.UTF_8);
       String context = found.context();
       Reply written =
-          cluster.client(random.nextInt(3)).trySend("PUT", cart, body, "Aitta-Context", context);
+          cluster.client(random.nextInt(3)).trySend("PUT", path, body, "Aitta-Context", context);
       assertThat(written.status()).as("%s", written).isIn(204, 429, 503);
       return written.status() == 204;
     } catch (IOException e) {

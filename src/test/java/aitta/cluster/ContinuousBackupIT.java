@@ -12,6 +12,7 @@ import aitta.client.WriteOptions;
 import aitta.client.error.AittaException;
 import aitta.core.model.Key;
 import aitta.testing.Background;
+import aitta.testing.TestClients;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -62,15 +63,13 @@ class ContinuousBackupIT {
         .as(aitta.err())
         .isZero();
     Instant begun = Instant.now();
-    try (AittaClient client = AittaClient.of(urls)) {
+    try (AittaClient client = TestClients.of(urls)) {
       Runnable stop = beginWriting(client, WriteOptions.DEFAULT);
       awaitIncrementalBackups(aitta, 3);
       cluster.node(2).kill();
       awaitIncrementalBackups(aitta, 3);
       cluster.node(2).startAndAwaitReady(); // The restarted node resumes its backups automatically.
-      await()
-          .atMost(Duration.ofSeconds(60))
-          .until(() -> aitta.run("backup") == 0 && !aitta.out().contains("unreachable"));
+      await().until(() -> aitta.run("backup") == 0 && !aitta.out().contains("unreachable"));
       awaitIncrementalBackups(aitta, 3);
       Instant end = Instant.now();
       awaitIncrementalBackups(aitta, 1);
@@ -88,10 +87,10 @@ class ContinuousBackupIT {
       assertThat(aitta.run("backup always --stop")).as(aitta.err()).isZero();
       // Stopping the backup is idempotent.
       assertThat(client.cluster().stopBackup("always").name()).isEqualTo("always");
-      await().atMost(Duration.ofSeconds(30)).until(() -> aitta.run("backup") == 1);
+      await().until(() -> aitta.run("backup") == 1);
       TestCluster empty = TestCluster.of("restored-at", 1).embedded().with("AITTA_REPLICAS", "2");
       try (TestCluster other = empty.start();
-          AittaClient restored = AittaClient.of(other.node(0).url())) {
+          AittaClient restored = TestClients.of(other.node(0).url())) {
         restore(new CommandLineRun(other.node(0).url()), saved, end, "");
         check(restored, 0, "ledger", end);
         check(restored, 1, "decided", end);
@@ -110,7 +109,7 @@ class ContinuousBackupIT {
     CommandLineRun aitta = new CommandLineRun(cluster.node(0).url());
     assertThat(aitta.run("backup grows --every 2s --progress none")).as(aitta.err()).isZero();
     bucketSuffix = "-2";
-    try (AittaClient client = AittaClient.of(cluster.node(0).url())) {
+    try (AittaClient client = TestClients.of(cluster.node(0).url())) {
       // The writes use strict quorums, so that they do not end up as hints on the joining node. A
       // hint is backed up only after it has reached an owner.
       Runnable stop = beginWriting(client, WriteOptions.DEFAULT.strictly());
@@ -164,7 +163,6 @@ class ContinuousBackupIT {
     for (int i = 0; i < times; i++) {
       Instant now = Instant.now();
       await()
-          .atMost(Duration.ofSeconds(60))
           .until(
               () -> {
                 aitta.run("backup -o json");

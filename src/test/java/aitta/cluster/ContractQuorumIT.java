@@ -1,5 +1,6 @@
 package aitta.cluster;
 
+import static aitta.cluster.Faults.SHORT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @AcceptanceTest
 class ContractQuorumIT {
   private final String path = Paths.key("quorum", Paths.fresh("key"));
+  private final String impatient = path + "?" + SHORT_TIMEOUT;
 
   @Test
   @ExtendWith(SharedCluster.class)
@@ -56,17 +58,17 @@ class ContractQuorumIT {
     client.put(path, "second", "Aitta-Context", context).expect(204);
     client.put(path + "?strict=true", "third").expect(204);
     assertThat(client.get(path + "?strict=true").expect(200).text()).isEqualTo("third");
-    awaitQuorumNotMet(() -> client.get(path + "?r=all&strict=true"), 3, 2);
-    awaitQuorumNotMet(() -> client.put(path + "?w=all&strict=true", "fourth"), 3, 2);
+    awaitQuorumNotMet(() -> client.get(impatient + "&r=all&strict=true"), 3, 2);
+    awaitQuorumNotMet(() -> client.put(impatient + "&w=all&strict=true", "fourth"), 3, 2);
     // With three nodes there is no spare fallback node, and an owner that also stores a hint counts
     // only once.
-    awaitQuorumNotMet(() -> client.put(path + "?w=all", "fifth"), 3, 2);
+    awaitQuorumNotMet(() -> client.put(impatient + "&w=all", "fifth"), 3, 2);
 
     cluster.node(1).kill();
-    awaitQuorumNotMet(() -> client.get(path + "?strict=true"), 2, 1);
-    awaitQuorumNotMet(() -> client.put(path + "?strict=true", "sixth"), 2, 1);
-    awaitQuorumNotMet(() -> client.get(path), 2, 1);
-    awaitQuorumNotMet(() -> client.put(path, "seventh"), 2, 1);
+    awaitQuorumNotMet(() -> client.get(impatient + "&strict=true"), 2, 1);
+    awaitQuorumNotMet(() -> client.put(impatient + "&strict=true", "sixth"), 2, 1);
+    awaitQuorumNotMet(() -> client.get(impatient), 2, 1);
+    awaitQuorumNotMet(() -> client.put(impatient, "seventh"), 2, 1);
     client.put(path + "?w=one", "eighth").expect(204);
     Reply singleReplicaRead = client.get(path + "?r=one");
     assertThat(singleReplicaRead.status()).as("%s", singleReplicaRead).isIn(200, 300);
@@ -76,10 +78,9 @@ class ContractQuorumIT {
     cluster.awaitAllUp();
     for (TestNode node : cluster.nodes()) {
       await("a strict quorum of caught-up owners, as " + node.id() + " sees it")
-          .atMost(TestCluster.HEAL_LIMIT)
           .untilAsserted(
               () -> {
-                Reply read = node.client().get(path + "?strict=true");
+                Reply read = node.client().get(impatient + "&strict=true");
                 assertThat(read.status()).as("%s", read).isIn(200, 300);
                 assertThat(read.status() == 200 ? read.text() : read.siblingTexts().toString())
                     .contains("eighth");
@@ -126,6 +127,6 @@ class ContractQuorumIT {
                       .put(path + "?timeout=" + timeout, "x")
                       .expectProblem(503, "quorum-not-met"));
     }
-    client.get(path).expectProblem(503, "quorum-not-met");
+    client.get(impatient).expectProblem(503, "quorum-not-met");
   }
 }

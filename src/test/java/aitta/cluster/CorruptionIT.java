@@ -13,7 +13,6 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +30,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CorruptionIT {
   private static final int KEYS = 60;
   private static final int VICTIM = 2;
-  private static final Duration LIMIT = Duration.ofSeconds(90);
 
   /**
    * How a file is damaged: bits are flipped, it is truncated to half its size, or it is deleted.
@@ -83,18 +81,16 @@ class CorruptionIT {
     cluster.client(0).putJson(Paths.bucket(bucket), "{\"consistency\":\"strong\"}").expect(200);
     String large = "x".repeat(1_000_000);
     for (int i = 0; i < 100; i++) {
-      cluster.client(i % 3).put(path(i % 10) + "?timeout=30s", large).expect(204);
+      cluster.client(i % 3).put(path(i % 10), large).expect(204);
     }
     TestNode node = cluster.node(VICTIM);
     await("the periodic truncation of the journal")
-        .atMost(LIMIT)
         .until(() -> NodeContents.metric(node, "aitta_journal_in_use_bytes") <= 64 << 20);
     assertThat(node.term()).isZero();
     TestNode.deleteTree(node.dataDir().resolve("state"));
     node.startAndAwaitReady();
 
     await("all replicas to be repaired on " + node.id())
-        .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(300))
         .untilAsserted(
             () -> {
@@ -110,7 +106,7 @@ class CorruptionIT {
   private void damageAndRestart(String damageAndKind, Faults faults) {
     TestCluster cluster = faults.cluster();
     for (int i = 0; i < KEYS; i++) {
-      cluster.client(i % 3).put(path(i) + "?w=all&timeout=30s", value(i)).expect(204);
+      cluster.client(i % 3).put(path(i) + "?w=all", value(i)).expect(204);
     }
     cluster.client(0).putJson(Paths.bucket(bucket), "{\"r\":\"quorum\"}").expect(200);
     String[] parts = damageAndKind.split(" ");
@@ -128,7 +124,7 @@ class CorruptionIT {
     if (awaitReadyOrExit(node)) {
       requireNothingWrong(node);
     } else {
-      assertThat(node.awaitExit(LIMIT)).as("exit code").isNotZero();
+      assertThat(node.awaitExit()).as("exit code").isNotZero();
       String name = files.get(0).getFileName().toString();
       assertThat(node.logSinceStart()).contains(name);
       whole.rollBackInPlace();
@@ -156,7 +152,6 @@ class CorruptionIT {
   /** Waits until the node is ready or has exited, and returns whether it is ready. */
   private static boolean awaitReadyOrExit(TestNode node) {
     await(node.id() + " to become ready or to exit")
-        .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(100))
         .until(() -> !node.isRunning() || node.isReady());
     return node.isRunning();
@@ -188,7 +183,6 @@ class CorruptionIT {
 
   private void awaitHealed(TestNode node) {
     await("all replicas to be repaired on " + node.id())
-        .atMost(LIMIT.toMillis(), TimeUnit.MILLISECONDS)
         .pollInterval(Duration.ofMillis(300))
         .ignoreExceptionsInstanceOf(UncheckedIOException.class)
         .untilAsserted(

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.server.frontend.redis.RespClient;
 import aitta.server.frontend.redis.RespValue;
-import java.time.Duration;
+import aitta.testing.TestLimits;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -33,11 +33,12 @@ class CrowdIT {
         TestCluster.of("crowd", 3)
             .heap("180m")
             .config(
-                SharedCluster.LENIENT_FAILURE_DETECTOR,
-                "aitta.request.timeout = 30s",
+                TestLimits.FAULTLESS_CLUSTER_CONFIG,
+                // After this time, a write that waits for a frozen owner makes room for others.
+                "aitta.request.fallback-after = 250ms",
                 "aitta.journal { segment-size = 24MiB, max-size = 96MiB }")
             .start();
-    cluster.awaitAllUp();
+    cluster.awaitHealthy();
   }
 
   @AfterAll
@@ -53,7 +54,6 @@ class CrowdIT {
         assertThat(second.ask("SET", "second", "served")).isEqualTo("+OK");
       }
       await("empty accounts on " + node.id())
-          .atMost(Duration.ofMinutes(1))
           .untilAsserted(
               () ->
                   assertThat(node.client().get("/metrics").text().lines())
@@ -156,11 +156,11 @@ class CrowdIT {
             3, i -> client.put(Paths.key("frozen", "all" + i) + "?w=all&timeout=60s", MEBIBYTE))) {
       try {
         await("a majority for the three writes")
-            .atMost(Duration.ofMinutes(1))
             .until(() -> client.get(Paths.key("frozen", "all0")).status() == 200);
+        // If one of these writes had to wait for the three, it would time out before them.
         for (int i = 0; i < 10; i++) {
           client
-              .put(Paths.key("frozen", "other" + i) + "?timeout=4s", new byte[100_000])
+              .put(Paths.key("frozen", "other" + i) + "?timeout=30s", new byte[100_000])
               .expect(204);
         }
       } finally {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.server.frontend.redis.RespClient;
+import aitta.testing.TestLimits;
 import java.io.File;
 import java.time.Duration;
 import java.util.List;
@@ -14,7 +15,9 @@ import org.junit.jupiter.api.Test;
 /** Checks that the space of deleted and expired data comes back without further writes. */
 @AcceptanceTest
 class DiskSpaceIT {
-  private static final Duration LIMIT = Duration.ofMinutes(5);
+  /** Space comes back only after several periodic tasks of a node have run. */
+  private static final Duration LIMIT = TestLimits.WAIT.multipliedBy(3);
+
   private static final int WRITERS = 8;
   private static final long RESERVE = 64L << 20;
 
@@ -76,24 +79,24 @@ class DiskSpaceIT {
                 disk.fill(RESERVE - PART_BYTES * 5 / 4);
                 return TestCluster.self(node).path("diskFull").asBoolean();
               });
-      assertThat(put(node, "deleted").status()).isEqualTo(503);
-      assertThat(put(node, "redis-0").status()).isEqualTo(503);
+      assertThat(put(node, "deleted", "?timeout=5s").status()).isEqualTo(503);
+      assertThat(put(node, "redis-0", "?timeout=5s").status()).isEqualTo(503);
 
-      node.client().delete(Paths.key("deleted", SMALL + "-0") + "?timeout=30s").expect(204);
+      node.client().delete(Paths.key("deleted", SMALL + "-0")).expect(204);
       try (RespClient redis = node.redis()) {
         assertThat(redis.ask("DEL", SMALL + "-0")).contains("1");
       }
       deleteAllKeys(node, "deleted");
       flushDatabase(node);
       awaitWritable(node);
-      put(node, "deleted").expect(204);
-      put(node, "redis-0").expect(204);
+      put(node, "deleted", "").expect(204);
+      put(node, "redis-0", "").expect(204);
       assertThat(node.logSinceStart()).doesNotContain("ERROR");
     }
   }
 
-  private static Reply put(TestNode node, String bucket) {
-    return node.client().put(Paths.key(bucket, "new") + "?timeout=5s", "x");
+  private static Reply put(TestNode node, String bucket, String query) {
+    return node.client().put(Paths.key(bucket, "new") + query, "x");
   }
 
   private static void awaitWritable(TestNode node) {

@@ -12,6 +12,7 @@ import aitta.client.Field;
 import aitta.client.FieldOptions;
 import aitta.client.Value;
 import aitta.core.model.Key;
+import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Path;
@@ -35,8 +36,6 @@ import org.junit.jupiter.api.Test;
 @AcceptanceTest
 class ExamplesIT {
   private static final int WORKERS = 4;
-
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final Examples examples = new Examples();
   private final String bucket = Paths.fresh("examples");
@@ -137,7 +136,8 @@ class ExamplesIT {
   }
 
   private static AittaClient client(List<TestNode> nodes, boolean followsRing) {
-    ClientBuilder builder = AittaClient.builder().deadline(TIMEOUT).followRing(followsRing);
+    // The client keeps its short attempts, so that it soon repeats one that a fault has swallowed.
+    ClientBuilder builder = AittaClient.builder().deadline(TestLimits.WAIT).followRing(followsRing);
     nodes.forEach(node -> builder.node(node.url()));
     return builder.build();
   }
@@ -178,7 +178,6 @@ class ExamplesIT {
       int one = worker;
       int target = rounds.get(one) + more;
       await(user(one) + " to continue")
-          .atMost(TIMEOUT.multipliedBy(2))
           .pollInterval(Duration.ofMillis(20))
           .until(() -> working.isDone() || rounds.get(one) >= target);
       if (working.isDone()) {
@@ -198,7 +197,6 @@ class ExamplesIT {
     for (TestNode node : cluster.nodes()) {
       try (AittaClient client = client(List.of(node), false)) {
         await("all articles at " + node.id())
-            .atMost(TestCluster.HEAL_LIMIT)
             .pollInterval(Duration.ofMillis(500))
             .untilAsserted(() -> assertThat(examples.articles(client, cart)).isEqualTo(added));
       }

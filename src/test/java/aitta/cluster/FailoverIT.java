@@ -42,7 +42,7 @@ class FailoverIT {
   @Test
   @Tag("endurance")
   @Tag("external")
-  @FaultyCluster(nodes = NODES, separate = true)
+  @FaultyCluster(nodes = NODES, separate = true, config = FaultyCluster.PRODUCTION_LIMITS)
   void writesResumeWithinTwoSecondsOfKillingTheLeader(Faults faults) {
     expectFailoverWithin(faults, Duration.ofSeconds(2), TestNode::kill);
   }
@@ -50,7 +50,7 @@ class FailoverIT {
   @Test
   @Tag("endurance")
   @Tag("external")
-  @FaultyCluster(nodes = NODES, separate = true)
+  @FaultyCluster(nodes = NODES, separate = true, config = FaultyCluster.PRODUCTION_LIMITS)
   void writesResumeWithinFiveSecondsOfPausingTheLeader(Faults faults) {
     expectFailoverWithin(faults, Duration.ofSeconds(5), TestNode::pause);
   }
@@ -58,7 +58,7 @@ class FailoverIT {
   @Test
   @Tag("endurance")
   @Tag("external")
-  @FaultyCluster(nodes = NODES, separate = true)
+  @FaultyCluster(nodes = NODES, separate = true, config = FaultyCluster.PRODUCTION_LIMITS)
   void writesResumeWithinFiveSecondsOfIsolatingTheLeader(Faults faults) {
     expectFailoverWithin(
         faults,
@@ -76,7 +76,7 @@ class FailoverIT {
   @Test
   @Tag("endurance")
   @Tag("external")
-  @FaultyCluster(nodes = NODES, separate = true)
+  @FaultyCluster(nodes = NODES, separate = true, config = FaultyCluster.PRODUCTION_LIMITS)
   void queueWorkersResumeWithinTwoSecondsOfKillingTheLeader(Faults faults) {
     assertThat(workWhileTheLeaderIsKilled(faults))
         .isLessThan(Duration.ofSeconds(2).plus(SLACK).toMillis());

@@ -67,8 +67,12 @@ final class FaultInjection implements ParameterResolver, AfterEachCallback {
         last.env().put("AITTA_DATA_DIR", disk.folder().toString());
       }
       cluster.nodes().forEach(TestNode::start);
-      cluster.nodes().forEach(node -> node.awaitReady(TestNode.START_LIMIT));
-      cluster.awaitAllUp();
+      cluster.nodes().forEach(TestNode::awaitReady);
+      if (wanted.discardAfterTest()) {
+        cluster.awaitAllUp(); // The check for health would leave a tombstone in an empty cluster.
+      } else {
+        cluster.awaitHealthy();
+      }
       return faults;
     } catch (RuntimeException | Error e) {
       ShowLogs.print("starting a cluster for fault injection");

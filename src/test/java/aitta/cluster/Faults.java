@@ -22,6 +22,13 @@ import java.util.Random;
  * data directory, and {@link TestNetwork} for partitions and packet loss.
  */
 final class Faults {
+  /**
+   * The query parameter for a request that a fault may leave unanswered, and that would otherwise
+   * wait for {@link TestLimits#REQUEST}. Use it only where the test expects, tolerates or polls
+   * past a timeout.
+   */
+  static final String SHORT_TIMEOUT = "timeout=2s";
+
   private final TestCluster cluster;
   private final StallableDisk disk;
   private Random random;
@@ -111,7 +118,7 @@ final class Faults {
     }
     cluster.thaw();
     cluster.nodes().stream().filter(node -> !node.isRunning()).forEach(TestNode::start);
-    cluster.nodes().forEach(node -> node.awaitReady(TestNode.START_LIMIT));
+    cluster.nodes().forEach(TestNode::awaitReady);
     cluster.awaitHealthy();
   }
 

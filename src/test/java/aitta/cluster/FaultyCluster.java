@@ -20,6 +20,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(FaultInjection.class)
 @interface FaultyCluster {
 
+  /** A line of {@link #config()} for a test that is about the default limits of requests. */
+  String PRODUCTION_LIMITS = "aitta.request { timeout = 2s, time-factor = 1 }";
+
   int nodes();
 
   /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +47,7 @@ class FeedIT {
       readers.add(new BucketFollower(cluster.nodes(), bucket, i));
     }
     AtomicBoolean stopped = new AtomicBoolean();
-    SteadyWorkload work = new SteadyWorkload(bucket, cluster.nodes());
+    SteadyWorkload work = new SteadyWorkload(bucket, cluster.nodes(), Duration.ofSeconds(4));
     try (Workers.Running<Integer> writing = work.start(4, faults.random());
         Workers.Running<Boolean> reading =
             Workers.start(READERS, i -> follow(readers.get(i), stopped))) {

@@ -44,7 +44,7 @@ class FloodIT {
 
   @Test
   @Tag("endurance")
-  @FaultyCluster(nodes = 3, discardAfterTest = true)
+  @FaultyCluster(nodes = 3, discardAfterTest = true, config = FaultyCluster.PRODUCTION_LIMITS)
   void responsesArriveWithinTheTimeoutUnderOverloadWithAPausedNode(Faults faults) {
     random = faults.random();
     try (Workers.Running<Integer> loops =

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Test;
 class FullDiskIT {
   private static final int KEYS = 40;
   private static final long RESERVE = 160L << 20;
-  private static final Duration LIMIT = Duration.ofSeconds(60);
 
   private final String bucket = Paths.fresh("full-disk");
   private final String strong = Paths.fresh("full-disk-strong");
@@ -65,9 +64,8 @@ class FullDiskIT {
 
     disk.empty();
     awaitDiskFull(cluster, false);
-    cluster.client(0).put(path(ownedKey) + "?timeout=30s", "meanwhile").expect(204);
+    cluster.client(0).put(path(ownedKey), "meanwhile").expect(204);
     await("the node to return the missed writes with r=one")
-        .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(500))
         .untilAsserted(
             () -> {
@@ -84,20 +82,19 @@ class FullDiskIT {
 
   private void writeAll(TestCluster cluster, String value, String query) {
     for (int i = 0; i < KEYS; i++) {
-      cluster.client(i % 4).put(path(i) + "?timeout=30s&" + query, value).expect(204);
+      cluster.client(i % 4).put(path(i) + "?" + query, value).expect(204);
     }
   }
 
   private void writeStrongly(TestCluster cluster) {
     for (int i = 0; i < KEYS; i++) {
-      cluster.client(i % 4).put(Paths.key(strong, "k" + i) + "?timeout=30s", "x").expect(204);
+      cluster.client(i % 4).put(Paths.key(strong, "k" + i), "x").expect(204);
     }
   }
 
   private static void awaitDiskFull(TestCluster cluster, boolean expected) {
     for (TestNode observer : cluster.nodes()) {
       await(observer.id() + " to see the disk of n4 " + (expected ? "full" : "with space"))
-          .atMost(LIMIT)
           .pollInterval(Duration.ofMillis(200))
           .until(() -> isDiskFull(observer) == expected);
     }

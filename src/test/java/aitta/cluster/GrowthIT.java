@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Test;
 class GrowthIT {
   private static final int KEYS = 320;
   private static final int RANGES = 64;
-  private static final Duration LIMIT = Duration.ofSeconds(90);
 
   @Test
   @FaultyCluster(
@@ -44,18 +43,16 @@ class GrowthIT {
     second.env().put("AITTA_ZONE", "north");
     second.env().put("AITTA_WEIGHT", "2");
     second.startAndAwaitReady();
-    await("the first range transfer to start")
-        .atMost(LIMIT)
-        .until(() -> transfersInProgress(first) == 1);
+    await("the first range transfer to start").until(() -> transfersInProgress(first) == 1);
 
     change(first, "handoff.concurrency", "5");
-    await("five concurrent transfers").atMost(LIMIT).until(() -> transfersInProgress(first) == 5);
+    await("five concurrent transfers").until(() -> transfersInProgress(first) == 5);
     awaitProgress(first);
     change(second, "handoff.rate", "\"4MiB\"");
     awaitDecided(first, 20);
     cluster.killAll();
     cluster.nodes().forEach(TestNode::start);
-    cluster.nodes().forEach(node -> node.awaitReady(TestNode.START_LIMIT));
+    cluster.nodes().forEach(TestNode::awaitReady);
 
     change(first, "handoff.rate", "\"1GiB\"");
     awaitAllShared(second);
@@ -63,7 +60,7 @@ class GrowthIT {
       awaitCaughtUp(node);
     }
     for (int i = 0; i < KEYS; i++) {
-      Reply reply = cluster.client(i % 2).get(path(i) + "?strict=true&r=all&timeout=10s");
+      Reply reply = cluster.client(i % 2).get(path(i) + "?strict=true&r=all");
       assertThat(reply.expect(200).text()).isEqualTo(value(i));
     }
     cluster.nodes().forEach(GrowthIT::expectBothListedAndDeparturesRefused);
@@ -105,7 +102,6 @@ class GrowthIT {
   private static void awaitProgress(TestNode observer) {
     Map<Integer, Long> before = new HashMap<>();
     await("a transfer to make progress")
-        .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(200))
         .until(
             () -> {
@@ -152,7 +148,6 @@ class GrowthIT {
    */
   private static void awaitDecided(TestNode first, int ranges) {
     await(ranges + " ranges with two owners, as " + first.id() + " has decided")
-        .atMost(LIMIT)
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(5))
         .until(() -> decided(first) >= ranges);
@@ -164,7 +159,6 @@ class GrowthIT {
 
   private static void awaitAllShared(TestNode observer) {
     await("all ranges with two owners, as " + observer.id() + " sees it")
-        .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(200))
         .ignoreExceptionsInstanceOf(UncheckedIOException.class)
         .untilAsserted(
@@ -177,7 +171,6 @@ class GrowthIT {
 
   private static void awaitCaughtUp(TestNode observer) {
     await("all replicas to have caught up, as " + observer.id() + " sees it")
-        .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(200))
         .ignoreExceptionsInstanceOf(UncheckedIOException.class)
         .untilAsserted(

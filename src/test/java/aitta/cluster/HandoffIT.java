@@ -30,11 +30,16 @@ class HandoffIT {
   private static final int CLIENTS = 3;
   private static final int KEYS = 300;
   private static final int DISTURBED = Integer.getInteger("aitta.handoffs", 4);
-  private static final Duration LIMIT = Duration.ofSeconds(120);
+
+  /** A write that gives up on a slow owner may be stored twice, which the workload counts. */
+  private static final String LATE_FALLBACK = "aitta.request.fallback-after = 5s";
 
   @Test
   @Tag("extended")
-  @FaultyCluster(nodes = 3, discardAfterTest = true)
+  @FaultyCluster(
+      nodes = 3,
+      discardAfterTest = true,
+      config = {SharedCluster.LENIENT_FAILURE_DETECTOR, LATE_FALLBACK})
   void nodesJoinAndLeaveUnderLoadWithoutClientErrors(Faults faults) {
     TestCluster cluster = faults.cluster();
     fill(cluster);
@@ -47,14 +52,14 @@ class HandoffIT {
         node.start();
       }
       for (TestNode node : List.of(fourth, fifth)) {
-        node.awaitReady(TestNode.START_LIMIT);
+        node.awaitReady();
         steady.use(node);
       }
       RingChecks.awaitAtTarget(fifth, Set.of("n1", "n2", "n3", "n4", "n5"));
       fifth.client().post("/v1/cluster/nodes/n2/leave", "").expect(202);
       RingChecks.awaitAtTarget(fifth, Set.of("n1", "n3", "n4", "n5"));
       steady.avoid(leaver);
-      assertThat(leaver.awaitExit(LIMIT)).as("exit code of the node that left").isZero();
+      assertThat(leaver.awaitExit()).as("exit code of the node that left").isZero();
       steady.finish(running);
     }
     assertThat(steady.failures()).isEmpty();
@@ -199,7 +204,6 @@ class HandoffIT {
    */
   private static void awaitCaughtUp(TestNode node) {
     await(node.id() + " to have caught up")
-        .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(200))
         .until(
             () -> {
@@ -218,7 +222,7 @@ class HandoffIT {
     if (members.contains(node.id())) {
       return false;
     }
-    assertThat(node.awaitExit(LIMIT)).as("exit code of %s", node.id()).isZero();
+    assertThat(node.awaitExit()).as("exit code of %s", node.id()).isZero();
     return true;
   }
 

@@ -1,5 +1,6 @@
 package aitta.cluster;
 
+import static aitta.cluster.Faults.SHORT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -18,7 +19,6 @@ import org.junit.jupiter.api.Test;
 @AcceptanceTest
 class HealingIT {
   private static final int KEYS = 150;
-  private static final Duration LIMIT = Duration.ofSeconds(60);
   private final String bucket = Paths.fresh("healing");
 
   /** Hints are limited to 1 MiB here, so anti-entropy has to repair most of the missed writes. */
@@ -32,15 +32,14 @@ class HealingIT {
     TestCluster.awaitUnreachable(cluster.node(0), cluster.nodes().subList(2, 3));
     String large = "x".repeat(40_000);
     for (int i = 50; i < KEYS; i++) {
-      cluster.client(i % 2).put(path(i) + "?timeout=30s", "v" + i + large).expect(204);
+      cluster.client(i % 2).put(path(i), "v" + i + large).expect(204);
     }
     TestNode back = cluster.node(2);
     back.startAndAwaitReady();
-    String list = "/v1/buckets/" + bucket + "/keys?timeout=30s";
+    String list = "/v1/buckets/" + bucket + "/keys";
     assertThat(back.client().get(list).expect(200).json().path("keys")).hasSize(KEYS);
     awaitSameKeyCount(back, cluster.node(0));
     await("a finished exchange to report the keys that anti-entropy repaired")
-        .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(200))
         .until(() -> counter(back, "keysRepaired") > 0);
     awaitSteady(cluster);
@@ -65,14 +64,15 @@ class HealingIT {
     wiped.startAndAwaitReady();
     TestNode observer = cluster.node(1);
     await("the wiped owner to receive the keys of the intact owner")
-        .atMost(LIMIT)
         .until(() -> keys(wiped) >= 20 && keys(wiped) == keys(observer));
     await("the status report of the wiped owner, which may be a few seconds old")
-        .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(200))
         .untilAsserted(
             () -> assertThat(TestCluster.self(wiped).path("catchingUp").asInt()).isEqualTo(16));
-    observer.client().get(path(1) + "?strict=true").expectProblem(503, "quorum-not-met");
+    observer
+        .client()
+        .get(path(1) + "?strict=true&" + SHORT_TIMEOUT)
+        .expectProblem(503, "quorum-not-met");
 
     // No data is lost, because one owner has all of it. The dry run's report is not checked,
     // because it may list Raft groups of earlier tests that have lost their majority.
@@ -83,8 +83,8 @@ class HealingIT {
         .post("/v1/cluster/repair?range=" + range + "&accept-loss=true", "")
         .expect(202);
     await("a strict read")
-        .atMost(LIMIT)
-        .until(() -> observer.client().get(path(1) + "?strict=true").status() == 200);
+        .until(
+            () -> observer.client().get(path(1) + "?strict=true&" + SHORT_TIMEOUT).status() == 200);
     assertThat(TestCluster.self(wiped).path("catchingUp").asInt()).isPositive();
   }
 
@@ -116,7 +116,6 @@ class HealingIT {
 
     for (String path : missed) {
       await("the copy of " + path + " at " + away.id())
-          .atMost(LIMIT)
           .untilAsserted(
               () ->
                   assertThat(NodeContents.of(observer, path))
@@ -127,7 +126,6 @@ class HealingIT {
     for (int round = 0; round < 2; round++) {
       String since = newestRun(observer);
       await("every range to be compared once more")
-          .atMost(LIMIT)
           .pollInterval(Duration.ofMillis(500))
           .until(() -> oldestRun(observer).compareTo(since) > 0);
     }
@@ -139,14 +137,13 @@ class HealingIT {
 
   private void writeAll(TestCluster cluster, int from, int to, String query) {
     for (int i = from; i < to; i++) {
-      cluster.client(i % 3).put(path(i) + "?timeout=30s&" + query, "v" + i).expect(204);
+      cluster.client(i % 3).put(path(i) + "?" + query, "v" + i).expect(204);
     }
   }
 
   /** Waits until {@code node} has caught up and holds as many keys as {@code other}. */
   private static void awaitSameKeyCount(TestNode node, TestNode other) {
     await(node.id() + " to hold all keys")
-        .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(200))
         .untilAsserted(
             () -> {
@@ -172,12 +169,10 @@ class HealingIT {
   private static void awaitSteady(TestCluster cluster) {
     TestNode observer = cluster.node(0);
     await("all ranges in sync")
-        .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(500))
         .untilAsserted(() -> assertThat(inSync(observer)).isEqualTo(16));
     AtomicReference<RepairCounters> since = new AtomicReference<>(RepairCounters.by(observer));
     await("a round of exchanges that repairs nothing")
-        .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(500))
         .until(
             () -> {

@@ -51,12 +51,17 @@ class HintHolderIT {
     // If the node could not join in time, it serves by itself, and closes its ports to merge later.
     await("the restarted node to report its hints")
         .ignoreExceptionsInstanceOf(UncheckedIOException.class)
-        .until(() -> NodeContents.hintsHeld(holder, absent.id()) >= paths.size());
+        .untilAsserted(
+            () ->
+                assertThat(NodeContents.hintsHeld(holder, absent.id()))
+                    .isGreaterThanOrEqualTo(paths.size()));
     absent.resume();
     await("the delivery of all hints")
-        .atMost(TestCluster.HEAL_LIMIT)
         .ignoreExceptionsInstanceOf(UncheckedIOException.class)
-        .until(() -> NodeContents.hintsDelivered(holder, absent.id()) >= paths.size());
+        .untilAsserted(
+            () ->
+                assertThat(NodeContents.hintsDelivered(holder, absent.id()))
+                    .isGreaterThanOrEqualTo(paths.size()));
     faults.cluster().awaitAllUp();
     for (String path : paths) {
       assertThat(NodeContents.of(absent, path))
@@ -101,11 +106,10 @@ class HintHolderIT {
       List<TestNode> killed = kill == 1 ? List.of(holder, others.get(0)) : List.of(holder);
       killed.forEach(TestNode::kill);
       killed.forEach(TestNode::start);
-      holder.awaitReady(TestNode.START_LIMIT);
+      holder.awaitReady();
     }
-    others.forEach(node -> node.awaitReady(TestNode.START_LIMIT));
+    others.forEach(TestNode::awaitReady);
     await("every owner to have only the new version of every key")
-        .atMost(TestCluster.HEAL_LIMIT)
         .pollInterval(Duration.ofMillis(500))
         .untilAsserted(
             () ->
@@ -130,7 +134,6 @@ class HintHolderIT {
    */
   private static void awaitMiddleOfADelivery(TestNode holder, List<TestNode> targets) {
     await("the middle of a delivery")
-        .atMost(TestCluster.HEAL_LIMIT)
         .pollInterval(Duration.ofMillis(20))
         .until(
             () ->

@@ -72,7 +72,6 @@ final class InsertWorkload implements AutoCloseable {
   void awaitMore() {
     int[] before = IntStream.range(0, counts.length()).map(counts::get).toArray();
     await("more acknowledged writes")
-        .atMost(RingChecks.LIMIT)
         .until(
             () ->
                 IntStream.range(0, before.length)

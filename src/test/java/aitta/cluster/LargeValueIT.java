@@ -100,7 +100,6 @@ class LargeValueIT {
     try (Workers.Running<Integer> clients =
         Workers.start(clientCount, i -> write(cluster, i, new Random(seed[i]), size, each))) {
       await("the clients")
-          .atMost(Duration.ofMinutes(3))
           .pollInterval(Duration.ofMillis(250))
           .until(
               () -> {
@@ -151,7 +150,6 @@ class LargeValueIT {
    */
   private static Reply retryWhileOverloaded(Callable<Reply> request) {
     return await("a node that is not overloaded")
-        .atMost(Duration.ofMinutes(2))
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(500))
         .until(request, reply -> reply.status() != 429);

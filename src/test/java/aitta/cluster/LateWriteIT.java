@@ -8,7 +8,6 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -59,7 +58,7 @@ class LateWriteIT {
 
     faults.cluster().awaitHealthy();
     for (int i = 0; i < KEYS; i++) {
-      Reply read = other.get(path(i) + "&r=all");
+      Reply read = other.get(path(i) + "?r=all");
       assertThat(read.status() == 300 ? read.siblingTexts() : List.of(read.expect(200).text()))
           .as("values of key %d", i)
           .contains("newer");
@@ -87,9 +86,7 @@ class LateWriteIT {
 
   /** Sets a key, and retries while its range is electing a leader. */
   private void set(RespClient client, String value) {
-    await()
-        .atMost(Duration.ofMinutes(1))
-        .until(() -> client.ask("SET", bucket, value).equals("+OK"));
+    await().until(() -> client.ask("SET", bucket, value).equals("+OK"));
   }
 
   private static void awaitEndOfRequest(RawHttpConnection connection) throws IOException {
@@ -101,7 +98,7 @@ class LateWriteIT {
   }
 
   private String path(int key) {
-    return Paths.key(bucket, "k" + key) + "?timeout=30s";
+    return Paths.key(bucket, "k" + key);
   }
 
   private static byte[] bytes(String text) {

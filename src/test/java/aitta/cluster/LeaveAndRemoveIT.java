@@ -1,5 +1,6 @@
 package aitta.cluster;
 
+import static aitta.cluster.Faults.SHORT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
@@ -13,9 +14,9 @@ import aitta.client.Value;
 import aitta.client.WriteOptions;
 import aitta.client.error.RefusedException;
 import aitta.core.model.Key;
+import aitta.testing.TestClients;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
@@ -34,7 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 class LeaveAndRemoveIT {
   private static final int KEYS = 60;
-  private static final Duration LIMIT = Duration.ofSeconds(120);
 
   @TempDir static Path folder;
 
@@ -58,7 +58,6 @@ class LeaveAndRemoveIT {
         Value value = Value.text("v" + i);
         // A write whose first owner is slow can be stored twice. Another write replaces both.
         await("a single version of " + key)
-            .atMost(LIMIT)
             .until(
                 () -> {
                   client.put(key, value, WriteOptions.DEFAULT.w("all"));
@@ -83,7 +82,7 @@ class LeaveAndRemoveIT {
   }
 
   private static AittaClient client() {
-    return AittaClient.builder().node(cluster.node(0).url()).token(admin).deadline(LIMIT).build();
+    return TestClients.builder().node(cluster.node(0).url()).token(admin).build();
   }
 
   private static String[] bearer() {
@@ -100,14 +99,13 @@ class LeaveAndRemoveIT {
 
   private static void expectGone(String id) {
     TestNode node = cluster.node(id.charAt(1) - '1');
-    assertThat(node.awaitExit(LIMIT)).as("exit code of %s", id).isZero();
+    assertThat(node.awaitExit()).as("exit code of %s", id).isZero();
     expectRemovedWithoutDataLoss(id);
   }
 
   private static void expectRemovedWithoutDataLoss(String gone) {
     try (AittaClient client = client()) {
       await(gone + " to be removed from the membership")
-          .atMost(LIMIT)
           .until(
               () -> client.cluster().status().nodes().stream().noneMatch(n -> n.id().equals(gone)));
       for (int i = 0; i < KEYS; i++) {
@@ -125,7 +123,7 @@ class LeaveAndRemoveIT {
     assertThat(aitta.out()).contains("n3\t");
     assertThat(run(aitta, "leave nobody --force")).isEqualTo(3);
     assertThat(aitta.run("leave n3 --token " + reader)).isEqualTo(7);
-    assertThat(run(aitta, "leave n3 --wait 2m --progress plain")).as(aitta.err()).isZero();
+    assertThat(run(aitta, "leave n3 --wait 3m --progress plain")).as(aitta.err()).isZero();
     assertThat(aitta.err()).contains("leave n3: ").contains("ranges").contains("done");
     expectGone("n3");
     TestNode restarted = cluster.node(2);
@@ -157,7 +155,6 @@ class LeaveAndRemoveIT {
     CommandLineRun aitta = aitta();
     try (AittaClient client = client()) {
       await("n1 to mark n2 as unreachable")
-          .atMost(LIMIT)
           .until(
               () ->
                   client.cluster().status().nodes().stream()
@@ -165,7 +162,7 @@ class LeaveAndRemoveIT {
       JsonNode missing =
           cluster
               .client(0)
-              .put(Paths.key("barn", "new") + "?w=all&strict=true&timeout=500ms", "x", bearer())
+              .put(Paths.key("barn", "new") + "?w=all&strict=true&" + SHORT_TIMEOUT, "x", bearer())
               .expectProblem(503, "quorum-not-met")
               .json();
       assertThat(missing.path("required").asInt()).isEqualTo(2);
@@ -174,7 +171,7 @@ class LeaveAndRemoveIT {
     assertThat(run(aitta, "remove n2 --no-wait")).isEqualTo(1);
     assertThat(aitta.err()).contains("aitta: ", "--force");
     assertThat(run(aitta, "remove n2 --dry-run --force")).as(aitta.err()).isZero();
-    assertThat(run(aitta, "remove n2 --force --wait 2m --progress none")).as(aitta.err()).isZero();
+    assertThat(run(aitta, "remove n2 --force --wait 3m --progress none")).as(aitta.err()).isZero();
     assertThat(run(aitta, "leave n1 --no-wait")).isEqualTo(1); // The last node cannot leave.
     expectRemovedWithoutDataLoss("n2");
     try (AittaClient client = client()) {
@@ -183,7 +180,7 @@ class LeaveAndRemoveIT {
       assertThat(client.cluster().status().nodes()).hasSize(1);
       // Strict reads fail until an operator accepts the loss of writes that only the removed node
       // had.
-      String strictRead = Paths.key("barn", "k0") + "?strict=true&timeout=500ms";
+      String strictRead = Paths.key("barn", "k0") + "?strict=true&" + SHORT_TIMEOUT;
       cluster.client(0).get(strictRead, bearer()).expectProblem(503, "quorum-not-met");
       assertThat(run(aitta, "repair --accept-loss --no-wait")).as(aitta.err()).isZero();
       assertThat(client.get(Key.of("barn", "k0"), ReadOptions.DEFAULT.strictly()).values())

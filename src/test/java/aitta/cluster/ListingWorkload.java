@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.api.Json;
 import aitta.cli.CommandLineRun;
+import aitta.testing.TestLimits;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -29,7 +30,7 @@ final class ListingWorkload {
   private static final int PAGE = 70;
 
   /** How long one request is retried, across nodes, before the failure counts as permanent. */
-  private static final Duration RETRY_TIMEOUT = RingChecks.LIMIT;
+  private static final Duration RETRY_TIMEOUT = TestLimits.WAIT;
 
   /** The pause between listings, which keeps them from dominating the load on the cluster. */
   private static final Duration PAUSE = Duration.ofMillis(100);

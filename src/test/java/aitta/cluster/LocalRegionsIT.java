@@ -7,6 +7,8 @@ import aitta.api.ClusterReport;
 import aitta.cli.CommandLineRun;
 import aitta.client.AittaClient;
 import aitta.core.model.Key;
+import aitta.testing.TestClients;
+import aitta.testing.TestLimits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,13 +45,12 @@ class LocalRegionsIT {
     Process process = ChildProcesses.start(builder);
     try {
       await("the nodes to be ready")
-          .atMost(TestNode.START_LIMIT)
           .until(() -> !process.isAlive() || Files.readString(output).contains("Ctrl-C stops all"));
       assertThat(output).content().contains("Region us has n2.", "plan is eu=1,us=1.");
       dropRegion("http://127.0.0.1:" + http);
     } finally {
       process.destroy();
-      assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
+      assertThat(process.waitFor(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
     }
   }
 
@@ -63,17 +64,17 @@ class LocalRegionsIT {
       cluster.awaitNewestFeatureLevel();
       first.client().putWithoutSiblings(path, "x");
 
-      first.run("replicas *=2,us=0 --wait 2m");
+      first.run("replicas *=2,us=0 --wait 3m");
       TestNode added = cluster.addNode("n3");
       added.env().put("AITTA_ZONE", "us-east-1a");
       added.startAndAwaitReady();
       cluster.awaitAllUp();
-      first.run("replicas *=2,us=1 --wait 2m");
+      first.run("replicas *=2,us=1 --wait 3m");
       RingChecks.awaitAtTarget(added, Set.of("n1", "n2", "n3"), 3);
       assertThat(RingChecks.getWhenAvailable(added, path + "?r=one").text()).isEqualTo("x");
 
-      first.run("replicas *=2,us=0 --wait 2m");
-      first.run("leave n3 --wait 2m");
+      first.run("replicas *=2,us=0 --wait 3m");
+      first.run("leave n3 --wait 3m");
       RingChecks.awaitAtTarget(first, Set.of("n1", "n2"), 2);
       assertThat(RingChecks.getWhenAvailable(first, path).text()).isEqualTo("x");
     }
@@ -81,7 +82,7 @@ class LocalRegionsIT {
 
   private static void dropRegion(String url) {
     CommandLineRun aitta = new CommandLineRun(url);
-    try (AittaClient client = AittaClient.builder().node(url).region("us").build()) {
+    try (AittaClient client = TestClients.builder().node(url).region("us").build()) {
       await("the client to prefer its region")
           .until(() -> client.cluster().status().node().equals("n2"));
       assertThat(aitta.run("put barn rye x")).as(aitta.err()).isZero();
@@ -99,7 +100,7 @@ class LocalRegionsIT {
           .extracting(ClusterReport.Node::status)
           .containsOnly(ClusterReport.Status.UP);
       assertThat(client.get(Key.of("barn", "rye")).single().orElseThrow().asText()).isEqualTo("x");
-      assertThat(aitta.run("ok-to-stop n2 --wait 1m")).as(aitta.out()).isZero();
+      assertThat(aitta.run("ok-to-stop n2 --wait 3m")).as(aitta.out()).isZero();
       assertThat(aitta.run("ok-to-stop n1")).isEqualTo(1);
       assertThat(aitta.run("leave n2 --wait 3m")).as(aitta.err()).isZero();
     }

@@ -41,7 +41,7 @@ class LongRequestsIT {
     cluster =
         TestCluster.of("long-requests", 3)
             .heap("180m")
-            .config(SharedCluster.LENIENT_FAILURE_DETECTOR, "aitta.request.timeout = 2s");
+            .config(SharedCluster.LENIENT_FAILURE_DETECTOR, FaultyCluster.PRODUCTION_LIMITS);
     cluster.start();
     cluster.awaitHealthy();
   }
@@ -55,6 +55,8 @@ class LongRequestsIT {
   void connect() {
     String database = String.valueOf(DATABASES.getAndIncrement());
     for (TestNode node : cluster.nodes()) {
+      // The first election of the database's leader may outlast the default timeout.
+      node.client().put(Paths.key("redis-" + database, "served") + "?timeout=60s", "0").expect(204);
       RespClient client = node.redis();
       clients.add(client);
       assertThat(client.ask("SELECT", database)).isEqualTo("+OK");

@@ -76,8 +76,8 @@ class MembershipChurnIT {
     TestNode sixth = cluster.addNode("n6");
     fifth.start();
     sixth.start();
-    fifth.awaitReady(TestNode.START_LIMIT);
-    sixth.awaitReady(TestNode.START_LIMIT);
+    fifth.awaitReady();
+    sixth.awaitReady();
     awaitMoving(cluster.node(2), "n5");
     fifth.kill();
     fifth.startAndAwaitReady();
@@ -91,7 +91,6 @@ class MembershipChurnIT {
   /** Waits until the ring lists the given node as an owner or pending owner of some range. */
   private static void awaitMoving(TestNode observer, String to) {
     await("ranges to start moving to " + to)
-        .atMost(RingChecks.LIMIT)
         .pollInterval(Duration.ofMillis(20))
         .until(
             () -> {
@@ -107,7 +106,7 @@ class MembershipChurnIT {
   }
 
   private static void expectLeft(TestNode leaver) {
-    assertThat(leaver.awaitExit(RingChecks.LIMIT)).as("exit code of %s", leaver.id()).isZero();
+    assertThat(leaver.awaitExit()).as("exit code of %s", leaver.id()).isZero();
   }
 
   /**
@@ -128,7 +127,6 @@ class MembershipChurnIT {
     assertThat(leave(fourth, "n4")).isEqualTo(202);
     cluster.network().heal();
     await("three nodes to own all ranges")
-        .atMost(RingChecks.LIMIT)
         .pollInterval(Duration.ofMillis(250))
         .until(() -> owners(fifth).size() == 3);
   }
@@ -162,7 +160,6 @@ class MembershipChurnIT {
   private static TestNode awaitOneLeft(TestNode observer, List<TestNode> leavers) {
     List<TestNode> left = new ArrayList<>(leavers);
     await("one of " + leavers + " to remain a member")
-        .atMost(RingChecks.LIMIT)
         .pollInterval(Duration.ofMillis(250))
         .until(
             () -> {

@@ -16,7 +16,7 @@ final class NodeContents {
 
   /** Returns the versions of a key on each owner. Fails the test if an owner does not respond. */
   static List<Copy> of(TestNode observer, String path) {
-    JsonNode report = observer.client().get(path + "?explain=true&timeout=10s").expect(200).json();
+    JsonNode report = observer.client().get(path + "?explain=true").expect(200).json();
     List<Copy> replicas = new ArrayList<>();
     for (JsonNode replica : report.path("replicas")) {
       if (replica.path("role").asText().equals("owner")) {

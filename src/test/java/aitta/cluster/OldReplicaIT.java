@@ -1,5 +1,6 @@
 package aitta.cluster;
 
+import static aitta.cluster.Faults.SHORT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -46,7 +47,6 @@ class OldReplicaIT {
     copy.replaceOriginal();
     node.startAndAwaitReady();
     await(other.id() + " to report that it has seen a later state")
-        .atMost(TestCluster.HEAL_LIMIT)
         .until(() -> node.logSinceStart().contains("has seen a later state"));
     other.kill();
     behind.resume();
@@ -55,19 +55,15 @@ class OldReplicaIT {
     other.startAndAwaitReady();
     // Each read must be correct or get a 503. An overwrite can replace the third write only once
     // the one owner that still has it responds.
-    await("every key to be readable again")
-        .atMost(TestCluster.HEAL_LIMIT)
-        .until(() -> readAll(node) == KEYS);
+    await("every key to be readable again").until(() -> readAll(node) == KEYS);
     writeAll(node, "fourth");
 
     faults.cluster().awaitAllUp();
     for (TestNode observer : faults.cluster().nodes()) {
       await("every key to be readable through " + observer.id())
-          .atMost(TestCluster.HEAL_LIMIT)
           .pollInterval(Duration.ofMillis(500))
           .until(() -> readAll(observer) == KEYS);
       await("every copy of " + observer.id())
-          .atMost(TestCluster.HEAL_LIMIT)
           .untilAsserted(
               () -> {
                 for (RegisterLedger ledger : ledgers) {
@@ -82,9 +78,7 @@ class OldReplicaIT {
     for (RegisterLedger ledger : ledgers) {
       int number = ledger.write(value);
       // A node that has just started responds with 503 until it has found its peers.
-      await("a write through " + node.id())
-          .atMost(Duration.ofSeconds(30))
-          .until(() -> isWritten(node, ledger, value));
+      await("a write through " + node.id()).until(() -> isWritten(node, ledger, value));
       ledger.acknowledge(number);
     }
   }
@@ -120,8 +114,10 @@ class OldReplicaIT {
   /** Sends a request with a strict quorum. Returns null if the node does not respond. */
   private static Reply tried(TestNode node, String method, RegisterLedger ledger, String value) {
     byte[] body = value == null ? null : value.getBytes(StandardCharsets.UTF_8);
+    // A write that timed out could become a sibling of a later one, so only reads give up early.
+    String query = value == null ? "?strict=true&" + SHORT_TIMEOUT : "?strict=true";
     try {
-      return node.client().trySend(method, ledger.key() + "?strict=true", body);
+      return node.client().trySend(method, ledger.key() + query, body);
     } catch (IOException e) {
       return null;
     }

@@ -268,7 +268,7 @@ final class OrderedUpdateWorkload {
   }
 
   private Collection<String> violations(Port port, String key, OrderedUpdateLedger ledger) {
-    Reply reply = nodes.get(0).client().get(Paths.key(bucketOf(port), key) + "?timeout=30s");
+    Reply reply = nodes.get(0).client().get(Paths.key(bucketOf(port), key));
     String text = reply.status() == 404 ? "" : reply.expect(200).text();
     if (port == Port.HTTP) {
       return ledger.violations(text.isEmpty() ? 0 : Integer.parseInt(text), position -> null);

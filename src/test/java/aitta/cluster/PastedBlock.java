@@ -1,6 +1,7 @@
 package aitta.cluster;
 
 import aitta.Installed;
+import aitta.testing.TestLimits;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -106,12 +107,14 @@ final class PastedBlock {
   }
 
   /**
-   * Waits up to two minutes for all commands to finish.
+   * Waits for all commands to finish.
    *
    * @return the exit code of the first command that failed, 0 if none did, or -1 on timeout
    */
   int await() throws InterruptedException {
-    return process.waitFor(2, TimeUnit.MINUTES) ? process.exitValue() : -1;
+    return process.waitFor(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS)
+        ? process.exitValue()
+        : -1;
   }
 
   /** Stops the running command with SIGTERM and waits for the shell to exit. */

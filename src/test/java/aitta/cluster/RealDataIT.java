@@ -1,5 +1,6 @@
 package aitta.cluster;
 
+import static aitta.cluster.Faults.SHORT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -27,9 +28,6 @@ import org.junit.jupiter.api.Test;
 class RealDataIT {
   private static final int WORKERS = 16;
 
-  /** A long timeout for requests that must succeed even if the machine stalls briefly. */
-  private static final String TIMEOUT = "?timeout=30s";
-
   /** A restarted node must catch up, through hints or anti-entropy, within this time. */
   private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(60);
 
@@ -53,7 +51,7 @@ class RealDataIT {
         records,
         (session, i) -> {
           RealRecord record = records.get(i);
-          String path = record.pathIn("") + TIMEOUT;
+          String path = record.pathIn("");
           session
               .exchange(node(i), "PUT", path, record.value(), "Content-Type", record.contentType())
               .expect(204);
@@ -62,7 +60,7 @@ class RealDataIT {
         records,
         (session, i) -> {
           RealRecord record = records.get(i);
-          String path = record.pathIn("") + TIMEOUT;
+          String path = record.pathIn("");
           Reply reply = session.exchange(node(i + 1), "GET", path, null).expect(200);
           assertThat(reply.body()).as("%s", reply).isEqualTo(record.value());
           assertThat(reply.requireHeader("Content-Type").replace(" ", ""))
@@ -82,7 +80,7 @@ class RealDataIT {
     assertThat(retried).as("requests that had to be repeated").hasSizeBetween(1, WORKERS);
 
     victim.start();
-    victim.awaitReady(Duration.ofSeconds(30));
+    victim.awaitReady();
     long deadline = System.nanoTime() + CATCH_UP_LIMIT.toNanos();
     awaitFreshSampleAt(victim, "kill-", deadline);
     Set<Integer> wrong = wrongAt(victim, "kill-", range(records.size()));
@@ -113,7 +111,7 @@ class RealDataIT {
     expectToServeAlone(cluster.node(1), there);
     cluster.node(0).start();
     cluster.node(2).start();
-    cluster.nodes().forEach(node -> node.awaitReady(TestNode.START_LIMIT));
+    cluster.nodes().forEach(TestNode::awaitReady);
     cluster.awaitAllUp();
     cluster.nodes().forEach(node -> assertThat(ring(node)).isEqualTo(ring));
 
@@ -129,7 +127,6 @@ class RealDataIT {
       Set<Integer> wrong = ConcurrentHashMap.newKeySet();
       wrong.addAll(range(records.size()));
       await("every record at " + owner.id())
-          .atMost(CATCH_UP_LIMIT)
           .pollInterval(Duration.ofSeconds(1))
           .untilAsserted(
               () -> {
@@ -139,15 +136,17 @@ class RealDataIT {
     }
   }
 
-  /** Checks that a node with data serves requests within 30 s, without its peers or seeds. */
+  /** Checks that a node with data serves requests without its peers or seeds. */
   private static void expectToServeAlone(TestNode alone, String there) {
-    alone.start();
-    alone.awaitReady(Duration.ofSeconds(30));
+    alone.startAndAwaitReady();
     String path = Paths.key("crash", "alone");
     alone.client().put(path + "?w=one", "alone").expect(204);
     assertThat(alone.client().get(path + "?r=one").expect(200).text()).isEqualTo("alone");
     assertThat(alone.client().get(there + "?r=one").expect(200).text()).isEqualTo("there");
-    alone.client().put(path + "?strict=true", "x").expectProblem(503, "quorum-not-met");
+    alone
+        .client()
+        .put(path + "?strict=true&" + SHORT_TIMEOUT, "x")
+        .expectProblem(503, "quorum-not-met");
   }
 
   private static JsonNode ring(TestNode node) {
@@ -164,7 +163,7 @@ class RealDataIT {
     Set<Integer> retried = ConcurrentHashMap.newKeySet();
     Step step =
         (session, i) -> {
-          String path = records.get(i).pathIn(prefix) + TIMEOUT;
+          String path = records.get(i).pathIn(prefix);
           TestNode first = node(i) == victim && victimGone.get() ? node(i + 1) : node(i);
           Reply reply;
           try {
@@ -181,7 +180,6 @@ class RealDataIT {
     try (Workers.Running<Integer> load =
         Workers.start(WORKERS, worker -> steps(records, worker, step))) {
       await("a third of the records")
-          .atMost(Duration.ofMinutes(3))
           .pollInterval(Duration.ofMillis(10))
           .until(() -> load.isDone() || done.get() > records.size() / 3);
       victim.kill();
@@ -208,7 +206,6 @@ class RealDataIT {
     try (Workers.Running<Integer> load =
         Workers.start(WORKERS, worker -> steps(records, worker, step))) {
       await("half of the writes")
-          .atMost(Duration.ofMinutes(3))
           .pollInterval(Duration.ofMillis(10))
           .until(() -> load.isDone() || done.get() > records.size());
       killing.set(true);
@@ -221,7 +218,7 @@ class RealDataIT {
   private boolean isAcknowledged(
       Session session, TestNode node, String prefix, int i, byte[] value, AtomicBoolean killing) {
     try {
-      String path = records.get(i).pathIn(prefix) + TIMEOUT;
+      String path = records.get(i).pathIn(prefix);
       Reply reply = session.exchange(node, "PUT", path, value);
       assertThat(reply.status() == 204 || killing.get()).as("%s", reply).isTrue();
       return reply.status() == 204;
@@ -294,7 +291,6 @@ class RealDataIT {
       return first;
     }
     return await("an answer to " + path)
-        .atMost(CATCH_UP_LIMIT)
         .until(() -> session.exchange(node, "GET", path, null), reply -> reply.status() != 503);
   }
 

@@ -39,7 +39,7 @@ class RedisChannelsIT {
           for (int left = 200; left > 0; left -= isKilled.get() ? 1 : 0) {
             String receivers = publish(nodes.get(worker), worker + "-" + published[worker]++);
             // Kill the node only after a message has reached all three subscribers. PUBLISH waits
-            // only half a second for other nodes, and a message that is still unsent is lost when
+            // a limited time for other nodes, and a message that is still unsent is lost when
             // its node dies.
             if (worker == 2 && published[2] >= 100 && receivers.equals("3")) {
               nodes.get(2).kill();
@@ -60,7 +60,6 @@ class RedisChannelsIT {
     nodes.get(2).startAndAwaitReady();
     RespClient back = listen(nodes.get(2));
     await("a message to reach the restarted node")
-        .atMost(TestCluster.HEAL_LIMIT)
         .until(() -> publish(nodes.get(0), "back-0").equals("3"));
     assertThat(next(back)).contains("back");
   }

@@ -1,5 +1,6 @@
 package aitta.cluster;
 
+import static aitta.cluster.Faults.SHORT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -24,7 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class RegisterWorkload {
   /**
-   * The client's timeout. It exceeds the default request timeout, and is needed because a frozen
+   * The client's timeout. It exceeds the timeout of its requests, and is needed because a frozen
    * node never responds.
    */
   private static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(3);
@@ -178,7 +179,7 @@ final class RegisterWorkload {
   }
 
   private String query(String level) {
-    return strict ? "?strict=true&" + level + "=quorum" : "";
+    return "?" + SHORT_TIMEOUT + (strict ? "&strict=true&" + level + "=quorum" : "");
   }
 
   private TestNode any(Random random) {

@@ -65,10 +65,10 @@ class ReimportIT {
     for (int i = 0; i < KEYS; i++) {
       write(alone, path(i), "alone-" + i, "one");
     }
-    alone.client().delete(given + "?w=one&timeout=10s").expect(204);
+    alone.client().delete(given + "?w=one").expect(204);
     observer.client().post("/v1/cluster/nodes/n4/remove", "").expect(202);
     RingChecks.awaitAtTarget(observer, Set.of("n1", "n2", "n3"));
-    deleted.keySet().forEach(path -> observer.client().delete(path + "?timeout=10s").expect(204));
+    deleted.keySet().forEach(path -> observer.client().delete(path).expect(204));
     deleted.forEach((path, untouched) -> awaitTombstoneCollected(observer, path, untouched));
 
     alone.kill(); // The writes that the isolated node accepted exist only in its own journal.
@@ -112,7 +112,7 @@ class ReimportIT {
   }
 
   private static void write(TestNode node, String path, String value, String w) {
-    node.client().put(path + "?timeout=10s&w=" + w, value).expect(204);
+    node.client().put(path + "?w=" + w, value).expect(204);
   }
 
   /**
@@ -121,14 +121,12 @@ class ReimportIT {
    */
   private static void awaitTombstoneCollected(TestNode node, String path, String untouched) {
     await("the tombstone of " + path + " to be collected")
-        .atMost(TestCluster.HEAL_LIMIT)
         .pollInterval(Duration.ofMillis(200))
         .until(() -> node.client().get(path + "?r=one").context().equals(untouched));
   }
 
   private static Path awaitOffered(TestNode node) throws IOException {
     await("the re-import of the orphaned data")
-        .atMost(TestCluster.HEAL_LIMIT)
         .pollInterval(Duration.ofMillis(200))
         .until(() -> node.logSinceStart().contains(" keys compared"));
     try (Stream<Path> inside = Files.list(node.dataDir())) {
@@ -165,7 +163,6 @@ class ReimportIT {
         .contains("aitta_orphaned_data_folders{state=\"waiting\"} 0.0");
     CommandLineRun aitta = new CommandLineRun(node.url());
     await("the cluster status to show the orphaned data")
-        .atMost(TestCluster.HEAL_LIMIT)
         .until(
             () ->
                 aitta.run("status") == 0

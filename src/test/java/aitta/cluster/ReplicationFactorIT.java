@@ -1,5 +1,6 @@
 package aitta.cluster;
 
+import static aitta.cluster.Faults.SHORT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Set;
@@ -20,9 +21,11 @@ class ReplicationFactorIT {
       cluster.awaitNewestFeatureLevel();
       TestNode first = cluster.node(0);
       String strong = first.client().createStrongBucket("strong");
-      try (InsertWorkload sloppy = new InsertWorkload(cluster.nodes(), "", "sloppy");
+      try (InsertWorkload sloppy =
+              new InsertWorkload(cluster.nodes(), "?" + SHORT_TIMEOUT, "sloppy");
           InsertWorkload strict =
-              new InsertWorkload(cluster.nodes(), "?strict=true", "strict", strong)) {
+              new InsertWorkload(
+                  cluster.nodes(), "?strict=true&" + SHORT_TIMEOUT, "strict", strong)) {
         strict.awaitMore();
         first.client().putPlan("5").expect(409);
         first.run("replicas 4 --no-wait");
@@ -50,7 +53,7 @@ class ReplicationFactorIT {
         sloppy.expectReadable(added);
         strict.expectReadable(added);
 
-        first.run("backup afterwards --wait 2m");
+        first.run("backup afterwards --wait 3m");
         cluster.killAll();
         try (TestCluster restored = TestCluster.of("replication-factor-restored", 1).start()) {
           restored.node(0).run("restore " + cluster.home().resolve("backups/afterwards"));

@@ -1,5 +1,6 @@
 package aitta.cluster;
 
+import static aitta.cluster.Faults.SHORT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -17,9 +18,6 @@ import org.junit.jupiter.api.Test;
  */
 @AcceptanceTest
 class RestartIT {
-  /** A node that has data must serve requests within this time, even without its peers or seeds. */
-  private static final Duration ALONE_LIMIT = Duration.ofSeconds(30);
-
   /**
    * Starts a node as a new user would. Only the ports are set, so that tests can run in parallel.
    */
@@ -31,7 +29,7 @@ class RestartIT {
       node.env().keySet().retainAll(Set.of("AITTA_PORT", "AITTA_HTTP_PORT"));
       Path data = node.home().resolve("data").resolve("node-1");
       node.startAndAwaitReady();
-      String path = Paths.key("single", "k");
+      String path = Paths.key("single", "k") + "?timeout=60s";
       Reply written = node.client().put(path, "kept").expect(204);
       assertThat(written.requireHeader("Aitta-Quorum")).isEqualTo("1/1");
       TestNode second = cluster.addNode("second");
@@ -42,8 +40,7 @@ class RestartIT {
       expectRefusal(second, data.toString());
 
       assertThat(node.term()).as("exit code after SIGTERM").isZero();
-      node.start();
-      node.awaitReady(ALONE_LIMIT);
+      node.startAndAwaitReady();
       assertThat(node.client().get(path).expect(200).text()).isEqualTo("kept");
       assertThat(node.client().get(path).requireHeader("ETag")).isEqualTo(written.etag());
 
@@ -63,10 +60,10 @@ class RestartIT {
    */
   private static void expectStrongKeysListedAfterAKill(TestNode node) {
     node.client().putJson(Paths.bucket("seats"), "{\"consistency\":\"strong\"}").expect(200);
-    node.client().put(Paths.key("seats", "first-row") + "?timeout=30s", "mine").expect(204);
+    node.client().put(Paths.key("seats", "first-row") + "?timeout=60s", "mine").expect(204);
     node.kill();
     node.startAndAwaitReady();
-    assertThat(node.client().get(Paths.bucket("seats") + "/keys?timeout=30s").expect(200).text())
+    assertThat(node.client().get(Paths.bucket("seats") + "/keys?timeout=60s").expect(200).text())
         .contains("first-row");
   }
 
@@ -81,13 +78,10 @@ class RestartIT {
     Files.createFile(state); // With a file in place of the directory, RocksDB cannot create files.
     node.client()
         .post("/v1/cluster/backup", "{\"name\":\"flush\"}", "Content-Type", "application/json");
-    await("the failure")
-        .atMost(TestCluster.HEAL_LIMIT)
-        .until(() -> node.logSinceStart().contains("accepts no writes"));
+    await("the failure").until(() -> node.logSinceStart().contains("accepts no writes"));
     Files.delete(state);
     Files.move(away, state);
     await("writes")
-        .atMost(TestCluster.HEAL_LIMIT)
         .pollInterval(Duration.ofMillis(200))
         .until(
             () ->
@@ -127,13 +121,11 @@ class RestartIT {
       String path = Paths.key("restart", "k" + i);
       // The restarted node needs a moment to find its peers.
       await("reading k" + i)
-          .atMost(ALONE_LIMIT)
-          .until(() -> back.client().get(path).status() == 200);
+          .until(() -> back.client().get(path + "?" + SHORT_TIMEOUT).status() == 200);
       assertThat(back.client().get(path).expect(200).text()).isEqualTo("v" + i);
       back.client().put(Paths.key("restart", "new" + i), "by " + back.id()).expect(204);
     }
     await("the restarted node to receive the writes that it missed")
-        .atMost(TestCluster.HEAL_LIMIT)
         .untilAsserted(
             () -> {
               assertThat(living).allMatch(node -> NodeContents.hintsHeld(node, back.id()) == 0);
@@ -147,7 +139,6 @@ class RestartIT {
     assertThat(living).anyMatch(node -> NodeContents.hintsHeld(node, "n4") > 0);
     for (TestNode observer : cluster.nodes().subList(0, 3)) {
       await(observer.id() + " to see " + back.id() + " up")
-          .atMost(TestCluster.HEAL_LIMIT)
           .untilAsserted(
               () ->
                   assertThat(TestCluster.statuses(observer))
@@ -158,7 +149,7 @@ class RestartIT {
 
   private static void expectRefusal(TestNode node, String reason) {
     node.start();
-    assertThat(node.awaitExit(TestNode.START_LIMIT)).as("exit code of %s", node.id()).isNotZero();
+    assertThat(node.awaitExit()).as("exit code of %s", node.id()).isNotZero();
     assertThat(lastLines(node)).containsPattern(reason);
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.server.frontend.redis.RespClient;
+import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;
@@ -27,7 +28,6 @@ class RetryStormIT {
   private static final int MAX_WAVES = 30;
   private static final int CHECKED_PER_PORT = 200;
   private static final Duration CLIENT_TIMEOUT = Duration.ofMillis(500);
-  private static final int READ_TIMEOUT_MILLIS = 60_000;
 
   private enum Port {
     HTTP,
@@ -51,7 +51,7 @@ class RetryStormIT {
     TestNode node = faults.node(0);
     try (RespClient patient = node.redis();
         RespClient patientOfCluster = node.redisCluster()) {
-      await().atMost(Duration.ofMinutes(1)).until(() -> patient.ask("SET", "a", "1").equals("+OK"));
+      await().until(() -> patient.ask("SET", "a", "1").equals("+OK"));
       for (int wave = 0; wave < MIN_WAVES || wave < MAX_WAVES && !hasDroppedOnAllPorts(); wave++) {
         List<Attempt> attempts = sendWave(node, wave);
         patient.send("INCR", bucket);
@@ -63,7 +63,7 @@ class RetryStormIT {
 
       assertThat(hasDroppedOnAllPorts()).as("the node has dropped requests on all ports").isTrue();
       for (String key : droppedKeys(Port.HTTP)) {
-        node.client().get(Paths.key(bucket, key) + "?timeout=30s").expect(404);
+        node.client().get(Paths.key(bucket, key)).expect(404);
       }
       for (String key : droppedKeys(Port.REDIS)) {
         assertThat(patient.ask("EXISTS", key)).as(key).isEqualTo("0");
@@ -87,7 +87,7 @@ class RetryStormIT {
               case REDIS_CLUSTER -> node.redisClusterPort();
             };
         Socket socket = new Socket(node.host(), number);
-        socket.setSoTimeout(READ_TIMEOUT_MILLIS);
+        socket.setSoTimeout(TestLimits.WAIT_MILLIS);
         socket
             .getOutputStream()
             .write(

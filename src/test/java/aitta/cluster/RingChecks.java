@@ -1,9 +1,9 @@
 package aitta.cluster;
 
+import static aitta.cluster.Faults.SHORT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import aitta.testing.TestLimits;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -14,8 +14,6 @@ import java.util.TreeMap;
 
 /** Assertions about a ring of 16 ranges, for use after membership changes. */
 final class RingChecks {
-  static final Duration LIMIT = TestLimits.WAIT;
-
   private static final int REPLICAS = 3;
   private static final int RANGES = 16;
 
@@ -50,6 +48,8 @@ final class RingChecks {
 
   /** Reads a path, retrying on 503: a replica may still be catching up just after a handoff. */
   static Reply getWhenAvailable(TestNode node, String path) {
+    String attempt =
+        path.contains("timeout=") ? path : path + (path.contains("?") ? "&" : "?") + SHORT_TIMEOUT;
     Reply[] reply = new Reply[1];
     await("an answer of " + node.id())
         .pollDelay(Duration.ZERO)
@@ -57,8 +57,8 @@ final class RingChecks {
         .ignoreExceptionsInstanceOf(UncheckedIOException.class)
         .until(
             () -> {
-              reply[0] = node.client().get(path);
-              return reply[0].status() != 503;
+              reply[0] = node.client().get(attempt);
+              return reply[0].status() != 503 && reply[0].status() != 429;
             });
     return reply[0];
   }

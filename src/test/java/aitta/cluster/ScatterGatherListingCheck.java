@@ -1,5 +1,6 @@
 package aitta.cluster;
 
+import static aitta.cluster.Faults.SHORT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -23,7 +24,7 @@ final class ScatterGatherListingCheck {
     for (int i = 0; i < KEYS; i++) {
       String name = String.format("key-%03d", i);
       expected.add(name);
-      client.put(Paths.key("b", name) + "?timeout=10s", "value").expect(204);
+      client.put(Paths.key("b", name), "value").expect(204);
     }
     for (TestNode node : cluster.nodes()) {
       assertThat(all(node.client())).containsExactlyElementsOf(expected);
@@ -34,13 +35,12 @@ final class ScatterGatherListingCheck {
     awaitRefused(client, "/v1/buckets/b/keys");
     awaitRefused(client, "/v1/buckets");
     client
-        .get("/v1/buckets/b/keys?timeout=500ms", "Accept", "application/x-ndjson")
+        .get("/v1/buckets/b/keys?" + SHORT_TIMEOUT, "Accept", "application/x-ndjson")
         .expectProblem(503, "quorum-not-met");
     lost.startAndAwaitReady();
     await()
-        .atMost(TestCluster.HEAL_LIMIT)
         .pollInterval(Duration.ofSeconds(1))
-        .until(() -> client.get("/v1/buckets/b/keys").status() == 200);
+        .until(() -> client.get("/v1/buckets/b/keys?" + SHORT_TIMEOUT).status() == 200);
     assertThat(all(client)).containsExactlyElementsOf(expected);
     lost.pause(); // The node is not marked unreachable yet, so the listing has to time out.
     try {
@@ -52,8 +52,8 @@ final class ScatterGatherListingCheck {
 
   private static void awaitRefused(TestClient client, String path) {
     await()
-        .atMost(Duration.ofSeconds(30))
-        .untilAsserted(() -> client.get(path).expectProblem(503, "quorum-not-met"));
+        .untilAsserted(
+            () -> client.get(path + "?" + SHORT_TIMEOUT).expectProblem(503, "quorum-not-met"));
   }
 
   private static List<String> all(TestClient client) {

@@ -1,5 +1,6 @@
 package aitta.cluster;
 
+import static aitta.cluster.Faults.SHORT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -12,6 +13,7 @@ import aitta.client.error.RefusedException;
 import aitta.core.model.Key;
 import aitta.server.frontend.redis.RespClient;
 import aitta.server.support.security.TestAuthority;
+import aitta.testing.TestLimits;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.Socket;
@@ -44,17 +46,9 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("extended")
 class SecureClusterIT {
-  private static final Duration RELOAD_TIMEOUT = Duration.ofSeconds(20);
   private static final String SECRET = "twelve sacks of rye";
 
-  /**
-   * The timeout for requests that are not retried. It is shorter than the socket timeout of {@link
-   * SecureNodes#ask}.
-   */
-  private static final String TIMEOUT = "timeout=8s";
-
-  private static final String FROM_ALL =
-      "GET /v1/buckets/barn/keys/rye?r=all&strict=true&" + TIMEOUT;
+  private static final String FROM_ALL = "GET /v1/buckets/barn/keys/rye?r=all&strict=true";
 
   @TempDir static Path folder;
 
@@ -105,7 +99,8 @@ class SecureClusterIT {
     nodes.run(7, shop, "repair");
     nodes.run(0, admin, "repair");
     assertThat(nodes.run(0, shop, "bucket list -o raw").lines()).containsExactly("barn", "shop-1");
-    String load = "load --workload A --keys 20 --operations 200 --connections 4 --duration 60s";
+    String load =
+        "load --workload A --keys 20 --operations 200 --connections 4 --duration 3m --timeout 60s";
     nodes.run(0, admin, load + " --warmup 0s --bucket shop-2 --quiet");
     nodes.run(1, shop, load + " --warmup 0s --bucket barn --quiet --conflicts keep");
     await("all nodes to be up")
@@ -214,8 +209,7 @@ class SecureClusterIT {
                       TestNode node = nodes.cluster.node(i % 3);
                       String token = valid.get();
                       String path = "/v1/buckets/shop-1/keys/" + worker + "-" + i % 20;
-                      assertThat(nodes.ask(node, "PUT " + path + "?" + TIMEOUT, token))
-                          .contains("HTTP/1.1 204");
+                      assertThat(nodes.ask(node, "PUT " + path, token)).contains("HTTP/1.1 204");
                     }
                     done.incrementAndGet(worker);
                   }
@@ -224,7 +218,7 @@ class SecureClusterIT {
       awaitMore(working, done);
       TestAuthority.Issued second = nodes.authority.issue("second");
       nodes.installCertificate(second);
-      nodes.awaitShown(second.parsed(), RELOAD_TIMEOUT);
+      nodes.awaitShown(second.parsed());
       awaitMore(working, done);
       String next = token("first", "--replace", "--keep", "1h");
       awaitStatus(next, "200");
@@ -247,7 +241,6 @@ class SecureClusterIT {
   private static void awaitMore(Workers.Running<Integer> working, AtomicIntegerArray done) {
     int[] targets = IntStream.range(0, done.length()).map(i -> done.get(i) + 30).toArray();
     await("requests to continue")
-        .atMost(Duration.ofSeconds(60))
         .until(
             () ->
                 working.futures().stream().anyMatch(Future::isDone)
@@ -260,7 +253,6 @@ class SecureClusterIT {
   private static void awaitStatus(String token, String status) {
     for (TestNode node : nodes.cluster.nodes()) {
       await(node + " to answer " + status)
-          .atMost(RELOAD_TIMEOUT)
           .until(
               () ->
                   nodes
@@ -277,7 +269,6 @@ class SecureClusterIT {
     Files.writeString(nodes.tokens, before + "{\"id\":\"half");
     Files.writeString(nodes.certificate, "no certificate");
     await("the node to report both invalid files")
-        .atMost(RELOAD_TIMEOUT)
         .until(
             () -> nodes.ask(node, "GET /metrics", shop).contains("aitta_security_stale_files 2.0"));
     assertThat(nodes.ask(node, "GET /metrics", shop))
@@ -287,7 +278,6 @@ class SecureClusterIT {
     Files.writeString(nodes.tokens, before);
     nodes.installCertificate(nodes.authority.issue("third"));
     await("the node to reload both files")
-        .atMost(RELOAD_TIMEOUT)
         .until(
             () -> nodes.ask(node, "GET /metrics", shop).contains("aitta_security_stale_files 0.0"));
   }
@@ -299,12 +289,11 @@ class SecureClusterIT {
     assertThat(node.term()).isZero();
     node.start();
     await("the restarted node to read from all owners")
-        .atMost(TestNode.START_LIMIT)
         .ignoreExceptionsInstanceOf(IOException.class)
         .until(
             () ->
                 nodes
-                    .ask(node, "GET /v1/buckets/barn/keys/rye?r=all&strict=true", admin)
+                    .ask(node, FROM_ALL + "&" + SHORT_TIMEOUT, admin)
                     .contains("Aitta-Quorum: 3/3"));
   }
 
@@ -318,7 +307,6 @@ class SecureClusterIT {
             "short",
             new TestAuthority.CertificateOptions("EC", Duration.ofHours(-1), soon, false)));
     await("the node to log that its certificate expired")
-        .atMost(TestCluster.HEAL_LIMIT)
         .until(() -> node.logSinceStart().contains("The certificate of this node expired at"));
     assertThat(node.logSinceStart()).contains("The certificate of this node expires at");
     assertThatThrownBy(() -> nodes.ask(node, "GET /metrics", shop))
@@ -327,7 +315,6 @@ class SecureClusterIT {
     String credentials = " --ca " + nodes.authority.authorities() + " --token " + shop;
     // On a slow machine the deadline may leave no time for even one attempt.
     await("the command line to report the expired certificate")
-        .atMost(TestCluster.HEAL_LIMIT)
         .until(
             () ->
                 aitta.run("get barn rye --deadline 2s" + credentials) == 6
@@ -337,7 +324,7 @@ class SecureClusterIT {
         .containsPattern("aitta_security_certificate_expiry_seconds -[0-9]");
     TestAuthority.Issued fourth = nodes.authority.issue("fourth");
     nodes.installCertificate(fourth);
-    nodes.awaitShown(fourth.parsed(), RELOAD_TIMEOUT);
+    nodes.awaitShown(fourth.parsed());
     assertThat(nodes.ask(node, FROM_ALL, shop)).contains("HTTP/1.1 200", "Aitta-Quorum: 3/3");
   }
 
@@ -387,10 +374,11 @@ class SecureClusterIT {
     builder.environment().keySet().removeIf(name -> name.startsWith("AITTA_"));
     builder.environment().putAll(nodes.securityEnvironment());
     builder.environment().put("AITTA_RANGES", "16");
+    builder.environment().put("AITTA_REDIS_PORT", "0");
+    builder.environment().put("AITTA_REDIS_CLUSTER_PORT", "0");
     Process process = builder.start();
     try {
       await("the node to be ready")
-          .atMost(TestNode.START_LIMIT)
           .until(() -> !process.isAlive() || Files.readString(said).contains("Ctrl-C stops all"));
       assertThat(said)
           .content()
@@ -402,7 +390,7 @@ class SecureClusterIT {
       assertThat(aitta.run("get barn rye --ca " + nodes.authority.authorities())).isEqualTo(7);
     } finally {
       process.destroy();
-      assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
+      assertThat(process.waitFor(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
     }
   }
 

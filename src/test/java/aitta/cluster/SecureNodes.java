@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import aitta.cli.CommandLineRun;
 import aitta.client.AittaClient;
 import aitta.server.support.security.TestAuthority;
+import aitta.testing.TestClients;
+import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;
@@ -26,8 +28,6 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 /** A test cluster that requires tokens and TLS, with helpers for connecting to its nodes. */
 final class SecureNodes implements AutoCloseable {
-  private static final int TIMEOUT_MILLIS = 10_000;
-
   final TestCluster cluster;
   final TestAuthority authority;
   final Path tokens;
@@ -79,7 +79,6 @@ final class SecureNodes implements AutoCloseable {
 
   private void awaitReady(TestNode node) {
     await(node.id() + " to be ready, see " + node.log())
-        .atMost(TestNode.START_LIMIT)
         .pollInterval(Duration.ofMillis(100))
         .failFast(node.id() + " ended, see " + node.log(), () -> !node.isRunning())
         .ignoreExceptionsInstanceOf(IOException.class)
@@ -91,12 +90,11 @@ final class SecureNodes implements AutoCloseable {
   }
 
   AittaClient client(String token) {
-    return AittaClient.builder()
+    return TestClients.builder()
         .node(url(0))
         .node(url(1))
         .token(token)
         .trust(authority.authorities())
-        .deadline(Duration.ofSeconds(20))
         .build();
   }
 
@@ -122,7 +120,7 @@ final class SecureNodes implements AutoCloseable {
   /** Opens a TLS connection to any port of the node. */
   SSLSocket connect(TestNode node, int port, SSLContext context) throws IOException {
     SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(node.host(), port);
-    socket.setSoTimeout(TIMEOUT_MILLIS);
+    socket.setSoTimeout(TestLimits.WAIT_MILLIS);
     return socket;
   }
 
@@ -133,11 +131,11 @@ final class SecureNodes implements AutoCloseable {
   /**
    * Waits until the HTTP and peer ports of every node present this certificate to new connections.
    */
-  void awaitShown(X509Certificate wanted, Duration limit) {
+  void awaitShown(X509Certificate wanted) {
     for (TestNode node : cluster.nodes()) {
       for (int port : new int[] {httpPort(node), peerPort(node)}) {
         await(node + " to show " + wanted.getSubjectX500Principal())
-            .atMost(limit)
+
             // The TLS handshake fails while the node still presents an expired certificate.
             .ignoreExceptionsInstanceOf(IOException.class)
             .until(() -> shown(node, port).equals(wanted));
@@ -204,7 +202,7 @@ final class SecureNodes implements AutoCloseable {
 
   /** Sends the text and returns everything received until the other side closes the connection. */
   static String exchange(Socket socket, String sent) throws IOException {
-    socket.setSoTimeout(TIMEOUT_MILLIS);
+    socket.setSoTimeout(TestLimits.WAIT_MILLIS);
     socket.getOutputStream().write(sent.getBytes(StandardCharsets.ISO_8859_1));
     socket.getOutputStream().flush();
     return new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);

@@ -1,5 +1,6 @@
 package aitta.cluster;
 
+import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -11,7 +12,7 @@ final class Session implements AutoCloseable {
   private final Duration limit;
 
   Session() {
-    this(Duration.ofSeconds(70));
+    this(TestLimits.WAIT);
   }
 
   /** Creates a session that waits at most {@code limit} for each response. */

@@ -79,7 +79,6 @@ class SetUnderFaultsIT {
   private static void awaitHealed(TestCluster cluster, Instant since) {
     try {
       await("the nodes to be healed")
-          .atMost(TestCluster.HEAL_LIMIT)
           .pollInterval(Duration.ofMillis(500))
           .ignoreExceptionsInstanceOf(UncheckedIOException.class)
           .until(() -> cluster.nodes().stream().allMatch(node -> isHealed(node, since)));

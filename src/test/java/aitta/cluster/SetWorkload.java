@@ -1,5 +1,6 @@
 package aitta.cluster;
 
+import static aitta.cluster.Faults.SHORT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -20,7 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class SetWorkload {
   /**
-   * The client's timeout. It exceeds the default request timeout, and is needed because a frozen
+   * The client's timeout. It exceeds the timeout of its requests, and is needed because a frozen
    * node never responds.
    */
   private static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(4);
@@ -75,7 +76,7 @@ final class SetWorkload {
   }
 
   private void add(Session session, String key, String element, Random random) {
-    String path = path(key);
+    String path = path(key) + "?" + SHORT_TIMEOUT;
     try {
       Reply found = session.exchange(any(random), "GET", path, null);
       assertThat(found.status()).as("%s", found).isIn(200, 300, 404, 429, 503);

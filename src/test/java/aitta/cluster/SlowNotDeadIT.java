@@ -3,6 +3,7 @@ package aitta.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -48,11 +49,13 @@ class SlowNotDeadIT {
   private final AtomicInteger answered = new AtomicInteger();
   private final AtomicInteger succeeded = new AtomicInteger();
   private final AtomicLong longestNanos = new AtomicLong();
+  private Duration timeout = TIMEOUT;
 
   @Test
   @Tag("extended")
   @FaultyCluster(nodes = NODES)
   void requestsBypassAFrozenNodeWithinTheirTimeout(Faults faults) {
+    timeout = TestLimits.REQUEST;
     TestNode frozen = faults.node(SLOW);
     underLoad(faults, faults.cluster().nodes().subList(0, SLOW), frozen::pause, frozen::resume);
     assertThat(succeeded.get()).isGreaterThan(answered.get() * 9 / 10);
@@ -73,6 +76,7 @@ class SlowNotDeadIT {
           assertThat(slow.get(0).passed()).as("bytes sent over the slow links").isPositive();
           slow.get(0).close();
         });
+    expectAllFasterThan(TIMEOUT.plus(SLACK));
     assertThat(succeeded.get()).isGreaterThan(answered.get() / 2);
   }
 
@@ -83,6 +87,7 @@ class SlowNotDeadIT {
   void everyRequestGetsAResponseAt20PercentPacketLoss(Faults faults) {
     TestNetwork network = faults.network();
     underLoad(faults, faults.cluster().nodes(), () -> network.lose(0.2), () -> network.lose(0));
+    expectAllFasterThan(TIMEOUT.plus(SLACK));
     assertThat(succeeded.get()).isGreaterThan(answered.get() / 2);
   }
 
@@ -125,9 +130,7 @@ class SlowNotDeadIT {
       succeeded.set(0);
       long since = System.nanoTime();
       awaitAnswers(load, REQUESTS);
-      await("the fault to be noticed")
-          .atMost(WATCHED.multipliedBy(2))
-          .until(() -> System.nanoTime() - since >= WATCHED.toNanos());
+      await("the fault to be noticed").until(() -> System.nanoTime() - since >= WATCHED.toNanos());
       stopped.set(true);
       load.join();
     } finally {
@@ -138,14 +141,16 @@ class SlowNotDeadIT {
     System.out.printf(
         "%s of %s requests succeeded, the longest took %d ms%n",
         succeeded, answered, longestNanos.get() / 1_000_000);
-    assertThat(Duration.ofNanos(longestNanos.get()))
-        .as("the longest request")
-        .isLessThan(TIMEOUT.plus(SLACK));
+    // A request that waits for a silent node uses up at least half of its timeout.
+    expectAllFasterThan(TestLimits.REQUEST.dividedBy(2));
+  }
+
+  private void expectAllFasterThan(Duration limit) {
+    assertThat(Duration.ofNanos(longestNanos.get())).as("the longest request").isLessThan(limit);
   }
 
   private void awaitAnswers(Workers.Running<Integer> load, int count) {
     await("answers")
-        .atMost(Duration.ofMinutes(2))
         .pollInterval(Duration.ofMillis(10))
         .until(() -> load.isDone() || answered.get() >= count);
     if (load.isDone()) {
@@ -160,7 +165,7 @@ class SlowNotDeadIT {
         Workers.think();
         TestNode node = nodes.get(random.nextInt(nodes.size()));
         String path =
-            Paths.key(bucket, "k" + random.nextInt(KEYS)) + "?timeout=" + TIMEOUT.toMillis() + "ms";
+            Paths.key(bucket, "k" + random.nextInt(KEYS)) + "?timeout=" + timeout.toMillis() + "ms";
         byte[] value = ("v" + count).getBytes(StandardCharsets.US_ASCII);
         long start = System.nanoTime();
         Reply reply =

@@ -1,5 +1,6 @@
 package aitta.cluster;
 
+import static aitta.cluster.Faults.SHORT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -54,7 +55,6 @@ class StayDeletedIT {
     TestCluster.awaitUnreachable(observer, List.of(second));
     first.resume();
     await("the paused node to be up again")
-        .atMost(TestCluster.HEAL_LIMIT)
         .until(() -> TestCluster.statuses(observer).get(first.id()).equals("up"));
     writeAll(observer, ofSecond, "newer");
     awaitHeld(first, second);
@@ -62,13 +62,13 @@ class StayDeletedIT {
     TestCluster.awaitUnreachable(observer, List.of(first));
     ofFirst.forEach(path -> observer.client().delete(path + "?timeout=10s").expect(204));
     ofSecond.forEach(path -> observer.client().delete(path + "?timeout=10s").expect(204));
-    rewritten.forEach(path -> observer.client().put(path, "again " + path).expect(204));
+    rewritten.forEach(
+        path -> observer.client().put(path + "?timeout=10s", "again " + path).expect(204));
     expectStayed(List.of(observer, faults.node(1)));
 
     first.startAndAwaitReady();
     await("tombstones to be kept while a node with an old version is down")
         .during(SOME_ROUNDS)
-        .atMost(TestCluster.HEAL_LIMIT)
         .until(() -> deleted.stream().noneMatch(path -> isTombstoneCollected(observer, path)));
     expectStayed(List.of(observer, faults.node(1), first));
 
@@ -103,14 +103,12 @@ class StayDeletedIT {
 
   private static void awaitHeld(TestNode fallback, TestNode owner) {
     await(fallback.id() + " to hold hints for " + owner.id())
-        .atMost(TestCluster.HEAL_LIMIT)
         .until(() -> NodeContents.hintsHeld(fallback, owner.id()) >= 2 * KEYS);
   }
 
   private void awaitTombstonesCollected(List<TestNode> nodes) {
     for (TestNode node : nodes) {
       await("tombstones to be collected, as " + node.id() + " sees it")
-          .atMost(TestCluster.HEAL_LIMIT)
           .pollInterval(Duration.ofMillis(200))
           .until(() -> deleted.stream().allMatch(path -> isTombstoneCollected(node, path)));
     }
@@ -145,11 +143,10 @@ class StayDeletedIT {
   private static Reply answer(TestNode node, String path) {
     Reply[] answer = new Reply[1];
     await("an answer of " + node.id())
-        .atMost(TestCluster.HEAL_LIMIT)
         .ignoreExceptionsInstanceOf(UncheckedIOException.class)
         .until(
             () -> {
-              answer[0] = node.client().get(path);
+              answer[0] = node.client().get(path + "?" + SHORT_TIMEOUT);
               return answer[0].status() != 503;
             });
     return answer[0];

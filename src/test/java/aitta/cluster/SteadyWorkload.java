@@ -1,5 +1,6 @@
 package aitta.cluster;
 
+import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -23,11 +24,10 @@ import java.util.concurrent.atomic.AtomicInteger;
  * failure, and a read that misses the client's last acknowledged write counts as a violation.
  */
 final class SteadyWorkload {
-  private static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(8);
   private static final int KEYS_PER_CLIENT = 200;
-  private static final String STRICT = "?strict=true&timeout=5s";
 
   private final String bucket;
+  private final Duration timeout;
   private final List<TestNode> serving = new CopyOnWriteArrayList<>();
   private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
   private final Queue<String> failures = new ConcurrentLinkedQueue<>();
@@ -49,6 +49,14 @@ final class SteadyWorkload {
    * @param serving the nodes that the clients use initially
    */
   SteadyWorkload(String bucket, List<TestNode> serving) {
+    this(bucket, serving, TestLimits.REQUEST);
+  }
+
+  /**
+   * Creates a workload whose requests have a shorter timeout, for a test that tolerates failures.
+   */
+  SteadyWorkload(String bucket, List<TestNode> serving, Duration timeout) {
+    this.timeout = timeout;
     this.bucket = bucket;
     this.serving.addAll(serving);
   }
@@ -99,7 +107,7 @@ final class SteadyWorkload {
 
   private int work(int client, Random random) throws IOException {
     int done = 0;
-    try (Session session = new Session(CLIENT_TIMEOUT)) {
+    try (Session session = new Session(timeout.multipliedBy(2))) {
       for (; !stopped.get(); done++) {
         Workers.think();
         String path = Paths.key(bucket, client + "-" + random.nextInt(KEYS_PER_CLIENT));
@@ -186,10 +194,10 @@ final class SteadyWorkload {
   }
 
   /** Sends the request once. Returns null if the node does not respond. */
-  private static Reply exchange(
-      Session session, TestNode node, String method, String path, byte[] body) {
+  private Reply exchange(Session session, TestNode node, String method, String path, byte[] body) {
     try {
-      return session.exchange(node, method, path + STRICT, body);
+      return session.exchange(
+          node, method, path + "?strict=true&timeout=" + timeout.toSeconds() + "s", body);
     } catch (IOException e) {
       return null;
     }

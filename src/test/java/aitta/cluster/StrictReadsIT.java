@@ -1,5 +1,6 @@
 package aitta.cluster;
 
+import static aitta.cluster.Faults.SHORT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -41,21 +42,24 @@ class StrictReadsIT {
       killed.kill();
       behind.resume();
       wiped.start();
-      wiped.awaitReady(TestNode.START_LIMIT);
+      wiped.awaitReady();
       // The wiped node accepts writes again, but strict reads fail until the dead node returns.
       awaitWrites(registers, running);
-      assertThat(faults.node(2).client().get(Paths.key("strict", "register-0") + "?strict=true"))
+      assertThat(
+              faults
+                  .node(2)
+                  .client()
+                  .get(Paths.key("strict", "register-0") + "?strict=true&" + SHORT_TIMEOUT))
           .satisfies(reply -> reply.expectProblem(503, "quorum-not-met"));
       assertThat(registers.violations()).isEmpty();
 
       killed.start();
-      killed.awaitReady(TestNode.START_LIMIT);
+      killed.awaitReady();
       awaitWrites(registers, running);
       registers.finish(running);
     }
     for (TestNode node : faults.cluster().nodes()) {
       await("every key to be readable through " + node.id())
-          .atMost(TestCluster.HEAL_LIMIT)
           .pollInterval(Duration.ofMillis(500))
           .until(() -> registers.readAll(node) == registers.size());
     }
@@ -65,7 +69,6 @@ class StrictReadsIT {
   private static void awaitWrites(RegisterWorkload registers, Workers.Running<Integer> running) {
     int target = registers.acknowledged() + WRITES_PER_PHASE;
     await("writes to be acknowledged")
-        .atMost(TestCluster.HEAL_LIMIT)
         .pollInterval(Duration.ofMillis(10))
         .until(() -> running.isDone() || registers.acknowledged() >= target);
     if (running.isDone()) {

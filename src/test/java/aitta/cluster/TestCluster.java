@@ -1,5 +1,6 @@
 package aitta.cluster;
 
+import static aitta.cluster.Faults.SHORT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -53,9 +54,6 @@ final class TestCluster implements AutoCloseable {
    */
   static final String FAST_STARTUP_OPTIONS =
       "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData";
-
-  /** How long tests wait for the cluster to recover after a fault has ended. */
-  static final Duration HEAL_LIMIT = TestLimits.WAIT;
 
   private final String name;
   private final int size;
@@ -147,7 +145,7 @@ final class TestCluster implements AutoCloseable {
     try {
       prepare();
       nodes.forEach(TestNode::start);
-      nodes.forEach(node -> node.awaitReady(TestNode.START_LIMIT));
+      nodes.forEach(TestNode::awaitReady);
       return this;
     } catch (RuntimeException | Error e) {
       // Print before closing, so that the output shows which nodes were still running.
@@ -336,7 +334,10 @@ final class TestCluster implements AutoCloseable {
                 return self.hasNonNull("version")
                     && self.path("hintsHeld").asLong(1) == 0
                     && self.path("catchingUp").asLong(1) == 0
-                    && node.client().delete(Paths.key("whole", "k") + "?w=all").status() == 204;
+                    && node.client()
+                            .delete(Paths.key("whole", "k") + "?w=all&" + SHORT_TIMEOUT)
+                            .status()
+                        == 204;
               });
     }
   }

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
@@ -67,11 +66,10 @@ class TestClusterTest {
       TestNode node = cluster.node(0);
       node.env().put("AITTA_CLUSTER", "other");
       node.start();
-      assertThat(node.awaitExit(Duration.ofSeconds(10))).isEqualTo(3);
+      assertThat(node.awaitExit()).isEqualTo(3);
       assertThat(node.logSinceStart()).contains("refused");
       node.start();
-      assertThatThrownBy(() -> node.awaitReady(Duration.ofSeconds(10)))
-          .hasMessageContaining("ended instead of getting ready");
+      assertThatThrownBy(node::awaitReady).hasMessageContaining("ended instead of getting ready");
     }
   }
 
@@ -110,7 +108,7 @@ class TestClusterTest {
       assertThat(reaches(cluster, 1, 0)).isTrue();
       assertThat(cluster.nodes()).allMatch(TestNode::isReady);
       cluster.network().heal();
-      await().atMost(Duration.ofSeconds(5)).until(() -> reaches(cluster, 0, 2));
+      await().until(() -> reaches(cluster, 0, 2));
       assertThat(reaches(cluster, 2, 1)).isTrue();
     }
   }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import aitta.cli.CommandLineRun;
 import aitta.server.frontend.redis.RespClient;
 import aitta.testing.TestLimits;
+import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -24,9 +25,6 @@ import java.util.stream.Stream;
  * changed between starts. It runs in a child JVM, or is an {@link EmbeddedNode}.
  */
 final class TestNode {
-  /** The startup timeout. It is generous because several JVMs may start at once on two cores. */
-  static final Duration START_LIMIT = TestLimits.WAIT;
-
   /** Starts a node with the given environment variables. */
   interface Launcher {
     Process start(Map<String, String> environment) throws IOException;
@@ -173,10 +171,15 @@ final class TestNode {
 
   void startAndAwaitReady() {
     start();
-    awaitReady(START_LIMIT);
+    awaitReady();
   }
 
   /** Waits until the node is ready to serve requests. Fails immediately if the process exits. */
+  void awaitReady() {
+    awaitReady(TestLimits.WAIT);
+  }
+
+  /** Like {@link #awaitReady()}, with another time limit. */
   void awaitReady(Duration limit) {
     await(id + " to be ready, see " + log)
         .atMost(limit)
@@ -204,7 +207,7 @@ final class TestNode {
   /** Kills the process with SIGKILL and waits until it has exited. */
   void kill() {
     sendKill();
-    awaitExit(TestCluster.HEAL_LIMIT);
+    awaitExit();
   }
 
   /** Sends SIGKILL without waiting for the process to exit. */
@@ -215,14 +218,14 @@ final class TestNode {
   /** Sends SIGTERM and returns the exit code. */
   int term() {
     process.destroy();
-    return awaitExit(TestLimits.WAIT);
+    return awaitExit();
   }
 
   /** Waits for the process to exit and returns its exit code. */
-  int awaitExit(Duration limit) {
+  int awaitExit() {
     try {
-      boolean ended = process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS);
-      assertThat(ended).as("%s ended within %s, see %s", id, limit, log).isTrue();
+      boolean ended = process.waitFor(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS);
+      assertThat(ended).as("%s has exited, see %s", id, log).isTrue();
       return process.exitValue();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -234,16 +237,25 @@ final class TestNode {
   /** Freezes the process with SIGSTOP. Its sockets stay open, but it does not respond. */
   void pause() {
     signal("STOP");
-    // The other threads keep serving until the thread that receives the signal is scheduled.
-    Path status = Path.of("/proc", Long.toString(pid()), "status");
+    // Each thread keeps serving until it has noticed the signal.
+    File threads = new File("/proc/" + pid() + "/task");
     await(this + " to stop")
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(2))
         .until(
             () ->
-                !Files.exists(status)
-                    || Files.readAllLines(status).stream()
-                        .anyMatch(line -> line.matches("State:\\s+[TtZ].*")));
+                Stream.ofNullable(threads.listFiles())
+                    .flatMap(Stream::of)
+                    .allMatch(TestNode::isStopped));
+  }
+
+  private static boolean isStopped(File thread) {
+    try {
+      return Files.readAllLines(thread.toPath().resolve("status")).stream()
+          .anyMatch(line -> line.matches("State:\\s+[TtZ].*"));
+    } catch (IOException e) {
+      return true; // The thread has exited.
+    }
   }
 
   void resume() {

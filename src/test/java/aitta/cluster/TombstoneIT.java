@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 @Tag("extended")
 class TombstoneIT {
   private static final int KEYS = 40;
-  private static final Duration LIMIT = Duration.ofSeconds(60);
   private final String bucket = Paths.fresh("reclaim");
   // Maps each key's path to its causal context from before the first write.
   private final Map<String, String> untouched = new TreeMap<>();
@@ -35,7 +34,6 @@ class TombstoneIT {
     deleteEven(cluster);
     await("tombstones to be kept while an owner is down")
         .during(Duration.ofSeconds(5))
-        .atMost(LIMIT)
         .until(
             () ->
                 // Check both live nodes, because either may be the first owner or hold the hint.
@@ -68,12 +66,9 @@ class TombstoneIT {
     copy.rollBackInPlace();
     old.startAndAwaitReady();
     await("the restored node to rebuild its replicas")
-        .atMost(LIMIT)
         .until(() -> old.logSinceStart().contains("it missed a tombstone collection"));
     // An empty replica has no tombstones either, so first wait until it has been refilled.
-    await("the remaining keys to be readable")
-        .atMost(LIMIT)
-        .untilAsserted(() -> expectOddAt(cluster));
+    await("the remaining keys to be readable").untilAsserted(() -> expectOddAt(cluster));
     awaitTombstonesCollected(cluster, 0);
   }
 
@@ -102,7 +97,6 @@ class TombstoneIT {
   private void awaitTombstonesCollected(TestCluster cluster, int from) {
     for (TestNode node : cluster.nodes()) {
       await("tombstones to be collected on " + node.id())
-          .atMost(LIMIT)
           .pollInterval(Duration.ofMillis(200))
           .until(() -> evenFrom(from).noneMatch(i -> hasTombstone(node, i)));
     }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.api.Json;
+import aitta.testing.TestClients;
+import aitta.testing.TestLimits;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
@@ -59,7 +61,7 @@ class TransferUnderFaultsIT {
   private void importAndExport(Faults faults, int count) throws IOException {
     cluster = faults.cluster();
     keys = count;
-    limit = Duration.ofSeconds(60 + count / 100);
+    limit = TestLimits.WAIT.plusSeconds(count / 100);
     Path in = folder.resolve("in.ndjson");
     Path out = folder.resolve("out.ndjson");
     write(in);
@@ -110,7 +112,7 @@ class TransferUnderFaultsIT {
     assertThat(code).as(outputOf(log)).isZero();
     assertThat(outputOf(log)).contains(keys + " keys").contains("done");
     assertThat(checkpoint).doesNotExist();
-    victim.awaitReady(TestNode.START_LIMIT);
+    victim.awaitReady();
     cluster.awaitAllUp();
   }
 
@@ -170,7 +172,8 @@ class TransferUnderFaultsIT {
   private Process startCommand(Path log, String... words) throws IOException {
     List<String> command = new ArrayList<>(List.of("sh", System.getProperty("aitta.jar")));
     command.addAll(List.of(words));
-    command.addAll(List.of("--deadline", "60s", "--url"));
+    command.addAll(TestClients.OPTIONS);
+    command.add("--url");
     command.add(cluster.nodes().stream().map(TestNode::url).collect(Collectors.joining(",")));
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));

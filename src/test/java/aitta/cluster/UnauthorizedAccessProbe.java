@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -84,7 +83,6 @@ final class UnauthorizedAccessProbe {
     }
     int all = expected;
     await("all tries to be in the audit log")
-        .atMost(Duration.ofSeconds(20))
         .untilAsserted(() -> assertThat(audited()).isEqualTo(all));
     assertThat(Files.readString(log())).doesNotContain("10.9.8.7");
     assertThat(state()).isEqualTo(before);

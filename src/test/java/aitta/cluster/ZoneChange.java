@@ -36,7 +36,6 @@ final class ZoneChange {
    */
   private static void awaitShares(TestNode observer, Consumer<Map<String, Integer>> expected) {
     await("the replica counts of the nodes, as " + observer.id() + " sees them")
-        .atMost(RingChecks.LIMIT)
         .pollInterval(Duration.ofMillis(250))
         .ignoreExceptionsInstanceOf(UncheckedIOException.class)
         .untilAsserted(

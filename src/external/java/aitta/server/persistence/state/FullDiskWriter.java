@@ -3,6 +3,7 @@ package aitta.server.persistence.state;
 import aitta.server.persistence.state.table.DiskFullException;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.TableId;
+import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -18,7 +19,7 @@ import java.util.Random;
 final class FullDiskWriter {
   private static final TableId TABLE = TableId.range(1, 1);
   private static final int ROWS = 4000;
-  private static final long GIVE_UP_NANOS = 40_000_000_000L;
+  private static final long GIVE_UP_NANOS = TestLimits.WAIT.toNanos();
 
   private FullDiskWriter() {}
 
