@@ -47,6 +47,8 @@ final class SharedCluster implements ParameterResolver {
         TestCluster.of((separate ? "shared-" : "embedded-") + FreeTestPorts.FORK, 3)
             .config(
                 TestLimits.FAULTLESS_CLUSTER_CONFIG,
+                // LargeValueIT must be able to see a node whose heartbeats have starved.
+                separate ? LENIENT_FAILURE_DETECTOR : "",
                 separate ? SHORT_BODY_TIMEOUT : LOWEST_SLOW_THRESHOLD);
     // With that threshold, these lines would crowd out the useful ones in the log of a failed test.
     ((Logger) LoggerFactory.getLogger("aitta.slow-request")).setLevel(Level.OFF);
