@@ -8,6 +8,7 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.strong.DecidedRows;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.eventual.replica.TestJournal;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.frontend.redis.command.CommandRequest;
 import aitta.server.frontend.redis.execution.RedisCommandExecutor;
@@ -49,7 +50,7 @@ class BlockedClientQueueTest {
 
   @BeforeEach
   void start(@TempDir Path dir) {
-    system = TestSystem.real(dir);
+    system = TestSystem.onVirtualTime(new TestJournal(), dir);
     replica = new RaftReplicaUnderTest(system, TableId.log(RaftReplicaUnderTest.RANGE));
   }
 
@@ -79,9 +80,9 @@ class BlockedClientQueueTest {
   }
 
   /** Blocks a client, lets the deadline of its request pass, and then pushes an element. */
-  private void pushAfterTheDeadlineOf(Request pop) throws InterruptedException {
+  private void pushAfterTheDeadlineOf(Request pop) {
     replica.run(command(null, "DEL", "jobs")); // waits until the replica is the leader
-    ask(1, SELF, pop, System.nanoTime() + TimeUnit.MINUTES.toNanos(1));
+    ask(1, SELF, pop, system.clock().nanos() + TimeUnit.MINUTES.toNanos(1));
     assertThat(next()).isEqualTo("1 nothing yet");
     replica.aheadNanos.set(TimeUnit.MINUTES.toNanos(2));
     replica.run(command(null, "RPUSH", "jobs", "a"));
@@ -90,14 +91,14 @@ class BlockedClientQueueTest {
 
   /** The client has left, but the message that cancels its wait was lost. Its node is alive. */
   @Test
-  void nothingIsPoppedForARequestAfterItsDeadline() throws InterruptedException {
+  void nothingIsPoppedForARequestAfterItsDeadline() {
     pushAfterTheDeadlineOf(command(waiter(5, 11), "BLPOP", "jobs", "0"));
     assertThat(text(replica.run(command(null, "LLEN", "jobs")))).isEqualTo(":1\r\n");
     assertThat(text(replica.run(command(waiter(6, 12), "BLPOP", "jobs", "0")))).endsWith("\na\r\n");
   }
 
   @Test
-  void clientThatStillWaitsIsServedOnceItsNodeHasResentTheRequest() throws InterruptedException {
+  void clientThatStillWaitsIsServedOnceItsNodeHasResentTheRequest() {
     Request pop = command(waiter(5, 11), "BLPOP", "jobs", "0");
     pushAfterTheDeadlineOf(pop);
     assertThat(text(replica.run(pop))).endsWith("\na\r\n");
@@ -105,7 +106,7 @@ class BlockedClientQueueTest {
   }
 
   @Test
-  void cancellationIsNotMistakenForASignThatTheClientStillWaits() throws InterruptedException {
+  void cancellationIsNotMistakenForASignThatTheClientStillWaits() {
     replica.run(command(null, "DEL", "jobs")); // waits until the replica is the leader
     Request.RunCommands pop = command(waiter(5, 11), "BLPOP", "jobs", "0");
     ask(1, OTHER, pop);
@@ -118,8 +119,9 @@ class BlockedClientQueueTest {
   }
 
   /** Waits for the next response and formats it as its id followed by its content. */
-  private String next() throws InterruptedException {
-    PeerMessage.PeerResponse reply = replies.poll(30, TimeUnit.SECONDS);
+  private String next() {
+    system.awaitUntil(() -> !replies.isEmpty());
+    PeerMessage.PeerResponse reply = replies.remove();
     if (!(reply instanceof PeerMessage.Forwarded forwarded)) {
       return reply.id() + " ask again";
     }
@@ -160,7 +162,7 @@ class BlockedClientQueueTest {
   }
 
   @Test
-  void retriedBlockingPopReturnsTheSameElementWithoutPoppingAgain() throws InterruptedException {
+  void retriedBlockingPopReturnsTheSameElementWithoutPoppingAgain() {
     replica.run(command(null, "DEL", "jobs")); // waits until the replica is the leader
     ask(1, SELF, command(waiter(5, 11), "BLPOP", "jobs", "0"));
     assertThat(next()).isEqualTo("1 nothing yet");
@@ -180,13 +182,13 @@ class BlockedClientQueueTest {
   }
 
   @Test
-  void blockedClientIsServedBetweenTheCommandsOfAPipeline() throws InterruptedException {
+  void blockedClientIsServedBetweenTheCommandsOfAPipeline() {
     replica.run(command(null, "DEL", "jobs")); // waits until the replica is the leader
     ask(1, SELF, command(waiter(5, 11), "BLPOP", "jobs", "0"));
     assertThat(next()).isEqualTo("1 nothing yet");
     ask(2, SELF, AtMostOnceTest.pipeline(List.of("RPUSH jobs a", "LPOP jobs")));
     assertThat(next()).isEqualTo("11 *2 $4 jobs $1 a ");
-    assertThat(next()).isIn("2 :1 $-1 ", "2 :1 "); // a slow leader may end the pipeline early
+    assertThat(next()).isEqualTo("2 :1 $-1 ");
   }
 
   @ParameterizedTest
@@ -197,7 +199,7 @@ class BlockedClientQueueTest {
     "XGROUP SETID jobs g 0, *1 *2 $4 jobs *1 *2 $3 1-0 *2 $1 n $1 1"
   })
   void blockedStreamConsumerWakesUpWhenItsConsumerGroupIsChangedOrDeleted(
-      String change, String reply) throws InterruptedException {
+      String change, String reply) {
     replica.run(command(null, "XADD", "jobs", "1", "n", "1"));
     replica.run(command(null, "XGROUP", "CREATE", "jobs", "g", "$"));
     ask(1, SELF, command(waiter(5, 11), "XREADGROUP GROUP g c BLOCK 0 STREAMS jobs >".split(" ")));
@@ -211,7 +213,7 @@ class BlockedClientQueueTest {
    * write.
    */
   @Test
-  void retriedWriteIsExecutedOnlyOnce() throws InterruptedException {
+  void retriedWriteIsExecutedOnlyOnce() {
     replica.run(command(null, "DEL", "n"));
     Request.DedupId dedupId = new Request.DedupId(7, 20, 3);
     Request.RunCommands add = command(null, "INCR", "n");
@@ -233,7 +235,7 @@ class BlockedClientQueueTest {
   }
 
   @Test
-  void delayedBlockingCommandIsIgnoredIfTheClientHasSentANewerOne() throws InterruptedException {
+  void delayedBlockingCommandIsIgnoredIfTheClientHasSentANewerOne() {
     replica.run(command(null, "DEL", "jobs"));
     Request late = command(waiter(5, 11), "BLPOP", "jobs", "0");
     Request.Waiter next = new Request.Waiter(5, 2, Request.Waiter.FOR_EVER, 0, 12);
@@ -253,8 +255,7 @@ class BlockedClientQueueTest {
   }
 
   @Test
-  void delayedDuplicateOfABlockingPopRemovesNothingAfterThePopHasTimedOut()
-      throws InterruptedException {
+  void delayedDuplicateOfABlockingPopRemovesNothingAfterThePopHasTimedOut() {
     replica.run(command(null, "DEL", "jobs"));
     ask(1, SELF, command(waiter(5, 0), "BLPOP", "jobs", "0"));
     assertThat(next()).isEqualTo("1 *-1 ");
@@ -267,7 +268,7 @@ class BlockedClientQueueTest {
   }
 
   @Test
-  void nothingIsPoppedForAClientWhoseNodeFailsTheLivenessCheck() throws InterruptedException {
+  void nothingIsPoppedForAClientWhoseNodeFailsTheLivenessCheck() {
     replica.run(command(null, "DEL", "jobs"));
     ask(1, OTHER, command(waiter(5, 11), "BLPOP", "jobs", "0"));
     assertThat(next()).isEqualTo("1 nothing yet");
@@ -282,7 +283,7 @@ class BlockedClientQueueTest {
   }
 
   @Test
-  void clientOnAnUnreachableNodeIsSkippedWithoutALivenessCheck() throws InterruptedException {
+  void clientOnAnUnreachableNodeIsSkippedWithoutALivenessCheck() {
     replica.reach(Set.of(SELF, OTHER));
     replica.run(command(null, "DEL", "jobs"));
     ask(1, OTHER, command(waiter(5, 11), "BLPOP", "jobs", "0"));
@@ -301,7 +302,7 @@ class BlockedClientQueueTest {
    * client.
    */
   @Test
-  void nothingIsPoppedForAClientWhoseTimeoutHasExpired() throws InterruptedException {
+  void nothingIsPoppedForAClientWhoseTimeoutHasExpired() {
     replica.run(command(null, "DEL", "jobs"));
     ask(1, SELF, command(new Request.Waiter(5, 1, 50, 0, 11), "BLPOP", "jobs", "0"));
     assertThat(next()).isEqualTo("1 nothing yet");
@@ -314,8 +315,7 @@ class BlockedClientQueueTest {
   }
 
   @Test
-  void responseToALivenessCheckStillCountsAfterItHasWaitedForASlowCommit()
-      throws InterruptedException {
+  void responseToALivenessCheckStillCountsAfterItHasWaitedForASlowCommit() {
     AtomicLong nanos = new AtomicLong();
     DecidedRows rows = new DecidedRows();
     RedisCommandExecutor commands = new RedisCommandExecutor(new Random(1), new LuaScripts());

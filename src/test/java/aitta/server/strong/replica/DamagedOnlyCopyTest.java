@@ -29,7 +29,6 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -48,7 +47,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests how a Raft replica handles corrupt rows when it holds the only copy of its range. */
 @Execution(ExecutionMode.CONCURRENT)
 class DamagedOnlyCopyTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final TableId TABLE = TableId.log(RANGE);
 
   @TempDir Path dir;
@@ -100,7 +98,7 @@ class DamagedOnlyCopyTest {
   void onlyObjectsWithADamagedRowAreLost() {
     isDamaged = row -> row.matches("(?s)\0So.*(oats|spelt)|\0Sf.*second-sack");
     start(TABLE);
-    await().atMost(TIMEOUT).until(() -> replica.rows().stream().anyMatch(isDamaged));
+    await().until(() -> replica.rows().stream().anyMatch(isDamaged));
     assertThat(replica.delete(key("oats"))).isInstanceOf(Outcome.QuorumNotMet.class);
     assertThat(replica.delete(key("barley"))).isInstanceOf(Outcome.WriteDone.class);
     acceptLoss();
@@ -112,12 +110,12 @@ class DamagedOnlyCopyTest {
     isDamaged = row -> row.matches("(?s)\0So.*oats");
     start(TABLE);
     replica.delete(key("oats"));
-    await().atMost(TIMEOUT).until(() -> replica.states.isDamaged(RANGE));
+    await().until(() -> replica.states.isDamaged(RANGE));
     assertThat(replica.states.isSettled(RANGE, 1)).isFalse();
 
     acceptLoss();
 
-    await().atMost(TIMEOUT).until(() -> replica.states.isSettled(RANGE, 1));
+    await().until(() -> replica.states.isSettled(RANGE, 1));
   }
 
   @Test
@@ -126,14 +124,14 @@ class DamagedOnlyCopyTest {
         new Members(2, List.of(RaftReplicaUnderTest.SELF, new NodeId("second")), members.owners());
     isDamaged = row -> row.equals("\0h");
     start(TABLE);
-    await().atMost(TIMEOUT).until(() -> drops.get() > 0 || replica.states.isDamaged(RANGE));
+    await().until(() -> drops.get() > 0 || replica.states.isDamaged(RANGE));
     assertThat(drops).hasValue(0);
 
     acceptLoss();
 
-    await().atMost(TIMEOUT).until(() -> drops.get() > 0);
+    await().until(() -> drops.get() > 0);
     RaftTables tables = new RaftTables(system.store(), range -> TABLE.next());
-    await().atMost(TIMEOUT).until(() -> !tables.find(RANGE, key("oats")).versions().isEmpty());
+    await().until(() -> !tables.find(RANGE, key("oats")).versions().isEmpty());
   }
 
   @Test
@@ -142,7 +140,7 @@ class DamagedOnlyCopyTest {
     canDrop = false;
     start(TABLE);
     acceptLoss();
-    await().atMost(TIMEOUT).until(() -> drops.get() > 0);
+    await().until(() -> drops.get() > 0);
     system.stop(replica.actor);
     canDrop = true;
     start(TABLE);
@@ -168,7 +166,7 @@ class DamagedOnlyCopyTest {
     }
     replica.run(RaftReplicaUnderTest.command(words.toArray(String[]::new)));
     keysOfRedis++;
-    await().atMost(TIMEOUT).until(() -> replica.rows().size() > 2 * members);
+    await().until(() -> replica.rows().size() > 2 * members);
     system.stop(replica.actor);
     AtomicInteger reads = new AtomicInteger();
     isDamaged =
@@ -200,7 +198,7 @@ class DamagedOnlyCopyTest {
     state = new HardState(1, 1, null, Position.START, HardState.Table.COPYING, false);
     isDamaged = row -> row.equals("\0z");
     start(TABLE);
-    await().atMost(TIMEOUT).until(() -> drops.get() > 0 || replica.states.isDamaged(RANGE));
+    await().until(() -> drops.get() > 0 || replica.states.isDamaged(RANGE));
     assertThat(replica.states.isDamaged(RANGE)).isFalse();
   }
 
@@ -212,16 +210,14 @@ class DamagedOnlyCopyTest {
     isNothingApplied = !isWhole;
     isDamaged = row -> row.equals("\0h");
     start(TABLE);
-    await().atMost(TIMEOUT).until(() -> drops.get() > 0 || replica.states.isDamaged(RANGE));
+    await().until(() -> drops.get() > 0 || replica.states.isDamaged(RANGE));
     assertThat(replica.states.isDamaged(RANGE)).isEqualTo(isWhole);
   }
 
   @Test
   void objectsAreRecoveredFromATableWithCorruptMetadata() {
     start(TABLE);
-    await()
-        .atMost(TIMEOUT)
-        .until(() -> replica.rows().stream().anyMatch(row -> row.endsWith("last")));
+    await().until(() -> replica.rows().stream().anyMatch(row -> row.endsWith("last")));
     system.stop(replica.actor);
     withDamagedMark = TABLE;
     isDamaged = row -> row.equals("\0h");
@@ -238,7 +234,7 @@ class DamagedOnlyCopyTest {
   }
 
   private void acceptLoss() {
-    await().atMost(TIMEOUT).until(() -> replica.states.waiting().length == 1);
+    await().until(() -> replica.states.waiting().length == 1);
     replica.tell(RaftReplica.AcceptLoss.INSTANCE);
   }
 
@@ -249,7 +245,7 @@ class DamagedOnlyCopyTest {
   private void expect(String... names) {
     assertThat(replica.write(key("new"), "1", 0)).isInstanceOf(Outcome.WriteDone.class);
     RaftTables tables = new RaftTables(system.store(), range -> TABLE.next());
-    await().atMost(TIMEOUT).until(() -> !tables.find(RANGE, key("new")).versions().isEmpty());
+    await().until(() -> !tables.find(RANGE, key("new")).versions().isEmpty());
     List<String> found = new ArrayList<>();
     try (StoredRows rows = new StoredRows(TABLE.next(), system.store())) {
       ObjectStore objects = new ObjectStore(new Transaction(rows, 0, 0));

@@ -17,8 +17,8 @@ import aitta.server.eventual.replica.TestSystem;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.table.LostRaftLogs;
 import aitta.testing.DirectRef;
+import aitta.testing.TestLimits;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +30,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that an exception in one request does not affect the Raft replica or other requests. */
 class FailingRequestTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @TempDir Path dir;
   private TestSystem system;
@@ -65,10 +64,10 @@ class FailingRequestTest {
   @MethodSource("aitta.server.eventual.replica.PoisonedRows#bugs")
   void requestThatThrowsIsRolledBackAndItsNeighboursSucceed(Throwable bug) {
     start(bug);
-    Request batch = new Request.Batch(List.of(put("undone"), put("poison")), TIMEOUT);
-    CompletableFuture<PeerResponse> before = replica.send(put("before"), TIMEOUT);
-    CompletableFuture<PeerResponse> failing = replica.send(batch, TIMEOUT);
-    CompletableFuture<PeerResponse> after = replica.send(put("after"), TIMEOUT);
+    Request batch = new Request.Batch(List.of(put("undone"), put("poison")), TestLimits.REQUEST);
+    CompletableFuture<PeerResponse> before = replica.send(put("before"), TestLimits.REQUEST);
+    CompletableFuture<PeerResponse> failing = replica.send(batch, TestLimits.REQUEST);
+    CompletableFuture<PeerResponse> after = replica.send(put("after"), TestLimits.REQUEST);
 
     requireRefused(failing.join(), Reason.INTERNAL_ERROR);
     assertThat(List.of(before.join(), after.join()))
@@ -82,7 +81,7 @@ class FailingRequestTest {
     start(new StackOverflowError());
     Request pop = command("BLPOP", "poison", "0").with(new Request.Waiter(5, 1, 1_000));
     for (Request request : List.of(command("MSET", "undone", "1", "poison", "2"), pop)) {
-      requireRefused(replica.send(request, TIMEOUT).join(), Reason.INTERNAL_ERROR);
+      requireRefused(replica.send(request, TestLimits.REQUEST).join(), Reason.INTERNAL_ERROR);
     }
     assertThat(run("EXISTS", "undone")).isEqualTo(":0");
   }
@@ -97,8 +96,11 @@ class FailingRequestTest {
     CompletableFuture<PeerResponse> reply = new CompletableFuture<>();
     replica.tell(
         new RaftReplica.FetchChanges(
-            fetch, System.nanoTime() + TIMEOUT.toNanos(), DirectRef.of(reply::complete)));
+            fetch,
+            replica.nowNanos() + TestLimits.REQUEST.toNanos(),
+            DirectRef.of(reply::complete)));
     requireRefused(
-        reply.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join(), Reason.INTERNAL_ERROR);
+        reply.orTimeout(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS).join(),
+        Reason.INTERNAL_ERROR);
   }
 }

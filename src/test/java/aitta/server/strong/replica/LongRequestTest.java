@@ -16,6 +16,7 @@ import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.execution.LeaderRequest;
 import aitta.server.support.memory.Permit;
 import aitta.testing.DirectRef;
+import aitta.testing.TestLimits;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,12 +36,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests a Raft leader with requests that need much memory or time. A request may use 24 MiB. It may
- * run for as long as its timeout, but for at least 3 s.
- */
+/** Tests a Raft leader with requests that need much memory or time. A request may use 24 MiB. */
 class LongRequestTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final String VALUE = "v".repeat(200_000);
 
   @TempDir Path dir;
@@ -58,7 +55,7 @@ class LongRequestTest {
   @AfterEach
   void close() {
     try {
-      await().atMost(TIMEOUT).until(() -> replica.memory.used() + replica.workers.used() == 0);
+      await().until(() -> replica.memory.used() + replica.workers.used() == 0);
     } finally {
       system.close();
     }
@@ -82,7 +79,7 @@ class LongRequestTest {
 
   /** Takes all memory, so that large requests wait until the permit is released. */
   private Permit exhaustMemory() {
-    await().atMost(TIMEOUT).until(() -> replica.memory.used() == 0);
+    await().until(() -> replica.memory.used() == 0);
     Permit all = replica.memory.newPermit();
     all.forceGrow(replica.memory.capacity());
     return all;
@@ -97,7 +94,7 @@ class LongRequestTest {
   }
 
   private PeerMessage.PeerResponse next() throws InterruptedException {
-    return responses.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    return responses.poll(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private PeerMessage.PeerResponse nextFinal() throws InterruptedException {
@@ -105,7 +102,7 @@ class LongRequestTest {
     return response instanceof PeerMessage.InProgress ? nextFinal() : response;
   }
 
-  private void pass(int seconds) {
+  private void pass(long seconds) {
     replica.aheadNanos.addAndGet(TimeUnit.SECONDS.toNanos(seconds));
   }
 
@@ -130,8 +127,8 @@ class LongRequestTest {
   void rangeServesSmallRequestsWhileALargeOneWaitsForMemory() {
     Permit all = exhaustMemory();
     CompletableFuture<PeerMessage.PeerResponse> large =
-        replica.send(command("APPEND", "large", "!"), TIMEOUT);
-    await().atMost(TIMEOUT).until(() -> replica.memory.waiting() == 1);
+        replica.send(command("APPEND", "large", "!"), TestLimits.REQUEST);
+    await().until(() -> replica.memory.waiting() == 1);
     assertThat(run("INCR", "small")).isEqualTo(":1\r\n");
     assertThat(large).isNotDone();
     all.release();
@@ -151,10 +148,11 @@ class LongRequestTest {
           attempts.incrementAndGet();
         };
     CompletableFuture<PeerMessage.PeerResponse> read =
-        replica.send(command(words("MGET", Collections.nCopies(45, "large").stream())), TIMEOUT);
-    await().atMost(TIMEOUT).until(() -> replica.memory.waiting() == 1);
+        replica.send(
+            command(words("MGET", Collections.nCopies(45, "large").stream())), TestLimits.REQUEST);
+    await().until(() -> replica.memory.waiting() == 1);
     all.shrinkTo(0);
-    await().atMost(TIMEOUT).until(() -> attempts.get() == 1 && replica.memory.waiting() == 1);
+    await().until(() -> attempts.get() == 1 && replica.memory.waiting() == 1);
     all.release();
 
     assertThat(text(read.join()).length()).isGreaterThan(45 * VALUE.length());
@@ -166,7 +164,7 @@ class LongRequestTest {
   void largeRequestsThatFitOneAtATimeAreAllServed() {
     Request read = command(words("MGET", Collections.nCopies(45, "large").stream()));
     List<CompletableFuture<PeerMessage.PeerResponse>> all =
-        IntStream.range(0, 4).mapToObj(i -> replica.send(read, TIMEOUT)).toList();
+        IntStream.range(0, 4).mapToObj(i -> replica.send(read, TestLimits.REQUEST)).toList();
     all.forEach(one -> assertThat(text(one.join()).length()).isGreaterThan(45 * VALUE.length()));
   }
 
@@ -175,8 +173,8 @@ class LongRequestTest {
     run("RPUSH", "jobs", VALUE);
     Permit all = exhaustMemory();
     Request take = command("BLPOP", "jobs", "0").with(new Request.Waiter(5, 1, 60_000));
-    CompletableFuture<PeerMessage.PeerResponse> taken = replica.send(take, TIMEOUT);
-    await().atMost(TIMEOUT).until(() -> replica.memory.waiting() == 1);
+    CompletableFuture<PeerMessage.PeerResponse> taken = replica.send(take, TestLimits.REQUEST);
+    await().until(() -> replica.memory.waiting() == 1);
     all.release();
     assertThat(text(taken.join())).contains(VALUE);
     assertThat(run("LLEN", "jobs")).isEqualTo(":0\r\n");
@@ -184,15 +182,14 @@ class LongRequestTest {
 
   @Test
   void writeWhoseClientStillWaitsIsExecutedAfterItsFirstDeadline() throws InterruptedException {
+    replica.stopClock();
     Permit all = exhaustMemory();
-    send(command("APPEND", "large", "!"), TIMEOUT);
-    await().atMost(TIMEOUT).until(() -> replica.memory.waiting() == 1);
-    pass(20);
-    settle();
-    responses.clear();
+    send(command("APPEND", "large", "!"), TestLimits.REQUEST);
+    await().until(() -> replica.memory.waiting() == 1);
+    pass(TestLimits.REQUEST.toSeconds() * 2 / 3);
     replica.confirm((PeerMessage.InProgress) next());
     settle();
-    pass(20);
+    pass(TestLimits.REQUEST.toSeconds() * 2 / 3);
     all.release();
     assertThat(text(nextFinal())).isEqualTo(":200001\r\n");
   }
@@ -201,9 +198,9 @@ class LongRequestTest {
   @Test
   void writeWhoseClientHasLeftIsNotExecutedAfterItsDeadline() throws InterruptedException {
     Permit all = exhaustMemory();
-    send(command("APPEND", "large", "!"), TIMEOUT);
+    send(command("APPEND", "large", "!"), TestLimits.REQUEST);
     assertThat(next()).isInstanceOf(PeerMessage.InProgress.class);
-    pass(31);
+    pass(TestLimits.REQUEST.toSeconds() + 1);
     all.release();
     nextFinal();
     assertThat(run("STRLEN", "large")).isEqualTo(":200000\r\n");
@@ -217,12 +214,12 @@ class LongRequestTest {
         RaftReplicaUnderTest.write(
             Key.of("barn", "k"), new Request.Content(new byte[1 << 20], "text/plain", "", 0));
     CompletableFuture<PeerMessage.PeerResponse> first = new CompletableFuture<>();
-    long deadline = replica.nowNanos() + TIMEOUT.toNanos();
+    long deadline = replica.nowNanos() + TestLimits.REQUEST.toNanos();
     replica.tell(
         new RaftReplica.Execute(
             new LeaderRequest(
                 2, new NodeId("old"), write, deadline, DirectRef.of(first::complete))));
-    send(write, TIMEOUT);
+    send(write, TestLimits.REQUEST);
     assertThat(next()).isInstanceOf(PeerMessage.InProgress.class);
     all.release();
     assertThat(system.get(first)).isInstanceOf(PeerMessage.Forwarded.class);
@@ -230,6 +227,7 @@ class LongRequestTest {
 
   @Test
   void largeWriteThatArrivesLateRunsOnlyOnceItsSenderConfirms() throws InterruptedException {
+    replica.stopClock();
     send(command("SET", "late", VALUE), Duration.ofSeconds(-1));
     PeerMessage.InProgress report = (PeerMessage.InProgress) next();
     replica.confirm(report);
@@ -246,15 +244,18 @@ class LongRequestTest {
   @Test
   void commandThatWouldRunForMinutesIsRefusedAtTheTimeLimit() {
     run(words("SADD s", IntStream.range(0, 20_000).mapToObj(String::valueOf)));
+    replica.speedUpExecutionClock();
     Request.RunCommands count =
         command(words("SINTERCARD 20000", Collections.nCopies(20_000, "s").stream()));
     CompletableFuture<PeerMessage.PeerResponse> reply =
         replica.send(
             new Request.RunCommands(count.key(), count.commands(), true, Duration.ofSeconds(2)),
-            TIMEOUT);
+            TestLimits.REQUEST);
     assertThat(run("SCARD", "s")).isEqualTo(":20000\r\n");
     assertThat(text(reply.join()))
-        .isEqualTo("-ERR the request has run for more than 3000 ms; nothing was done\r\n");
+        .isEqualTo(
+            "-ERR the request has run for more than %d ms; nothing was done\r\n",
+            RaftReplicaUnderTest.MAX_RUN_TIME.toMillis());
   }
 
   @Tag("extended")
@@ -266,7 +267,8 @@ class LongRequestTest {
     }
     byte[] all =
         new CommandRequest(2, 0, 1 << 20, 1L << 30, true, List.of(), commands, false).encode();
-    Request transaction = new Request.RunCommands(Key.of("redis-0", "any"), all, false, TIMEOUT);
+    Request transaction =
+        new Request.RunCommands(Key.of("redis-0", "any"), all, false, TestLimits.REQUEST);
     assertThat(text(replica.run(transaction))).startsWith("*10000\r\n:1\r\n");
     assertThat(run("DBSIZE")).isEqualTo(":10001\r\n");
   }

@@ -12,6 +12,7 @@ import aitta.core.raft.Members;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.persistence.state.table.TableId;
+import aitta.testing.TestLimits;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,9 +24,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a Raft leader while it runs a long Lua script. Scripts time out after 3 s in this test. */
+/** Tests a Raft leader while it runs a long Lua script. */
 class LongScriptTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Key KEY = Key.of("redis-0", "rye");
 
   @TempDir Path dir;
@@ -47,10 +47,9 @@ class LongScriptTest {
   /** Starts a script with an infinite loop, and waits until it blocks other requests. */
   private CompletableFuture<PeerMessage.PeerResponse> loop(String first) {
     CompletableFuture<PeerMessage.PeerResponse> reply =
-        replica.send(command("EVAL", first + " while true do end", "0"), TIMEOUT);
-    await()
-        .atMost(TIMEOUT)
-        .until(() -> busy(replica.send(command("GET", "rye"), Duration.ofMillis(1))));
+        replica.send(command("EVAL", first + " while true do end", "0"), TestLimits.REQUEST);
+    await().until(() -> busy(replica.send(command("GET", "rye"), Duration.ofMillis(1))));
+    replica.awaitExecutionProgress(); // The worker thread has reached the loop.
     return reply;
   }
 
@@ -79,7 +78,7 @@ class LongScriptTest {
         new RaftReplicaUnderTest(system, TableId.log(RaftReplicaUnderTest.RANGE + 1));
     assertThat(other.write(KEY, "2", 0)).isInstanceOf(Outcome.WriteDone.class);
     CompletableFuture<PeerMessage.PeerResponse> behind =
-        replica.send(command("GET", "rye"), TIMEOUT);
+        replica.send(command("GET", "rye"), TestLimits.REQUEST);
     assertThat(script).isNotDone();
 
     assertThat(run("SCRIPT", "KILL")).isEqualTo("+OK\r\n");
@@ -95,19 +94,20 @@ class LongScriptTest {
     Request.RunCommands take = command("BLPOP", "jobs", "1").with(new Request.Waiter(5, 1, 1_000));
     run("RPUSH", "jobs", "plough");
     String sum = text(replica.run(add));
-    String job = text(outcome(replica.send(take, TIMEOUT)));
+    String job = text(outcome(replica.send(take, TestLimits.REQUEST)));
     loop("");
-    CompletableFuture<PeerMessage.PeerResponse> added = replica.send(add, Duration.ofMillis(1));
-    CompletableFuture<PeerMessage.PeerResponse> taken = replica.send(take, Duration.ofMillis(1));
-    assertThat(text(outcome(added))).isEqualTo(sum).isEqualTo(":2\r\n");
-    assertThat(text(outcome(taken))).isEqualTo(job).contains("plough");
+    // The requests are sent serially, because a new request may make the leader drop expired ones.
+    Outcome added = outcome(replica.send(add, Duration.ofMillis(1)));
+    Outcome taken = outcome(replica.send(take, Duration.ofMillis(1)));
+    assertThat(text(added)).isEqualTo(sum).isEqualTo(":2\r\n");
+    assertThat(text(taken)).isEqualTo(job).contains("plough");
   }
 
   @Test
   void scriptCanBeKilledBeforeItsThreadStarts() {
     for (int i = 0; i < 10; i++) {
       CompletableFuture<PeerMessage.PeerResponse> script =
-          replica.send(command("EVAL", "while true do end", "0"), TIMEOUT);
+          replica.send(command("EVAL", "while true do end", "0"), TestLimits.REQUEST);
       assertThat(run("SCRIPT", "KILL")).isEqualTo("+OK\r\n");
       assertThat(text(outcome(script))).startsWith("-ERR Script killed by user");
     }
@@ -118,8 +118,11 @@ class LongScriptTest {
   void scriptThatHasWrittenCanBeStoppedOnlyByItsTimeout() {
     CompletableFuture<PeerMessage.PeerResponse> script = loop("redis.call('SET', 'rye', 5)");
     assertThat(run("SCRIPT", "KILL")).startsWith("-UNKILLABLE ");
+    replica.speedUpExecutionClock();
     assertThat(text(outcome(script)))
-        .startsWith("-ERR the script has run for more than 3000 ms; nothing was done");
+        .startsWith(
+            "-ERR the script has run for more than %d ms; nothing was done"
+                .formatted(RaftReplicaUnderTest.MAX_RUN_TIME.toMillis()));
     assertThat(run("GET", "rye")).isEqualTo("$1\r\n1\r\n");
   }
 
@@ -164,7 +167,7 @@ class LongScriptTest {
     CompletableFuture<PeerMessage.PeerResponse> script = loop("redis.call('GET', 'rye')");
     replica.aheadMillis.set(3_600_000);
     CompletableFuture<PeerMessage.PeerResponse> lock =
-        replica.send(command("SET", "lock", "a", "NX", "EX", "600"), TIMEOUT);
+        replica.send(command("SET", "lock", "a", "NX", "EX", "600"), TestLimits.REQUEST);
     run("SCRIPT", "KILL");
     script.join();
     assertThat(text(outcome(lock))).isEqualTo("+OK\r\n");

@@ -13,10 +13,10 @@ import aitta.server.eventual.replica.TestSystem;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.table.LostRaftLogs;
 import aitta.testing.DirectRef;
+import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how a Raft replica serves the change feed of a strong bucket. */
 class RaftFeedTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final TableId TABLE = TableId.log(RaftReplicaUnderTest.RANGE);
   private static final NodeId OTHER = new NodeId("other");
 
@@ -59,8 +58,10 @@ class RaftFeedTest {
     CompletableFuture<PeerMessage.PeerResponse> reply = new CompletableFuture<>();
     replica.tell(
         new RaftReplica.FetchChanges(
-            fetch, System.nanoTime() + TIMEOUT.toNanos(), DirectRef.of(reply::complete)));
-    return reply.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            fetch,
+            replica.nowNanos() + TestLimits.REQUEST.toNanos(),
+            DirectRef.of(reply::complete)));
+    return reply.orTimeout(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private static Reason reason(PeerMessage.PeerResponse reply) {
@@ -72,7 +73,7 @@ class RaftFeedTest {
   void replicaRefusesFeedRequestsImmediatelyWhileThereIsNoLeader() {
     start(OTHER);
     assertThat(reason(fetch(FeedPosition.NOW, 9).join())).isEqualTo(Reason.NOT_CAUGHT_UP);
-    await().atMost(TIMEOUT).until(() -> replica.states.hasReplayed(RaftReplicaUnderTest.RANGE));
+    await().until(() -> replica.states.hasReplayed(RaftReplicaUnderTest.RANGE));
     assertThat(reason(fetch(FeedPosition.NOW, 9).join())).isEqualTo(Reason.NOT_CAUGHT_UP);
   }
 

@@ -24,9 +24,9 @@ import aitta.server.strong.replica.RaftReplica.Execute;
 import aitta.server.strong.replica.RaftReplica.OwnersChanged;
 import aitta.server.strong.replica.RaftReplica.TermAndVoteRecorded;
 import aitta.testing.DirectRef;
+import aitta.testing.TestLimits;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -36,10 +36,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the Raft replica as a persistent actor, using journal plugins other than Aitta's own. */
 class RaftReplicaPersistenceTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final TableId TABLE = TableId.log(RANGE);
   private static final Key KEY = Key.of("barn", "rye");
-  private static final Request READ = new Request.Read(KEY, ConsistencyLevel.QUORUM, true, TIMEOUT);
+  private static final Request READ =
+      new Request.Read(KEY, ConsistencyLevel.QUORUM, true, TestLimits.REQUEST);
   private static final Request DELETE = RaftReplicaUnderTest.write(KEY, null);
 
   @TempDir Path dir;
@@ -60,7 +60,7 @@ class RaftReplicaPersistenceTest {
     try (TestSystem system = TestSystem.withTestKitJournal(dir)) {
       PersistenceTestKit journal = PersistenceTestKit.create(system.kit().system());
       new RaftReplicaUnderTest(system, TABLE).write(KEY, "12", 0);
-      await().atMost(TIMEOUT).until(() -> events(journal).contains(new EntriesApplied(2)));
+      await().until(() -> events(journal).contains(new EntriesApplied(2)));
 
       assertThat(events(journal)).first().isInstanceOf(TermAndVoteRecorded.class);
       assertThat(events(journal))
@@ -77,7 +77,7 @@ class RaftReplicaPersistenceTest {
       PersistenceTestKit journal = PersistenceTestKit.create(system.kit().system());
       RaftReplicaUnderTest replica = new RaftReplicaUnderTest(system, TABLE);
       replica.write(KEY, "12", 0);
-      await().atMost(TIMEOUT).until(() -> events(journal).contains(new EntriesApplied(2)));
+      await().until(() -> events(journal).contains(new EntriesApplied(2)));
       ActorRef<Command> failed = replica.router.running().get(RANGE).orElseThrow();
 
       journal.failNextPersisted(TABLE.persistenceId());
@@ -87,7 +87,9 @@ class RaftReplicaPersistenceTest {
       failed.tell(
           new Execute(
               new LeaderRequest(7, null, READ, Long.MAX_VALUE / 2, DirectRef.of(late::complete))));
-      assertThat(late).succeedsWithin(TIMEOUT).isEqualTo(new PeerMessage.LeaderHint(7, List.of()));
+      assertThat(late)
+          .succeedsWithin(TestLimits.WAIT)
+          .isEqualTo(new PeerMessage.LeaderHint(7, List.of()));
       assertThat(valueAt(replica)).isEqualTo("12");
     }
   }
@@ -98,10 +100,11 @@ class RaftReplicaPersistenceTest {
     try (TestSystem system = TestSystem.with(journal, dir)) {
       RaftReplicaUnderTest replica = new RaftReplicaUnderTest(system, TABLE);
       replica.write(KEY, "12", 0);
-      await().atMost(TIMEOUT).until(() -> !replica.rows().isEmpty());
+      await().until(() -> !replica.rows().isEmpty());
       journal.hold();
-      CompletableFuture<PeerMessage.PeerResponse> response = replica.send(DELETE, TIMEOUT);
-      await().atMost(TIMEOUT).until(() -> journal.held() == 1);
+      CompletableFuture<PeerMessage.PeerResponse> response =
+          replica.send(DELETE, TestLimits.REQUEST);
+      await().until(() -> journal.held() == 1);
 
       List<NodeId> others = List.of(new NodeId("other"));
       replica.tell(new OwnersChanged(new Members(3, others, others)));

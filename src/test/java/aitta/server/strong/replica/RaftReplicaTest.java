@@ -23,6 +23,7 @@ import aitta.server.strong.table.RaftFormat;
 import aitta.server.strong.table.RaftTables;
 import aitta.server.strong.table.SnapshotChunk;
 import aitta.testing.DirectRef;
+import aitta.testing.TestLimits;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -45,7 +46,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests a single Raft replica on a real disk, without running peers. */
 class RaftReplicaTest {
   private static final Key KEY = Key.of("barn", "rye");
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final TableId TABLE = TableId.log(RaftReplicaUnderTest.RANGE);
 
   @TempDir Path dir;
@@ -86,7 +86,8 @@ class RaftReplicaTest {
 
   private static Dot firstDot(RaftReplicaUnderTest replica) {
     replica.write(KEY, "12", 0);
-    Outcome read = replica.run(new Request.Read(KEY, ConsistencyLevel.QUORUM, true, TIMEOUT));
+    Outcome read =
+        replica.run(new Request.Read(KEY, ConsistencyLevel.QUORUM, true, TestLimits.REQUEST));
     return ((Outcome.ReadDone) read).siblings().versions().get(0).dot();
   }
 
@@ -95,18 +96,15 @@ class RaftReplicaTest {
     replica.write(Key.of("barn", "rye"), "12", 0);
     replica.write(Key.of("shed", "oats"), "345", 0);
     RaftTables tables = new RaftTables(system.store(), range -> TABLE);
-    await()
-        .atMost(TIMEOUT)
-        .until(() -> tables.size(List.of(TABLE.range())), new BucketSize(2, 5, 0)::equals);
+    await().until(() -> tables.size(List.of(TABLE.range())), new BucketSize(2, 5, 0)::equals);
   }
 
   @Test
   void objectThatExpiredWhileTheReplicaWasDownIsDeletedAfterRestart() {
-    replica.write(KEY, "12", replica.nowMillis() + 60_000);
+    replica.write(KEY, "12", replica.nowMillis() + 3_600_000);
     system.stop(replica.actor);
-    replica = new RaftReplicaUnderTest(system, TABLE);
-    replica.aheadMillis.set(61_000);
-    await().atMost(TIMEOUT).until(() -> replica.rows().isEmpty());
+    replica = new RaftReplicaUnderTest(system, TABLE, 3_601_000);
+    await().until(() -> replica.rows().isEmpty());
   }
 
   @Test
@@ -115,7 +113,7 @@ class RaftReplicaTest {
     long written = replica.nowMillis();
     replica.write(KEY, "12", 0);
     replica.aheadMillis.set(0);
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    long deadline = replica.nowNanos() + TestLimits.REQUEST.toNanos();
     Map<Integer, Long> times =
         replica
             .router
@@ -132,13 +130,13 @@ class RaftReplicaTest {
     for (int first = 0; first < 1_500; first += 100) {
       IntStream.range(first, first + 100)
           .mapToObj(i -> RaftReplicaUnderTest.write(KEY.inMap("sack" + i), value))
-          .map(write -> replica.send(write, TIMEOUT))
+          .map(write -> replica.send(write, TestLimits.REQUEST))
           .toList()
           .forEach(CompletableFuture::join);
     }
-    await().atMost(TIMEOUT).until(() -> replica.rows().size() > 1_500);
+    await().until(() -> replica.rows().size() > 1_500);
     assertThat(replica.delete(KEY)).isInstanceOf(Outcome.WriteDone.class);
-    await().atMost(TIMEOUT).until(() -> replica.rows().isEmpty());
+    await().until(() -> replica.rows().isEmpty());
   }
 
   @Test
@@ -146,12 +144,12 @@ class RaftReplicaTest {
     replica.write(KEY, "12", 0);
     List<NodeId> self = List.of(RaftReplicaUnderTest.SELF);
     replica.tell(new RaftReplica.OwnersChanged(new Members(2, self, self)));
-    await().atMost(TIMEOUT).until(() -> replica.states.isSettled(TABLE.range(), 2));
+    await().until(() -> replica.states.isSettled(TABLE.range(), 2));
     system.stop(replica.actor);
 
     LostRaftLogs none = new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next);
     replica = new RaftReplicaUnderTest(system, TABLE, none, new NodeId("other"));
-    await().atMost(TIMEOUT).until(() -> !replica.sent.isEmpty());
+    await().until(() -> !replica.sent.isEmpty());
     Message notification =
         RaftFormat.decodeMessage(((PeerMessage.RaftPayload) replica.sent.peek()).message());
     assertThat(notification.body()).isEqualTo(Message.Signal.NEWER_TERM);
@@ -165,10 +163,10 @@ class RaftReplicaTest {
   @Test
   void objectsAreDeletedAfterTheRangeMovesToOtherOwners() {
     replica.write(KEY, "12", 0);
-    await().atMost(TIMEOUT).until(() -> !replica.rows().isEmpty());
+    await().until(() -> !replica.rows().isEmpty());
     List<NodeId> others = List.of(new NodeId("other"));
     replica.tell(new RaftReplica.OwnersChanged(new Members(3, others, others)));
-    await().atMost(TIMEOUT).until(() -> replica.rows().isEmpty());
+    await().until(() -> replica.rows().isEmpty());
   }
 
   @Test
@@ -179,7 +177,6 @@ class RaftReplicaTest {
     LostRaftLogs lost = lostBy(1);
     replica = new RaftReplicaUnderTest(system, TABLE, lost, other);
     await()
-        .atMost(TIMEOUT)
         .until(
             () ->
                 replica.router.running().getOrDefault(TABLE.range(), Optional.empty()).isPresent());
@@ -187,7 +184,6 @@ class RaftReplicaTest {
     PeerMessage.FetchObjects fetch =
         new PeerMessage.FetchObjects(1, RaftReplicaUnderTest.RANGE, new byte[0], 0);
     await()
-        .atMost(TIMEOUT)
         .until(
             () -> {
               replica.tell(
@@ -200,7 +196,7 @@ class RaftReplicaTest {
   @Test
   void lateRequestFromBeforeAFollowersRestartDoesNotBlockItsSnapshot() {
     replica.write(KEY, "12", 0);
-    await().atMost(TIMEOUT).until(() -> !replica.rows().isEmpty());
+    await().until(() -> !replica.rows().isEmpty());
     byte[] next =
         SnapshotChunk.decode(((PeerMessage.ObjectsPage) fetchChunk(10, new byte[0])).part()).next();
     assertThat(next).isNotEmpty();
@@ -218,7 +214,7 @@ class RaftReplicaTest {
     replica.tell(
         new RaftReplica.FetchSnapshotChunk(
             new NodeId("other"), fetch, DirectRef.of(reply::complete)));
-    await().atMost(TIMEOUT).until(reply::isDone);
+    await().until(reply::isDone);
     return reply.join();
   }
 
@@ -237,7 +233,7 @@ class RaftReplicaTest {
 
     LostRaftLogs lost = lostBy(loss);
     replica = new RaftReplicaUnderTest(system, TABLE, lost, new NodeId("other"));
-    await().atMost(TIMEOUT).until(() -> lost.ranges().isEmpty());
+    await().until(() -> lost.ranges().isEmpty());
     assertThat(new RaftTables(system.store(), TableId::log).isWhole(RaftReplicaUnderTest.RANGE))
         .isEqualTo(isWhole);
   }
@@ -247,18 +243,16 @@ class RaftReplicaTest {
     system.stop(replica.actor);
     replica = new RaftReplicaUnderTest(system, TABLE, lostBy(1), new NodeId("other"));
     await()
-        .atMost(TIMEOUT)
         .until(
             () ->
                 replica.router.running().getOrDefault(TABLE.range(), Optional.empty()).isPresent());
     Request delete = RaftReplicaUnderTest.write(KEY, null);
     CompletableFuture<PeerMessage.PeerResponse> late = replica.send(delete, Duration.ZERO);
     await()
-        .atMost(TIMEOUT)
         .until(
             () -> {
               replica.aheadNanos.addAndGet(Duration.ofSeconds(1).toNanos());
-              replica.send(delete, TIMEOUT);
+              replica.send(delete, TestLimits.REQUEST);
               return late.isDone();
             });
     assertThat(late.join()).isEqualTo(new PeerMessage.LeaderHint(1, List.of()));
@@ -267,13 +261,12 @@ class RaftReplicaTest {
   @Test
   void writeResponseReportsTheNewReplicaCountAfterAMembershipChange() {
     replica.write(KEY, "12", 0);
-    await().atMost(TIMEOUT).until(() -> !replica.rows().isEmpty());
+    await().until(() -> !replica.rows().isEmpty());
     system.stop(replica.actor);
     NodeId other = new NodeId("other");
     LostRaftLogs none = new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next);
     replica = new RaftReplicaUnderTest(system, TABLE, none, other);
     await()
-        .atMost(TIMEOUT)
         .until(
             () ->
                 replica.router.running().getOrDefault(TABLE.range(), Optional.empty()).isPresent());
@@ -301,13 +294,12 @@ class RaftReplicaTest {
     try {
       Message request = new Message(1, 0, new Message.RecoveryRequest(7, false, Position.START));
       replica.tell(new RaftReplica.RaftMessage(other, request));
-      assertThat(replica.send(RaftReplicaUnderTest.write(KEY, null), TIMEOUT).join())
+      assertThat(replica.send(RaftReplicaUnderTest.write(KEY, null), TestLimits.REQUEST).join())
           .isInstanceOf(PeerMessage.LeaderHint.class);
     } finally {
       disk.countDown();
     }
     await()
-        .atMost(TIMEOUT)
         .until(
             () ->
                 replica.sent.stream()
@@ -334,7 +326,7 @@ class RaftReplicaTest {
   @Test
   void idleReplicaHoldsNeitherMemoryNorDiskBudget() {
     replica.write(KEY, "12", 0);
-    await().atMost(TIMEOUT).until(() -> replica.storing.used() == 0);
+    await().until(() -> replica.storing.used() == 0);
     assertThat(replica.room.allow(RaftReplicaUnderTest.RANGE + 1, 0, false))
         .isEqualTo(RaftReplicaUnderTest.MAX_BYTES);
   }
@@ -348,7 +340,7 @@ class RaftReplicaTest {
             Outcome.QuorumNotMet.class,
             refused -> assertThat(refused.detail()).endsWith("is full; nothing was done"));
     assertThat(replica.delete(KEY)).isInstanceOf(Outcome.WriteDone.class);
-    await().atMost(TIMEOUT).until(() -> replica.rows().isEmpty());
+    await().until(() -> replica.rows().isEmpty());
     replica.isDiskFull.set(false);
     assertThat(replica.write(KEY, "13", 0)).isInstanceOf(Outcome.WriteDone.class);
   }

@@ -33,12 +33,14 @@ import aitta.server.support.clock.NodeClock;
 import aitta.server.support.concurrent.Daemons;
 import aitta.server.support.memory.Account;
 import aitta.testing.DirectRef;
+import aitta.testing.TestLimits;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
@@ -58,7 +60,9 @@ public final class RaftReplicaUnderTest {
   public static final int RANGE = 3;
   public static final long MAX_BYTES = 1 << 20; // disk budget for the entries of all logs
   public static final NodeId SELF = new NodeId("self");
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  /** The limit on execution, which a request reaches only after {@link #speedUpExecutionClock}. */
+  static final Duration MAX_RUN_TIME = Duration.ofDays(1);
 
   public final RaftStatistics statistics = new RaftStatistics();
   public final RaftStates states = new RaftStates();
@@ -78,12 +82,33 @@ public final class RaftReplicaUnderTest {
   public final Account memory = new Account("execution", 32 << 20);
   public final Account workers = new Account("workers", 2);
   final RaftRouter router;
+  private final CountingGauge gauge = new CountingGauge();
+  private OptionalLong stoppedNanos = OptionalLong.empty(); // guarded by this object's monitor
 
   /** Runs at the beginning of each attempt on a worker thread. */
   volatile Runnable beforeLongRun = () -> {};
 
   /** The supervisor. Stopping it stops the replica. */
   public final ActorRef<RaftSupervisor.Command> actor;
+
+  /**
+   * Measures execution time in checks of the meter, so that the amount of work alone decides
+   * whether a request moves to a worker thread or times out.
+   */
+  private static final class CountingGauge implements Meter.Gauge {
+    private final AtomicLong nanos = new AtomicLong();
+    private volatile long nanosPerCheck = 100_000;
+
+    @Override
+    public long allocatedBytes() {
+      return ExecutionResources.JVM.allocatedBytes();
+    }
+
+    @Override
+    public long nanos() {
+      return nanos.addAndGet(nanosPerCheck);
+    }
+  }
 
   private record TestExecutor(RedisCommandExecutor commands) implements RequestExecutor {
     @Override
@@ -162,7 +187,7 @@ public final class RaftReplicaUnderTest {
     clock =
         new NodeClock(
             () -> system.clock().millis() + this.aheadMillis.get(),
-            () -> system.clock().nanos() + aheadNanos.get(),
+            () -> baseNanos() + aheadNanos.get(),
             Duration.ofDays(1));
     peers =
         new Peers(
@@ -187,8 +212,8 @@ public final class RaftReplicaUnderTest {
                   beforeLongRun.run();
                   Daemons.named("execution").newThread(task).start();
                 },
-                ExecutionResources.JVM,
-                Duration.ofSeconds(3)),
+                gauge,
+                MAX_RUN_TIME),
             lost,
             states,
             room,
@@ -218,7 +243,6 @@ public final class RaftReplicaUnderTest {
   public Outcome run(Request request) {
     return ((PeerMessage.Forwarded)
             await()
-                .atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .pollInSameThread()
                 .until(() -> ask(request), PeerMessage.Forwarded.class::isInstance))
@@ -226,7 +250,7 @@ public final class RaftReplicaUnderTest {
   }
 
   private PeerMessage.PeerResponse ask(Request request) {
-    return system.get(send(request, TIMEOUT));
+    return system.get(send(request, TestLimits.REQUEST));
   }
 
   /** Sends a request once, with the given timeout, and returns the future response. */
@@ -241,7 +265,7 @@ public final class RaftReplicaUnderTest {
               }
             });
     tell(new RaftReplica.Execute(new LeaderRequest(1, SELF, request, deadline, replyTo)));
-    return answer.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    return answer.orTimeout(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /** Builds a request for one Redis command. */
@@ -250,7 +274,8 @@ public final class RaftReplicaUnderTest {
         Arrays.stream(words).map(word -> word.getBytes(StandardCharsets.UTF_8)).toList();
     CommandRequest commands =
         new CommandRequest(2, 0, 1 << 20, 1L << 30, false, List.of(), List.of(command), false);
-    return new Request.RunCommands(Key.of("redis-0", "any"), commands.encode(), false, TIMEOUT);
+    return new Request.RunCommands(
+        Key.of("redis-0", "any"), commands.encode(), false, TestLimits.REQUEST);
   }
 
   public Outcome write(Key key, String value, long expiresAtMillis) {
@@ -271,12 +296,32 @@ public final class RaftReplicaUnderTest {
         ConsistencyLevel.QUORUM,
         false,
         false,
-        TIMEOUT);
+        TestLimits.REQUEST);
   }
 
   /** Confirms a progress report, as the sender does while its client is waiting. */
   void confirm(PeerMessage.InProgress report) {
     peers.tell(SELF, new PeerMessage.Proceed(report.proceedId()));
+  }
+
+  /** From now on, only {@link #aheadNanos} moves the monotonic clock. Timers keep firing. */
+  public synchronized void stopClock() {
+    stoppedNanos = OptionalLong.of(baseNanos());
+  }
+
+  private synchronized long baseNanos() {
+    return stoppedNanos.orElseGet(system.clock()::nanos);
+  }
+
+  /** Makes a request reach {@link #MAX_RUN_TIME} within 10,000 checks of its meter. */
+  void speedUpExecutionClock() {
+    gauge.nanosPerCheck = MAX_RUN_TIME.toNanos() / 10_000;
+  }
+
+  /** Waits until the running request has made 100 more checks of its meter. */
+  void awaitExecutionProgress() {
+    long until = gauge.nanos.get() + 100 * gauge.nanosPerCheck;
+    await().until(() -> gauge.nanos.get() >= until);
   }
 
   long nowNanos() {

@@ -3,7 +3,6 @@ package aitta.server.strong.replica;
 import static aitta.server.strong.replica.RaftReplicaUnderTest.RANGE;
 import static aitta.server.strong.replica.RaftReplicaUnderTest.SELF;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.NodeId;
 import aitta.core.raft.Entry;
@@ -21,7 +20,6 @@ import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Permit;
 import aitta.testing.DirectRef;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -29,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ReceivedEntriesTest {
   private static final NodeId LEADER = new NodeId("leader");
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Message.Body PROBE = new Message.Append(Position.START, List.of(), 0, 0);
 
   private final Account storing = new Account("storing", 1_000);
@@ -79,20 +76,20 @@ class ReceivedEntriesTest {
   @Test
   void followerCountsEachEntryOnceUntilItIsWrittenOrTheReplicaStops(@TempDir Path dir) {
     TestJournal journal = new TestJournal();
-    try (TestSystem system = TestSystem.with(journal, dir)) {
+    try (TestSystem system = TestSystem.onVirtualTime(journal, dir)) {
       RaftReplicaUnderTest follower = startFollower(system);
       journal.hold();
       deliver(follower, append(1, 700));
       deliver(follower, append(1, 700));
-      await().atMost(TIMEOUT).until(() -> follower.storing.used() == 700);
+      system.awaitUntil(() -> follower.storing.used() == 700);
 
       journal.release();
-      await().atMost(TIMEOUT).until(() -> sentBy(follower).contains(new Message.Appended(1)));
-      await().atMost(TIMEOUT).until(() -> follower.storing.used() == 0);
+      system.awaitUntil(() -> sentBy(follower).contains(new Message.Appended(1)));
+      system.awaitUntil(() -> follower.storing.used() == 0);
 
       journal.hold();
       deliver(follower, append(2, 800));
-      await().atMost(TIMEOUT).until(() -> follower.storing.used() == 800);
+      system.awaitUntil(() -> follower.storing.used() == 800);
       system.stop(follower.actor);
       assertThat(follower.storing.used()).isZero();
       journal.release();
@@ -108,11 +105,11 @@ class ReceivedEntriesTest {
             new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next),
             new Members(1, List.of(LEADER, SELF), List.of()));
     follower.reach(Set.of(LEADER, SELF));
-    await().atMost(TIMEOUT).until(() -> !sentBy(follower).isEmpty());
+    system.awaitUntil(() -> !sentBy(follower).isEmpty());
     long id = ((Message.RecoveryRequest) sentBy(follower).get(0)).id();
     deliver(
         follower, new Message.RecoveryResponse(id, Position.START, Position.START, false, false));
-    await().atMost(TIMEOUT).until(() -> sentBy(follower).contains(Message.Signal.FIND_LEADER));
+    system.awaitUntil(() -> sentBy(follower).contains(Message.Signal.FIND_LEADER));
     return follower;
   }
 

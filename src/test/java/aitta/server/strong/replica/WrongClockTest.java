@@ -6,11 +6,12 @@ import aitta.core.model.Key;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
+import aitta.server.eventual.replica.TestJournal;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.persistence.state.table.TableId;
+import aitta.testing.TestLimits;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,7 +24,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class WrongClockTest {
   private static final TableId TABLE = TableId.log(RaftReplicaUnderTest.RANGE);
   private static final Key KEY = Key.of("redis-0", "k");
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final long HOUR = 3_600_000;
   private static final long DAY = 24 * HOUR;
 
@@ -33,7 +33,7 @@ class WrongClockTest {
 
   @BeforeEach
   void open() {
-    system = TestSystem.real(dir);
+    system = TestSystem.onVirtualTime(new TestJournal(), dir);
     replica = new RaftReplicaUnderTest(system, TABLE);
   }
 
@@ -80,7 +80,8 @@ class WrongClockTest {
     String id = run("XADD", "s", "*", "f", "v").lines().toList().get(1);
     assertThat(Long.parseLong(id.split("-")[0])).isBetween(now - HOUR, now + HOUR);
 
-    Outcome read = replica.run(new Request.Read(KEY, ConsistencyLevel.QUORUM, true, TIMEOUT));
+    Outcome read =
+        replica.run(new Request.Read(KEY, ConsistencyLevel.QUORUM, true, TestLimits.REQUEST));
     assertThat(((Outcome.ReadDone) read).siblings().versions())
         .singleElement()
         .satisfies(

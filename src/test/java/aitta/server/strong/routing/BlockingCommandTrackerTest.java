@@ -2,6 +2,7 @@ package aitta.server.strong.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.VirtualTime;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
@@ -16,13 +17,12 @@ import aitta.server.support.clock.NodeClock;
 import aitta.testing.DirectRef;
 import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -34,9 +34,9 @@ class BlockingCommandTrackerTest {
   private static final Outcome JOB = new Outcome.CommandsDone(new byte[] {1});
   private static final Outcome BLOCKED = new Outcome.Blocked(List.of(), new byte[] {9});
 
-  private final ActorTestKit kit = ActorTestKit.create();
-  private final NodeClock clock =
-      new NodeClock(System::currentTimeMillis, System::nanoTime, Duration.ofDays(1));
+  private final ActorTestKit kit = ActorTestKit.create(VirtualTime.config());
+  private final VirtualTime time = VirtualTime.of(kit.system());
+  private final NodeClock clock = time.clock();
   private final Peers peers =
       new Peers(
           SELF,
@@ -45,11 +45,18 @@ class BlockingCommandTrackerTest {
           (to, envelope) -> true,
           DirectRef::of);
   private final LeaderCache leaders = new LeaderCache(1, range -> null);
-  private final TestProbe<RequestActor.Command> router = kit.createTestProbe();
-  private final BlockingQueue<Outcome> answers = new LinkedBlockingQueue<>();
+  private final Queue<RequestActor.Command> attempts = new ConcurrentLinkedQueue<>();
+  private final ActorRef<RequestActor.Command> router =
+      kit.spawn(
+          Behaviors.receiveMessage(
+              attempt -> {
+                attempts.add(attempt);
+                return Behaviors.same();
+              }));
+  private final Queue<Outcome> answers = new ConcurrentLinkedQueue<>();
   private volatile Set<NodeId> reachable = Set.of(SELF, LEADER);
   private final ActorRef<BlockingCommandTracker.Command> clients =
-      kit.spawn(BlockingCommandTracker.create(shared(), new RequestPool(List.of(router.ref()))));
+      kit.spawn(BlockingCommandTracker.create(shared(), new RequestPool(List.of(router))));
 
   private RoutingContext shared() {
     Route.Routes routes =
@@ -86,19 +93,25 @@ class BlockingCommandTrackerTest {
   }
 
   /** Responds to the next attempt in place of the leader, and returns that attempt's request. */
-  private Request.RunCommands answer(Outcome outcome) throws InterruptedException {
-    RequestActor.Submit next =
-        router.expectMessageClass(RequestActor.Submit.class, Duration.ofSeconds(30));
+  private Request.RunCommands answer(Outcome outcome) {
+    RequestActor.Submit next = (RequestActor.Submit) next(attempts);
     next.replyTo().tell(outcome);
     return (Request.RunCommands) next.request();
   }
 
-  private Outcome nextOutcome() throws InterruptedException {
-    return answers.poll(30, TimeUnit.SECONDS);
+  private Outcome nextOutcome() {
+    return next(answers);
+  }
+
+  /** Takes the next element, which must not be the result of the periodic resend after 60 s. */
+  private <T> T next(Queue<T> queue) {
+    time.advanceUntil(() -> !queue.isEmpty());
+    assertThat(Duration.ofNanos(time.nanos())).isLessThan(Duration.ofSeconds(30));
+    return queue.remove();
   }
 
   @Test
-  void blockedClientReceivesTheResultThatTheLeaderPushes() throws InterruptedException {
+  void blockedClientReceivesTheResultThatTheLeaderPushes() {
     begin(Request.Waiter.FOR_EVER);
     long replyId = answer(BLOCKED).waiter().replyId();
     peers.tell(SELF, new PeerMessage.LeaderHint(replyId, List.of()));
@@ -115,8 +128,7 @@ class BlockingCommandTrackerTest {
    * lost.
    */
   @Test
-  void timedOutBlockingCommandRetriesFetchingItsResultIfTheNodeIsOverloaded()
-      throws InterruptedException {
+  void timedOutBlockingCommandRetriesFetchingItsResultIfTheNodeIsOverloaded() {
     begin(1);
     answer(BLOCKED);
     assertThat(answer(new Outcome.Overloaded("too many")).waiter().replyId()).isZero();
@@ -129,11 +141,9 @@ class BlockingCommandTrackerTest {
    * arrive in either order.
    */
   @Test
-  void commandIsResentEvenIfTheLeadersResendRequestArrivesBeforeItsFirstResponse()
-      throws InterruptedException {
+  void commandIsResentEvenIfTheLeadersResendRequestArrivesBeforeItsFirstResponse() {
     begin(Request.Waiter.FOR_EVER);
-    RequestActor.Submit first =
-        router.expectMessageClass(RequestActor.Submit.class, Duration.ofSeconds(30));
+    RequestActor.Submit first = (RequestActor.Submit) next(attempts);
     long replyId = ((Request.RunCommands) first.request()).waiter().replyId();
     peers.tell(SELF, new PeerMessage.LeaderHint(replyId, List.of()));
     first.replyTo().tell(BLOCKED);
@@ -142,7 +152,7 @@ class BlockingCommandTrackerTest {
   }
 
   @Test
-  void commandIsResentWhenTheLeaderBecomesUnreachable() throws InterruptedException {
+  void commandIsResentWhenTheLeaderBecomesUnreachable() {
     begin(Request.Waiter.FOR_EVER);
     answer(BLOCKED);
     reachable = Set.of(SELF);
@@ -152,7 +162,7 @@ class BlockingCommandTrackerTest {
   }
 
   @Test
-  void commandIsResentAfterTheRequestTimeoutInCaseAResponseWasLost() throws InterruptedException {
+  void commandIsResentAfterTheRequestTimeoutInCaseAResponseWasLost() {
     begin(Request.Waiter.FOR_EVER, Duration.ofMillis(100));
     answer(BLOCKED);
     assertThat(answer(JOB).waiter().mayWait()).isTrue();
@@ -160,7 +170,7 @@ class BlockingCommandTrackerTest {
   }
 
   @Test
-  void retriesAfterAQuorumFailureShareAFiveSecondBudget() throws InterruptedException {
+  void retriesAfterAQuorumFailureShareAFiveSecondBudget() {
     begin(Request.Waiter.FOR_EVER);
     Outcome failure = new Outcome.QuorumNotMet(2, 1, "they have no leader yet");
     assertThat(answer(failure).timeout()).hasSeconds(60);
@@ -169,7 +179,7 @@ class BlockingCommandTrackerTest {
   }
 
   @Test
-  void clientStopsWaitingWhenItTimesOutIsUnblockedOrDisconnects() throws InterruptedException {
+  void clientStopsWaitingWhenItTimesOutIsUnblockedOrDisconnects() {
     begin(1);
     answer(BLOCKED);
     assertThat(answer(JOB).waiter().mayWait()).isFalse();
@@ -186,7 +196,7 @@ class BlockingCommandTrackerTest {
   }
 
   @Test
-  void commandThatTriggeredABugIsNotResent() throws InterruptedException {
+  void commandThatTriggeredABugIsNotResent() {
     begin(Request.Waiter.FOR_EVER);
     long replyId = answer(BLOCKED).waiter().replyId();
     peers.tell(SELF, new PeerMessage.Refused(replyId, PeerMessage.Reason.INTERNAL_ERROR, "bug"));
@@ -194,11 +204,11 @@ class BlockingCommandTrackerTest {
   }
 
   @Test
-  void commandThatMayHavePoppedIsNeverReportedAsRefused() throws InterruptedException {
+  void commandThatMayHavePoppedIsNeverReportedAsRefused() {
     begin(Request.Waiter.FOR_EVER);
     answer(BLOCKED);
     reachable = Set.of(SELF); // The resend shows that the first response has been handled.
-    router.expectMessageClass(RequestActor.Submit.class, Duration.ofSeconds(30));
+    next(attempts);
     kit.stop(clients);
     assertThat(((Outcome.QuorumNotMet) nextOutcome()).leavesEffectUnknown()).isTrue();
   }
