@@ -14,6 +14,7 @@ import aitta.server.frontend.redis.command.CommandRequest;
 import aitta.server.frontend.redis.execution.RedisCommandExecutor;
 import aitta.server.frontend.redis.script.LuaScripts;
 import aitta.server.strong.execution.Meters;
+import aitta.testing.TestLimits;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,14 +36,17 @@ public final class CommandStore {
   /** The number of key ranges over which the keys of Redis Cluster clients are spread. */
   static final int RANGES = 16;
 
-  /** A short time limit for scripts, so that tests of that limit finish quickly. */
-  private static final Duration LONGEST = Duration.ofMillis(700);
+  private static final long MAX_BYTES = 128 << 20;
+
+  /** The time limit of a script after {@link #limitScripts}, in checks of its meter. */
+  private static final long MAX_SCRIPT_CHECKS = 5_000;
 
   private static final LuaScripts SCRIPTS = new LuaScripts();
 
   private final RedisCommandExecutor executor = new RedisCommandExecutor(new Random(7), SCRIPTS);
   private final Map<Integer, DecidedRows> ranges = new HashMap<>();
   private final List<PendingRequest> waiting = new ArrayList<>();
+  private boolean limitsScripts;
 
   /**
    * A submitted request whose outcome is not known yet, such as a {@code BLPOP} on an empty list.
@@ -54,6 +58,11 @@ public final class CommandStore {
 
   synchronized void clear() {
     ranges.clear();
+    limitsScripts = false;
+  }
+
+  synchronized void limitScripts() {
+    limitsScripts = true;
   }
 
   /**
@@ -135,9 +144,11 @@ public final class CommandStore {
     List<Notice> notices = new ArrayList<>();
     T result =
         rows.decide(
-            Meters.running(128 << 20, LONGEST),
+            limitsScripts
+                ? new WatchedMeter(MAX_BYTES, MAX_SCRIPT_CHECKS).meter()
+                : Meters.running(MAX_BYTES, TestLimits.WAIT),
             objects -> {
-              objects.meter().begin(Duration.ofMinutes(1));
+              objects.meter().begin(TestLimits.WAIT);
               T done = work.apply(objects);
               notices.addAll(objects.takeNotices());
               return done;

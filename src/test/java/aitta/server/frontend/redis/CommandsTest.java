@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the replies to Redis commands, with {@link Transcript transcripts} where possible. */
 class CommandsTest {
   @RegisterExtension static final RunningRedis REDIS = new RunningRedis(Protection.NONE);
+  @RegisterExtension static final RunningRedis BRIEF_RETRIES = RunningRedis.withBriefRetries();
 
   private static final String WORKS = chapter("Supported commands");
   private static final String REFUSED = chapter("Unsupported commands");
@@ -241,12 +242,12 @@ class CommandsTest {
             "-CLUSTERDOWN too few", "-CLUSTERDOWN too few", "-ERR too few", "-ERR too few");
     answerWith(new Outcome.Overloaded("busy"));
     assertThat(askConcurrently(commands)).containsOnly("-TRYAGAIN busy; nothing was done");
-    REDIS.backend.script =
+    BRIEF_RETRIES.backend.script =
         request -> {
           throw new IllegalStateException("a defect");
         };
     assertThat(askConcurrently(commands)).allMatch(one -> one.startsWith("-ERR internal error"));
-    REDIS.backend.notReady = "no ring yet";
+    BRIEF_RETRIES.backend.notReady = "no ring yet";
     assertThat(askConcurrently(commands)).containsOnly("-LOADING no ring yet");
   }
 
@@ -256,7 +257,9 @@ class CommandsTest {
    */
   private static List<String> askConcurrently(String... commands) {
     List<RespClient> clients =
-        Stream.of(commands).map(command -> REDIS.connect().send(command.split(" "))).toList();
+        Stream.of(commands)
+            .map(command -> BRIEF_RETRIES.connect().send(command.split(" ")))
+            .toList();
     try {
       List<String> replies = clients.stream().map(RespClient::read).toList();
       assertThat(clients).extracting(client -> client.ask("PING")).containsOnly("+PONG");
@@ -287,12 +290,12 @@ class CommandsTest {
   @Test
   void lastRetryLeavesTheLeaderTimeToReportProgress() {
     List<Duration> timeouts = new CopyOnWriteArrayList<>();
-    REDIS.backend.script =
+    BRIEF_RETRIES.backend.script =
         request -> {
           timeouts.add(request.timeout());
           return CompletableFuture.completedFuture(new Outcome.Overloaded("busy"));
         };
-    try (RespClient client = REDIS.connect()) {
+    try (RespClient client = BRIEF_RETRIES.connect()) {
       assertThat(client.ask("GET", "a")).startsWith("-TRYAGAIN ");
     }
     assertThat(timeouts).isNotEmpty().allMatch(timeout -> timeout.toMillis() >= 1000);
@@ -314,7 +317,7 @@ class CommandsTest {
   }
 
   private static void answerWith(Outcome outcome) {
-    REDIS.backend.script = request -> CompletableFuture.completedFuture(outcome);
+    BRIEF_RETRIES.backend.script = request -> CompletableFuture.completedFuture(outcome);
   }
 
   @Test

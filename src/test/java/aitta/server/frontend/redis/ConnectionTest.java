@@ -108,6 +108,8 @@ class ConnectionTest {
         .until(
             () -> {
               try (RespClient client = REDIS.connect()) {
+                client.ask(
+                    "PING"); // A client that closes while it waits to be accepted may be dropped.
                 client.send("SET", "a", "1").finish();
                 assertThat(client.read()).isEqualTo("+OK");
                 return REDIS.backend.caller.isWaiting().getAsBoolean();
@@ -147,10 +149,10 @@ class ConnectionTest {
     try (RespClient client = own.connect()) {
       client.send("GET", "a");
       Awaitility.await().until(() -> !own.backend.requests.isEmpty());
-      CompletableFuture<Void> stopped =
-          CompletableFuture.runAsync(() -> own.stop(Duration.ofSeconds(9)));
-      late.complete(new Outcome.QuorumNotMet(2, 1, "late"));
-      assertThat(client.read()).isEqualTo("-CLUSTERDOWN late");
+      CompletableFuture<?> stopped = own.server.stop(Duration.ofHours(1)).toCompletableFuture();
+      // The delay gives a server that does not wait the time to close the connection.
+      late.completeOnTimeout(own.store.run("GET", "a"), 500, TimeUnit.MILLISECONDS);
+      assertThat(client.read()).isEqualTo("nil");
       assertThat(client.read()).isEqualTo("end");
       stopped.join();
     }

@@ -5,19 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.model.Key;
 import aitta.core.quorum.Outcome;
 import aitta.core.strong.ObjectStore;
-import aitta.server.support.config.Settings;
 import aitta.server.support.memory.Account;
-import aitta.server.support.security.Protection;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -41,23 +34,13 @@ class HostileClientsTest {
       "-ERR not enough memory for this command: all clients together may hold 16MiB"
           + " (aitta.http.max-bytes-in-flight)";
 
+  /** Keeps the default limits on slow clients, which several tests wait for. */
   @RegisterExtension
-  static final RunningRedis REDIS = new RunningRedis(Protection.NONE, null, settings());
+  static final RunningRedis REDIS =
+      RunningRedis.with("aitta { http.max-bytes-in-flight = 16MiB, request.time-factor = 1 }");
 
   private final List<RespClient> hostile = new ArrayList<>();
   private RespClient good;
-
-  private static Settings settings() {
-    try {
-      Path file = Files.createTempFile("aitta", ".conf");
-      Files.writeString(file, "aitta.http.max-bytes-in-flight = 16MiB");
-      Settings settings = Settings.load(Optional.of(file), Map.of());
-      Files.delete(file);
-      return settings;
-    } catch (IOException e) {
-      throw new IllegalStateException(e);
-    }
-  }
 
   private RespClient hostile() {
     hostile.add(REDIS.connect());
@@ -133,10 +116,10 @@ class HostileClientsTest {
     assertThat(requests.used()).isLessThan(requests.capacity());
     assertThat(good.ask("SET", "small", "served")).isEqualTo("+OK");
 
-    late.complete(new Outcome.QuorumNotMet(2, 1, "late"));
+    late.complete(REDIS.store.run("GET", "late"));
 
     assertThat(replies.stream().map(CompletableFuture::join))
-        .containsOnly(List.of("-CLUSTERDOWN late", "+OK", "+PONG"));
+        .containsOnly(List.of("nil", "+OK", "+PONG"));
   }
 
   private static <T> CompletableFuture<T> inBackground(Supplier<T> client) {
@@ -161,7 +144,7 @@ class HostileClientsTest {
         .until(() -> REDIS.backend.requests.size() - before + requests.waiting() == 8);
     assertThat(REDIS.backend.requests.size() - before).isBetween(1, 2);
 
-    REDIS.beforeEach(null);
+    REDIS.reset();
     late.complete(REDIS.store.run(command));
 
     assertThat(replies.stream().map(CompletableFuture::join))

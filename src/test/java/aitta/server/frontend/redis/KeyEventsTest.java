@@ -6,7 +6,6 @@ import aitta.server.support.security.Protection;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,8 +22,6 @@ class KeyEventsTest {
     try (RespClient client = REDIS.connect();
         RespClient other = REDIS.connect();
         RespClient listener = REDIS.connect()) {
-      // Warm up the Lua interpreter: the first script may exceed the time limit.
-      Awaitility.await().until(() -> client.ask("EVAL", "return 1", "0").equals("1"));
       client.ask("CONFIG", "SET", "notify-keyspace-events", letters);
       listener.ask("PSUBSCRIBE", "__keyevent@0__:*");
       listener.ask("SUBSCRIBE", "end");

@@ -104,6 +104,7 @@ class MonitoringTest {
       assertThat(client.ask("CLIENT", "LIST", "ID", id))
           .startsWith("\"id=" + id + " addr=127.0.0.1:")
           .contains(" name=worker ", " db=2 ", " cmd=client ", " resp=3 ", " lib-name=lib ");
+      Awaitility.await().until(() -> REDIS.traffic.sessions().size() == 3);
       assertThat(client.ask("CLIENT", "LIST").lines().count()).isGreaterThan(3);
       assertThat(client.ask("CLIENT", "INFO")).startsWith("\"id=").contains(" user=default ");
       assertThat(client.ask("CLIENT", "KILL", "ID", id)).isEqualTo("1");
@@ -112,6 +113,7 @@ class MonitoringTest {
       String address = third.ask("CLIENT", "INFO").replaceAll(".* addr=([^ ]+) .*\n\"", "$1");
       assertThat(client.ask("CLIENT", "KILL", address)).isEqualTo("+OK");
       assertThat(third.read()).isEqualTo("end");
+      Awaitility.await().until(() -> REDIS.traffic.sessions().size() == 1);
       assertThat(client.ask("CLIENT", "KILL", "SKIPME", "no", "TYPE", "normal")).isEqualTo("1");
       assertThat(client.read()).isEqualTo("end");
     }

@@ -11,6 +11,7 @@ import aitta.server.frontend.redis.command.CommandRequest;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.replica.RaftReplicaUnderTest;
 import aitta.server.support.security.Protection;
+import aitta.testing.TestLimits;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -75,7 +76,7 @@ class PipelineTest {
   }
 
   private Sent expect(String... commands) throws InterruptedException {
-    Sent next = sent.poll(30, TimeUnit.SECONDS);
+    Sent next = sent.poll(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS);
     assertThat(next.commands()).containsExactly(commands);
     return next;
   }
@@ -189,13 +190,13 @@ class PipelineTest {
       RaftReplicaUnderTest leader =
           new RaftReplicaUnderTest(system, TableId.log(RaftReplicaUnderTest.RANGE));
       leader.run(RaftReplicaUnderTest.command("SET", "a", "0"));
+      leader.stopClock(); // The leader never reaches its time limit per entry.
       REDIS.backend.script = request -> CompletableFuture.supplyAsync(() -> leader.run(request));
       long before = leader.statistics.committedCount();
       client.pipeline(Collections.nCopies(500, "INCR a"));
       assertThat(client.read(500))
           .isEqualTo(IntStream.rangeClosed(1, 500).mapToObj(String::valueOf).toList());
-      // Normally one Raft entry holds all 500 writes. On a slow machine, the leader reaches its
-      // time limit per entry and needs several entries.
+      // One Raft entry holds all 500 writes, unless they arrive in several parts.
       assertThat(leader.statistics.committedCount() - before).isBetween(1L, 50L);
     }
   }

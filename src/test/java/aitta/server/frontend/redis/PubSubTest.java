@@ -73,6 +73,7 @@ class PubSubTest {
       client.ask("PING");
       assertThat(other.ask("EXEC")).isEqualTo("[0, 0]");
       other.ask("EVAL", "return redis.call('PUBLISH', KEYS[1], ARGV[1])", "1", "a", "3");
+      REDIS.limitScripts();
       // This script times out, so its message must not be published.
       other.ask("EVAL", "redis.call('PUBLISH', 'a', 'no') while true do end", "0");
       other.ask("PUBLISH", "a", "4");

@@ -3,15 +3,8 @@ package aitta.server.frontend.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import aitta.server.support.config.Settings;
-import aitta.server.support.security.Protection;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -23,19 +16,8 @@ class RedisConnectionLimitTest {
   private static final int MAX_CONNECTIONS = 6;
 
   @RegisterExtension
-  static final RunningRedis REDIS = new RunningRedis(Protection.NONE, null, settings());
-
-  private static Settings settings() {
-    try {
-      Path file = Files.createTempFile("aitta", ".conf");
-      Files.writeString(file, "aitta.http.max-connections = " + MAX_CONNECTIONS);
-      Settings settings = Settings.load(Optional.of(file), Map.of());
-      Files.delete(file);
-      return settings;
-    } catch (IOException e) {
-      throw new IllegalStateException(e);
-    }
-  }
+  static final RunningRedis REDIS =
+      RunningRedis.with("aitta.http.max-connections = " + MAX_CONNECTIONS);
 
   @Test
   void newConnectionsEvictIdleClientsButNotPubSubSubscribers() {

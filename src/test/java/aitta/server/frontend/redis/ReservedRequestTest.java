@@ -3,17 +3,9 @@ package aitta.server.frontend.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.quorum.Outcome;
-import aitta.server.support.config.Settings;
 import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Permit;
-import aitta.server.support.security.Protection;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -22,21 +14,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests the reservation for replies against a scripted leader. The account has 16 MiB. */
 class ReservedRequestTest {
   @RegisterExtension
-  static final RunningRedis REDIS = new RunningRedis(Protection.NONE, null, settings());
+  static final RunningRedis REDIS = RunningRedis.with("aitta.http.max-bytes-in-flight = 16MiB");
 
   private final AtomicInteger attempts = new AtomicInteger();
-
-  private static Settings settings() {
-    try {
-      Path file = Files.createTempFile("aitta", ".conf");
-      Files.writeString(file, "aitta.http.max-bytes-in-flight = 16MiB");
-      Settings settings = Settings.load(Optional.of(file), Map.of());
-      Files.delete(file);
-      return settings;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
 
   @Test
   void replyWithinItsReservationIsSentEvenIfTheAccountIsFull() {

@@ -6,19 +6,26 @@ import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.http.FakeStore;
 import aitta.server.frontend.http.TestHttpServer;
 import aitta.server.frontend.redis.channel.ConnectedChannels;
+import aitta.server.frontend.redis.channel.Topic;
 import aitta.server.frontend.redis.sentinel.Sentinel;
 import aitta.server.support.config.Settings;
 import aitta.server.support.memory.Accounts;
 import aitta.server.support.security.Protection;
+import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -42,15 +49,45 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
   }
 
   /**
-   * Starts a server with the default settings.
+   * Starts a server with the limits of {@link TestLimits}.
    *
    * @param nodes the topology shown to Redis Cluster clients; null to serve non-cluster clients
    */
   RunningRedis(Protection protection, Supplier<ClusterNodes> nodes) {
-    this(protection, nodes, Settings.load(Optional.empty(), Map.of()));
+    this(protection, nodes, settings(""), System::nanoTime);
   }
 
-  RunningRedis(Protection protection, Supplier<ClusterNodes> nodes, Settings settings) {
+  /** Starts a server with additional settings, given in the syntax of the configuration file. */
+  static RunningRedis with(String config) {
+    return new RunningRedis(Protection.NONE, null, settings(config), System::nanoTime);
+  }
+
+  /**
+   * Starts a server that retries a refused command for at most a second. The clock of its admission
+   * queue is stopped, so every command gets its first attempt.
+   */
+  static RunningRedis withBriefRetries() {
+    Settings brief = settings("aitta.request { timeout = 1s, fallback-after = 500ms }");
+    return new RunningRedis(Protection.NONE, null, brief, () -> 0);
+  }
+
+  private static Settings settings(String config) {
+    try {
+      Path file = Files.createTempFile("aitta", ".conf");
+      Files.writeString(file, TestLimits.NODE_CONFIG + config);
+      Settings settings = Settings.load(Optional.of(file), Map.of());
+      Files.delete(file);
+      return settings;
+    } catch (IOException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private RunningRedis(
+      Protection protection,
+      Supplier<ClusterNodes> nodes,
+      Settings settings,
+      LongSupplier admissionNanos) {
 
     channels.events =
         bucket -> backend.administration.settings.getOrDefault(RuntimeSetting.KEY_EVENTS.key(), "");
@@ -68,7 +105,7 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
               backend,
               new AdmissionQueue(
                   TestHttpServer.SYSTEM.dispatcher(),
-                  System::nanoTime,
+                  admissionNanos,
                   settings.request().timeout().toNanos() / 2,
                   settings.http().maxRequestsInFlight()),
               () -> channels.of(0),
@@ -83,6 +120,22 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
 
   @Override
   public void beforeEach(ExtensionContext context) {
+    // The server may not have noticed yet that the clients of the previous test have left.
+    Awaitility.await().pollDelay(Duration.ZERO).until(this::hasNoClients);
+    reset();
+  }
+
+  private boolean hasNoClients() {
+    return traffic.sessions().isEmpty()
+        && Stream.of(Topic.Kind.values()).allMatch(kind -> channels.of(0).count(kind) == 0);
+  }
+
+  /** Makes the scripts of the current test time out after a fixed amount of work. */
+  public void limitScripts() {
+    store.limitScripts();
+  }
+
+  void reset() {
     backend.reset();
     store.clear();
     store.noticeListener = notices -> channels.of(0).tell(notices, () -> {});
@@ -98,7 +151,11 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
   }
 
   void stop(Duration within) {
-    server.stop(within).toCompletableFuture().orTimeout(10, TimeUnit.SECONDS).join();
+    server
+        .stop(within)
+        .toCompletableFuture()
+        .orTimeout(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS)
+        .join();
   }
 
   public int port() {

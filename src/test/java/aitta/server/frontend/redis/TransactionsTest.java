@@ -14,6 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests Redis transactions: {@code MULTI}, {@code EXEC}, {@code DISCARD} and {@code WATCH}. */
 class TransactionsTest {
   @RegisterExtension static final RunningRedis REDIS = new RunningRedis(Protection.NONE);
+  @RegisterExtension static final RunningRedis BRIEF_RETRIES = RunningRedis.withBriefRetries();
 
   @Test
   void commandsAreQueuedUntilExec() {
@@ -55,7 +56,7 @@ class TransactionsTest {
     try (RespClient client = REDIS.connect();
         RespClient other = REDIS.connect()) {
       for (String[] change :
-          new String[][] {{"SET", "a", "1"}, {"EXPIRE", "a", "9"}, {"DEL", "a"}}) {
+          new String[][] {{"SET", "a", "1"}, {"EXPIRE", "a", "3600"}, {"DEL", "a"}}) {
         assertThat(client.ask("WATCH", "b", "a")).isEqualTo("+OK");
         other.ask(change);
         client.ask("MULTI");
@@ -154,16 +155,16 @@ class TransactionsTest {
 
   @Test
   void refusedTransactionUndoesItsSelect() {
-    try (RespClient client = REDIS.connect()) {
+    try (RespClient client = BRIEF_RETRIES.connect()) {
       client.ask("SET", "a", "in database 0");
       client.ask("MULTI");
       client.ask("SELECT", "1");
       client.ask("INCR", "a");
-      Function<Request, CompletionStage<Outcome>> leader = REDIS.backend.script;
-      REDIS.backend.script =
+      Function<Request, CompletionStage<Outcome>> leader = BRIEF_RETRIES.backend.script;
+      BRIEF_RETRIES.backend.script =
           request -> CompletableFuture.completedFuture(new Outcome.Overloaded("busy"));
       assertThat(client.ask("EXEC")).startsWith("-TRYAGAIN ");
-      REDIS.backend.script = leader;
+      BRIEF_RETRIES.backend.script = leader;
       assertThat(client.ask("GET", "a")).isEqualTo("\"in database 0\"");
     }
   }

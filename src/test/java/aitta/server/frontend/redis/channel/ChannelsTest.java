@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import aitta.core.model.Key;
 import aitta.core.strong.row.Notice;
 import aitta.server.frontend.redis.channel.Topic.Kind;
+import aitta.testing.TestLimits;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,11 +24,16 @@ import org.junit.jupiter.api.Test;
 class ChannelsTest {
   private static final String BUCKET = "redis-0";
 
-  private final ConnectedChannels nodes = new ConnectedChannels(3);
+  private ConnectedChannels nodes = new ConnectedChannels(3);
 
   @AfterEach
   void close() {
     nodes.close();
+  }
+
+  private void useDefaultTimeouts() {
+    nodes.close();
+    nodes = ConnectedChannels.withTimeouts(3);
   }
 
   private static final class RecordingSubscriber implements Listener {
@@ -59,7 +65,10 @@ class ChannelsTest {
   }
 
   private static <T> T join(CompletionStage<T> stage) {
-    return stage.toCompletableFuture().orTimeout(20, TimeUnit.SECONDS).join();
+    return stage
+        .toCompletableFuture()
+        .orTimeout(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS)
+        .join();
   }
 
   @Test
@@ -73,6 +82,7 @@ class ChannelsTest {
 
   @Test
   void loadingAScriptSucceedsWhileAnotherNodeIsUnresponsive() {
+    useDefaultTimeouts();
     nodes.cut(1);
     String hash = join(nodes.of(0).scripts().load(ascii("return 1")));
     assertThat(nodes.of(2).scripts().find(hash)).isPresent();
@@ -129,13 +139,14 @@ class ChannelsTest {
 
   @Test
   void publishersSkipAnUnresponsiveNodeUntilItRecovers() {
+    useDefaultTimeouts();
     RecordingSubscriber cut = listen(1, Kind.CHANNEL, "news");
     RecordingSubscriber healthy = listen(2, Kind.CHANNEL, "news");
     nodes.cut(1);
     for (int i = 0; i < 100; i++) { // This would take 50 s if each message waited for the timeout.
       publish(0, "news", "" + i);
     }
-    assertThat(healthy.all).hasSize(100);
+    await().untilAsserted(() -> assertThat(healthy.all).hasSize(100));
     assertThat(cut.all).isEmpty();
     nodes.heal();
     await()
@@ -148,6 +159,7 @@ class ChannelsTest {
 
   @Test
   void scriptWaitsForASlowNodeUntilOrdinaryPublishersWouldSkipIt() {
+    useDefaultTimeouts();
     listen(1, Kind.CHANNEL, "news");
     listen(2, Kind.CHANNEL, "news");
     nodes.cut(2);
@@ -161,6 +173,7 @@ class ChannelsTest {
 
   @Test
   void subscriberThatJoinedDuringANetworkPartitionReceivesMessagesAfterThePartitionHeals() {
+    useDefaultTimeouts();
     nodes.cut(1);
     RecordingSubscriber subscriber = listen(1, Kind.CHANNEL, "news");
     publish(0, "news", "lost");

@@ -8,12 +8,14 @@ import aitta.server.cluster.peer.message.ChannelMessage;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.config.TimeFactor;
 import aitta.testing.DirectRef;
+import aitta.testing.TestLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
@@ -27,6 +29,7 @@ public final class ConnectedChannels implements AutoCloseable {
   private final List<NodeId> ids = new ArrayList<>();
   private final Map<NodeId, Node> nodes = new ConcurrentHashMap<>();
   private final Set<NodeId> partitioned = ConcurrentHashMap.newKeySet();
+  private final boolean hasTimeouts;
 
   /** The number of published messages that were forwarded to another node. */
   final AtomicLong sent = new AtomicLong();
@@ -34,7 +37,21 @@ public final class ConnectedChannels implements AutoCloseable {
   /** Maps each database to its {@code notify-keyspace-events} flags. */
   public volatile UnaryOperator<String> events = bucket -> "";
 
+  /** Connects nodes that receive messages on their own threads and do not reach their timeouts. */
   public ConnectedChannels(int count) {
+    this(count, false);
+  }
+
+  /**
+   * Connects nodes that have the default timeouts. Messages are delivered on the sender's thread,
+   * so they arrive even if a stall makes a timeout expire.
+   */
+  static ConnectedChannels withTimeouts(int count) {
+    return new ConnectedChannels(count, true);
+  }
+
+  private ConnectedChannels(int count, boolean hasTimeouts) {
+    this.hasTimeouts = hasTimeouts;
     for (int i = 0; i < count; i++) {
       ids.add(new NodeId("n" + i));
     }
@@ -43,7 +60,7 @@ public final class ConnectedChannels implements AutoCloseable {
   }
 
   private Node start(NodeId self) {
-    NodeClock clock = NodeClock.system(Duration.ofDays(1));
+    NodeClock clock = new NodeClock(() -> 0, () -> 0, Duration.ofDays(1));
     Channels[] channels = new Channels[1];
     Peers peers =
         new Peers(
@@ -56,7 +73,7 @@ public final class ConnectedChannels implements AutoCloseable {
     channels[0] =
         new Channels(
             peers,
-            TimeFactor.ONE,
+            hasTimeouts ? TimeFactor.ONE : TestLimits.FACTOR,
             1,
             () ->
                 ids.stream()
@@ -76,7 +93,8 @@ public final class ConnectedChannels implements AutoCloseable {
     }
     byte[] bytes = PeerFormat.encode(envelope);
     Node node = nodes.get(to);
-    node.thread().execute(() -> node.peers().received(PeerFormat.decode(bytes)));
+    Executor receiver = hasTimeouts ? Runnable::run : node.thread();
+    receiver.execute(() -> node.peers().received(PeerFormat.decode(bytes)));
     return true;
   }
 

@@ -10,6 +10,7 @@ import aitta.server.cluster.peer.Peers;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.config.TimeFactor;
 import aitta.testing.DirectRef;
+import aitta.testing.TestLimits;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -36,7 +37,7 @@ class PeerLinkTest {
       }
     }
     assertThat(sizes.remove()).isLessThan(2 * bytes);
-    assertThat(sizes.poll(20, TimeUnit.SECONDS))
+    assertThat(sizes.poll(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS))
         .isBetween(ArteryTransport.MAX_WHOLE_BYTES - 2 * bytes, ArteryTransport.MAX_WHOLE_BYTES);
   }
 }

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.core.model.Key;
+import aitta.testing.TestLimits;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -92,8 +92,11 @@ class GlobTest {
   }
 
   @Test
-  @Timeout(value = 60, threadMode = ThreadMode.SEPARATE_THREAD)
   void longPatternsDoNotSlowDownKeyMatching() {
+    Assertions.assertTimeoutPreemptively(TestLimits.WAIT, GlobTest::matchLongPatterns);
+  }
+
+  private static void matchLongPatterns() {
     byte[] name = "a".repeat(Key.MAX_NAME_BYTES).getBytes(StandardCharsets.US_ASCII);
     for (String pattern :
         List.of(

@@ -11,10 +11,10 @@ import aitta.server.frontend.redis.RunningRedis;
 import aitta.server.frontend.redis.command.ScriptRunner;
 import aitta.server.strong.execution.Meters;
 import aitta.server.support.security.Protection;
+import aitta.testing.TestLimits;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -59,6 +59,7 @@ class ScriptLimitsTest {
             + " while true do pcall(function() return t[1] end) end",
       })
   void longRunningScriptIsAbortedAtTheTimeLimit(String script) {
+    REDIS.limitScripts();
     assertThat(runAndAssertRolledBack(script))
         .matches("-ERR the script has run for more than .* nothing was done");
   }
@@ -98,7 +99,7 @@ class ScriptLimitsTest {
                         List.of(),
                         List.of(),
                         (command, protocol) -> reply,
-                        Meters.running(64 << 20, Duration.ofMinutes(1))))
+                        Meters.running(64 << 20, TestLimits.WAIT)))
         .isInstanceOf(RefusedError.class)
         .hasMessage("the script needs more than 64 MiB");
   }
@@ -114,7 +115,7 @@ class ScriptLimitsTest {
                         List.of(),
                         List.of(),
                         null,
-                        Meters.running(16 << 20, Duration.ofMinutes(1))))
+                        Meters.running(16 << 20, TestLimits.WAIT)))
         .hasMessage("the script needs more than 16 MiB");
   }
 

@@ -31,11 +31,11 @@ class ScriptsTest {
         return redis.call('PEXPIRE', KEYS[1], ARGV[2])
         """;
     try (RespClient client = REDIS.connect()) {
-      client.ask("SET", "lock", "me", "PX", "10000");
+      client.ask("SET", "lock", "me", "PX", "1000000");
       assertThat(client.ask("EVAL", release, "1", "lock", "you")).isEqualTo("0");
-      assertThat(client.ask("EVAL", extend, "1", "lock", "you", "90000")).isEqualTo("0");
-      assertThat(client.ask("EVAL", extend, "1", "lock", "me", "90000")).isEqualTo("1");
-      assertThat(Long.parseLong(client.ask("PTTL", "lock"))).isGreaterThan(10_000);
+      assertThat(client.ask("EVAL", extend, "1", "lock", "you", "9000000")).isEqualTo("0");
+      assertThat(client.ask("EVAL", extend, "1", "lock", "me", "9000000")).isEqualTo("1");
+      assertThat(Long.parseLong(client.ask("PTTL", "lock"))).isGreaterThan(1_000_000);
       assertThat(client.ask("EVAL", release, "1", "lock", "me")).isEqualTo("1");
       assertThat(client.ask("EXISTS", "lock")).isEqualTo("0");
     }

@@ -88,7 +88,7 @@ class DumpTest {
       }
       String own = client.ask("DUMP", "k");
       client.ask("DEL", "k");
-      assertThat(client.ask("RESTORE", "k", "60000", own.substring(1, own.length() - 1)))
+      assertThat(client.ask("RESTORE", "k", "3600000", own.substring(1, own.length() - 1)))
           .isEqualTo("+OK");
       assertThat(client.ask(words)).isEqualTo(found);
       assertThat(client.ask("TTL", "k")).isNotEqualTo("-1");
