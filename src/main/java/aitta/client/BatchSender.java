@@ -34,12 +34,13 @@ final class BatchSender {
   private final List<BatchOperation> operations;
   private final BatchOptions options;
   private final BatchResult[] results;
-  private final long startNanos = System.nanoTime();
+  private final long startNanos;
   // Idempotency keys by operation index; null if the operation has none.
   private final List<String> ids = new ArrayList<>();
 
   BatchSender(Dispatcher dispatcher, List<BatchOperation> operations, BatchOptions options) {
     this.dispatcher = dispatcher;
+    this.startNanos = dispatcher.nanos();
     this.operations = List.copyOf(operations);
     this.options = options;
     this.results = new BatchResult[operations.size()];
@@ -178,7 +179,7 @@ final class BatchSender {
   }
 
   private Duration remainingTime() {
-    Duration remainingTime = dispatcher.deadline().minusNanos(System.nanoTime() - startNanos);
+    Duration remainingTime = dispatcher.deadline().minusNanos(dispatcher.nanos() - startNanos);
     return remainingTime.isNegative() ? Duration.ZERO : remainingTime;
   }
 }

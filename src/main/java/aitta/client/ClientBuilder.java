@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongSupplier;
 
 /** Configures and creates an {@link AittaClient}. The defaults suit most programs. */
 public final class ClientBuilder {
@@ -29,6 +30,7 @@ public final class ClientBuilder {
   private Duration deadline = Duration.ofSeconds(10);
   private Duration connectTimeout = Duration.ofSeconds(2);
   private Duration networkAllowance = Duration.ofSeconds(3);
+  private LongSupplier nanos = System::nanoTime;
   private int maxInFlight = 128;
   private int maxWaiting = 10_000;
   private int maxAnswerBytes = 32 * 1024 * 1024;
@@ -167,6 +169,12 @@ public final class ClientBuilder {
     return this;
   }
 
+  /** Replaces the monotonic clock, for tests. */
+  ClientBuilder clock(LongSupplier monotonicNanos) {
+    nanos = monotonicNanos;
+    return this;
+  }
+
   /**
    * Creates the client. No connection is opened until the first request.
    *
@@ -174,7 +182,8 @@ public final class ClientBuilder {
    */
   public AittaClient build() {
     ClientSettings settings =
-        new ClientSettings(nodes, followsRing, ringInterval, deadline, networkAllowance, region);
+        new ClientSettings(
+            nodes, followsRing, ringInterval, deadline, networkAllowance, region, nanos);
     if (maxInFlight < 1 || maxInFlight > MAX_IN_FLIGHT || maxWaiting < 0) {
       throw new IllegalArgumentException(
           "maxInFlight must be 1 to 4096 and maxWaiting must be at least 0, but they are "

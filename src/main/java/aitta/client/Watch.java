@@ -189,7 +189,7 @@ final class Watch implements Flow.Subscription {
     }
     hasBegun = true;
     lines = reply.lines();
-    lastReceivedNanos = System.nanoTime();
+    lastReceivedNanos = dispatcher.nanos();
     lines.onDataAvailable(this::drain);
     return true;
   }
@@ -212,7 +212,7 @@ final class Watch implements Flow.Subscription {
         onNoLineAvailable();
         return;
       }
-      lastReceivedNanos = System.nanoTime();
+      lastReceivedNanos = dispatcher.nanos();
       if (line.length > 0) { // An empty line is only a heartbeat.
         FeedEvent event = FeedEvent.of(bucket, line);
         if (event instanceof FeedEvent.Mark mark) {
@@ -226,7 +226,7 @@ final class Watch implements Flow.Subscription {
 
   private void onNoLineAvailable() {
     if (!lines.isFinished()) {
-      if (System.nanoTime() - lastReceivedNanos > idleTimeout.toNanos()) {
+      if (dispatcher.nanos() - lastReceivedNanos > idleTimeout.toNanos()) {
         reopen();
       }
     } else if (options.waits()) {
@@ -240,7 +240,7 @@ final class Watch implements Flow.Subscription {
   private void reopen() {
     close(lines);
     lines = null;
-    long now = System.nanoTime();
+    long now = dispatcher.nanos();
     disconnects =
         now - lastDisconnectNanos > BACKOFF_RESET_INTERVAL.toNanos() ? 0 : disconnects + 1;
     lastDisconnectNanos = now;

@@ -13,6 +13,8 @@ import aitta.client.error.PreconditionFailedException;
 import aitta.client.error.QuorumNotMetException;
 import aitta.client.error.RefusedException;
 import aitta.core.model.Key;
+import aitta.testing.TestClients;
+import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -22,10 +24,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,6 +48,7 @@ class AittaClientTest {
           .body("rye");
   private static final ScriptedResponse NO_QUORUM = ScriptedResponse.problem(503, "quorum-not-met");
 
+  private final AtomicLong nanos = new AtomicLong();
   private ScriptedNode node;
   private AittaClient client;
 
@@ -63,8 +67,29 @@ class AittaClientTest {
     client = plain().node(node.url()).build();
   }
 
+  /** Starts a node, and a client whose clock moves only when the test moves it. */
+  private void startWithManualClock(IntFunction<ScriptedResponse> responseToRequestNumber) {
+    AtomicInteger requests = new AtomicInteger();
+    node = new ScriptedNode(received -> responseToRequestNumber.apply(requests.incrementAndGet()));
+    client = plain().node(node.url()).clock(nanos::get).build();
+  }
+
+  /** Moves the clock so that the first call has this much time left, and returns the response. */
+  private ScriptedResponse withMillisLeft(long millis, ScriptedResponse response) {
+    nanos.set(TestLimits.WAIT.minusMillis(millis).toNanos());
+    return response;
+  }
+
+  /** Blocks until the node is closed. */
+  private static ScriptedResponse neverRespond() {
+    while (!Thread.currentThread().isInterrupted()) {
+      LockSupport.park();
+    }
+    return ScriptedResponse.DISCONNECT;
+  }
+
   private static ClientBuilder plain() {
-    return AittaClient.builder().followRing(false).token(null).deadline(Duration.ofSeconds(5));
+    return TestClients.builder().followRing(false).token(null);
   }
 
   @Test
@@ -259,15 +284,35 @@ class AittaClientTest {
 
   @Test
   void retriesStopAtTheDeadlineAndReportTheLastError() {
-    node = ScriptedNode.answering(NO_QUORUM);
-    client = plain().node(node.url()).deadline(Duration.ofSeconds(1)).build();
-    ReadOptions brief = ReadOptions.DEFAULT.timeout(Duration.ofMillis(1));
-    // The call throws the error from the last response. If the deadline expires during an attempt,
-    // it throws NoAnswerException instead.
-    assertThatThrownBy(() -> client.get(KEY, brief))
-        .isInstanceOfAny(QuorumNotMetException.class, NoAnswerException.class)
+    startWithManualClock(number -> number < 3 ? NO_QUORUM : withMillisLeft(0, NO_QUORUM));
+    assertThatThrownBy(() -> client.get(KEY))
+        .isInstanceOf(QuorumNotMetException.class)
         .hasMessageContaining("T: D");
-    assertThat(node.requests()).hasSizeGreaterThan(1);
+    assertThat(node.requests()).hasSize(3);
+  }
+
+  @Test
+  void firstCallIsRetriedEvenIfItsFirstAttemptFailsSlowly() {
+    startWithManualClock(
+        number ->
+            number == 1
+                ? withMillisLeft(TestLimits.WAIT_MILLIS / 2, ScriptedResponse.DISCONNECT)
+                : WRITTEN);
+    assertThat(client.put(KEY, Value.text("x"))).isEqualTo(new WriteResult("e1", "c1"));
+  }
+
+  @Test
+  void attemptEndsAfterItsTimeoutAndTheNetworkAllowance() {
+    node = new ScriptedNode(received -> neverRespond());
+    client =
+        plain()
+            .node(node.url())
+            .deadline(Duration.ofHours(9))
+            .networkAllowance(Duration.ZERO)
+            .build();
+    WriteOptions brief = WriteOptions.DEFAULT.ifAbsent().timeout(Duration.ofMillis(1));
+    assertThatThrownBy(() -> client.put(KEY, Value.text("x"), brief))
+        .hasMessageContaining("no answer in time");
   }
 
   @Test
@@ -275,12 +320,15 @@ class AittaClientTest {
     node =
         new ScriptedNode(
             received -> {
+              if (!received.target().contains("timeout=")) {
+                return neverRespond();
+              }
               LockSupport.parkNanos(Duration.ofMillis(400).toNanos());
               return FOUND;
             });
     client = plain().node(node.url()).deadline(Duration.ofMillis(100)).build();
     assertThatThrownBy(() -> client.get(KEY)).isInstanceOf(NoAnswerException.class);
-    ReadOptions longTimeout = ReadOptions.DEFAULT.timeout(Duration.ofSeconds(3));
+    ReadOptions longTimeout = ReadOptions.DEFAULT.timeout(TestLimits.REQUEST);
     assertThat(client.get(KEY, longTimeout).single()).isPresent();
   }
 
@@ -312,48 +360,19 @@ class AittaClientTest {
 
   @Tag("extended")
   @Test
-  void exceptionIncludesTheErrorOfAnEarlierAttemptIfTheLastRetryTimesOut() throws Exception {
-    CountDownLatch over = new CountDownLatch(1);
-    AtomicBoolean first = new AtomicBoolean(true);
-    node =
-        new ScriptedNode(
-            received -> {
-              if (first.getAndSet(false)) {
-                return NO_QUORUM;
-              }
-              try {
-                over.await();
-              } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-              }
-              return ScriptedResponse.DISCONNECT;
-            });
-    client = plain().node(node.url()).deadline(Duration.ofSeconds(3)).build();
-    try {
-      ReadOptions brief = ReadOptions.DEFAULT.timeout(Duration.ofMillis(1));
-      NoAnswerException none =
-          catchThrowableOfType(NoAnswerException.class, () -> client.get(KEY, brief));
-      assertThat(none).hasMessageContaining("no answer in time").hasMessageContaining("503, T: D");
-      assertThat(none.getSuppressed()).hasAtLeastOneElementOfType(QuorumNotMetException.class);
-    } finally {
-      over.countDown();
-    }
+  void exceptionIncludesTheErrorOfAnEarlierAttemptIfTheLastRetryTimesOut() {
+    startWithManualClock(number -> number == 1 ? withMillisLeft(150, NO_QUORUM) : neverRespond());
+    NoAnswerException none = catchThrowableOfType(NoAnswerException.class, () -> client.get(KEY));
+    assertThat(none).hasMessageContaining("no answer in time").hasMessageContaining("503, T: D");
+    assertThat(none.getSuppressed()).hasAtLeastOneElementOfType(QuorumNotMetException.class);
   }
 
   @Tag("extended")
   @Test
   void exceptionIncludesTheErrorOfAnEarlierAttemptIfTheLastRetryIsDisconnected() {
-    int[] received = {0};
-    node =
-        new ScriptedNode(
-            any -> {
-              synchronized (received) {
-                return received[0]++ == 0 ? NO_QUORUM : ScriptedResponse.DISCONNECT;
-              }
-            });
-    client = plain().node(node.url()).deadline(Duration.ofSeconds(3)).build();
-    ReadOptions brief = ReadOptions.DEFAULT.timeout(Duration.ofMillis(1));
-    assertThatThrownBy(() -> client.get(KEY, brief))
+    startWithManualClock(
+        number -> number == 1 ? NO_QUORUM : withMillisLeft(0, ScriptedResponse.DISCONNECT));
+    assertThatThrownBy(() -> client.get(KEY))
         .isInstanceOf(NoAnswerException.class)
         .hasMessageContaining("no usable answer")
         .hasMessageContaining("503, T: D");
@@ -369,7 +388,7 @@ class AittaClientTest {
     }
     assertThat(node.requests()).hasSize(20);
     node.close();
-    AittaClient late = plain().node(down).deadline(Duration.ofSeconds(1)).build();
+    AittaClient late = plain().node(down).build();
     NoAnswerException none =
         catchThrowableOfType(NoAnswerException.class, () -> late.put(KEY, Value.text("x")));
     assertThat(none.mayHaveTakenEffect()).isFalse();
@@ -379,18 +398,19 @@ class AittaClientTest {
   @Test
   void firstCallIsRetriedAfterAConnectTimeout() throws IOException {
     try (ServerSocket slow = new ServerSocket(0, 16, InetAddress.getLoopbackAddress())) {
-      slow.setSoTimeout(30_000);
+      slow.setSoTimeout(TestLimits.WAIT_MILLIS);
       client =
           plain()
               .node("https://127.0.0.1:" + slow.getLocalPort())
               .connectTimeout(Duration.ofMillis(250))
-              .deadline(Duration.ofSeconds(30))
+              .clock(nanos::get)
               .build();
       client.async().put(KEY, Value.text("x"), WriteOptions.DEFAULT.ifAbsent());
       try (Socket first = slow.accept();
           Socket second = slow.accept()) {
         assertThat(second.getPort()).isNotEqualTo(first.getPort());
       }
+      nanos.set(TestLimits.WAIT.toNanos()); // Ends the retries.
     }
   }
 

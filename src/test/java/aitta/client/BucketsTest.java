@@ -14,6 +14,7 @@ import aitta.client.error.PreconditionFailedException;
 import aitta.client.error.RefusedException;
 import aitta.client.error.StrongBucketRequiredException;
 import aitta.core.model.Key;
+import aitta.testing.TestClients;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Test;
 class BucketsTest {
   private final MemoryCluster cluster = new MemoryCluster(1);
   private final AittaClient client =
-      AittaClient.builder().node(cluster.node(0).url()).followRing(false).build();
+      TestClients.builder().node(cluster.node(0).url()).followRing(false).build();
 
   @AfterEach
   void stop() {

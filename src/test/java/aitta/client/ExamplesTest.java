@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.api.BucketProperty;
 import aitta.core.model.Key;
+import aitta.testing.TestClients;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +60,7 @@ class ExamplesTest {
   @Test
   void introductoryExampleCanPutGetAndDeleteAKey() {
     try (MemoryCluster cluster = new MemoryCluster(3);
-        AittaClient client = AittaClient.of(cluster.urls())) {
+        AittaClient client = TestClients.of(cluster.urls())) {
       Key rye = Key.of("barn", "rye");
       client.put(rye, Value.text("twelve sacks"));
       assertThat(client.get(rye).single().map(Value::asText)).contains("twelve sacks");
@@ -71,7 +72,7 @@ class ExamplesTest {
   @Test
   void shoppingCartExampleKeepsTheItemsAddedByConcurrentWriters() {
     try (MemoryCluster cluster = new MemoryCluster(1);
-        AittaClient client = AittaClient.of(cluster.urls())) {
+        AittaClient client = TestClients.of(cluster.urls())) {
       Key cart = Key.of("carts", "anna");
       examples.addToCart(client, cart, "rye");
       client.put(cart, Value.text("rye\noats"), WriteOptions.DEFAULT.beside());
@@ -87,7 +88,7 @@ class ExamplesTest {
   @Test
   void sessionStoreExampleCanSaveRenewAndDeleteASession() {
     try (MemoryCluster cluster = new MemoryCluster(1);
-        AittaClient client = AittaClient.of(cluster.urls())) {
+        AittaClient client = TestClients.of(cluster.urls())) {
       examples.prepareSessions(client);
       assertThat(client.buckets().properties("sessions").isStrong()).isTrue();
       assertThat(client.buckets().properties("sessions").get(BucketProperty.TTL)).isEqualTo("30m");

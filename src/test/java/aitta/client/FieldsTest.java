@@ -10,6 +10,7 @@ import aitta.client.error.QuorumNotMetException;
 import aitta.client.error.RefusedException;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
+import aitta.testing.TestClients;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +27,7 @@ class FieldsTest {
 
   private void start(ScriptedResponse... responses) {
     node = ScriptedNode.answering(responses);
-    client = AittaClient.builder().node(node.url()).followRing(false).build();
+    client = TestClients.builder().node(node.url()).followRing(false).build();
   }
 
   @AfterEach

@@ -10,6 +10,7 @@ import aitta.client.error.BadAnswerException;
 import aitta.client.error.NoAnswerException;
 import aitta.client.error.RefusedException;
 import aitta.core.model.Key;
+import aitta.testing.TestClients;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -153,7 +154,7 @@ class KeyStreamReaderTest {
   @Test
   void keyListingFallsBackToPaginationIfTheServerRefusesToStream() {
     try (MemoryCluster cluster = new MemoryCluster(1);
-        AittaClient client = AittaClient.of(cluster.urls())) {
+        AittaClient client = TestClients.of(cluster.urls())) {
       for (String key : List.of("a", "b", "c")) {
         client.put(Key.of("b", key), Value.text("x"));
       }
@@ -215,7 +216,7 @@ class KeyStreamReaderTest {
     try (ScriptedNode node =
             ScriptedNode.answering(ScriptedNode.ScriptedResponse.json(200, "{\"keys\":[]}"));
         AittaClient client =
-            AittaClient.builder().node(node.url()).followRing(false).token(null).build()) {
+            TestClients.builder().node(node.url()).followRing(false).token(null).build()) {
       assertThatThrownBy(() -> read(client, ListOptions.DEFAULT))
           .isInstanceOf(BadAnswerException.class);
       node.script(request -> ScriptedNode.ScriptedResponse.problem(403, "forbidden"));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import aitta.client.error.AnswerTooLargeException;
 import aitta.core.model.Key;
+import aitta.testing.TestClients;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.concurrent.atomic.AtomicLong;
@@ -63,7 +64,7 @@ class LargeResponseTest {
         AittaClient client = node.client(MAX)) {
       assertThat(client.get(Key.of("b", "k")).single().orElseThrow().bytes()).hasSize(MAX);
     }
-    assertThatThrownBy(() -> AittaClient.builder().node("http://a").maxAnswerBytes(1).build())
+    assertThatThrownBy(() -> TestClients.builder().node("http://a").maxAnswerBytes(1).build())
         .isInstanceOf(IllegalArgumentException.class);
   }
 

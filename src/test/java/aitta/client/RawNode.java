@@ -1,5 +1,6 @@
 package aitta.client;
 
+import aitta.testing.TestClients;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 
 /**
  * A test server that writes scripted raw bytes as its response and serves one request per
@@ -58,7 +60,7 @@ final class RawNode implements AutoCloseable {
   }
 
   AittaClient client(int maxBytes) {
-    return AittaClient.builder()
+    return TestClients.builder()
         .node(url())
         .followRing(false)
         .token(null)
@@ -70,7 +72,11 @@ final class RawNode implements AutoCloseable {
     while (!server.isClosed()) {
       try {
         Socket socket = server.accept();
-        threads.execute(() -> serve(socket));
+        try {
+          threads.execute(() -> serve(socket));
+        } catch (RejectedExecutionException closing) {
+          socket.close();
+        }
       } catch (IOException e) {
         return; // The server socket was closed.
       }

@@ -10,6 +10,7 @@ import aitta.client.error.QuorumNotMetException;
 import aitta.client.error.RefusedException;
 import aitta.client.error.StrongBucketRequiredException;
 import aitta.core.model.Key;
+import aitta.testing.TestClients;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +27,7 @@ class ReadMergeWriteTest {
   private static final Key KEY = Key.of("b", "k");
 
   private final MemoryCluster cluster = new MemoryCluster(3);
-  private final AittaClient client = AittaClient.of(cluster.urls());
+  private final AittaClient client = TestClients.of(cluster.urls());
 
   @AfterEach
   void stop() {

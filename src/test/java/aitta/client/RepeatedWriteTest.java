@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import aitta.client.ScriptedNode.ScriptedResponse;
 import aitta.client.error.PreconditionFailedException;
 import aitta.core.model.Key;
+import aitta.testing.TestClients;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -24,7 +25,7 @@ class RepeatedWriteTest {
       ScriptedResponse.problem(412, "precondition-failed");
 
   private final MemoryCluster cluster = new MemoryCluster(3);
-  private final AittaClient client = AittaClient.of(cluster.urls());
+  private final AittaClient client = TestClients.of(cluster.urls());
   private WriteOptions afterRead;
 
   @BeforeEach

@@ -5,12 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.client.ScriptedNode.ScriptedResponse;
 import aitta.core.model.Key;
+import aitta.testing.TestClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -20,11 +20,7 @@ class RingAwareTest {
 
   private final MemoryCluster cluster = new MemoryCluster(5);
   private AittaClient client =
-      AittaClient.builder()
-          .node(cluster.node(0).url())
-          .ringInterval(Duration.ofMillis(1))
-          .deadline(Duration.ofSeconds(5))
-          .build();
+      TestClients.builder().node(cluster.node(0).url()).ringInterval(Duration.ofMillis(1)).build();
 
   @AfterEach
   void stop() {
@@ -57,11 +53,8 @@ class RingAwareTest {
       client.put(key, Value.text("x"));
       client.put(key, Value.text("x"), CONDITIONAL);
       boolean came =
-          cluster
-              .node(owner)
-              .requests()
-              .subList(before, cluster.node(owner).requests().size())
-              .stream()
+          cluster.node(owner).requests().stream()
+              .skip(before)
               .anyMatch(request -> request.headers().containsKey("if-match"));
       wrong += came ? 0 : 1;
     }
@@ -100,7 +93,7 @@ class RingAwareTest {
   void discoveryStartsAtTheFirstSeedAndMovesOnIfItIsUnavailable() {
     try (ScriptedNode first = ScriptedNode.answering(ScriptedNode.ScriptedResponse.of(503))) {
       client.close();
-      client = AittaClient.builder().node(first.url()).node(cluster.node(0).url()).build();
+      client = TestClients.builder().node(first.url()).node(cluster.node(0).url()).build();
       awaitRingDiscovery();
       assertThat(first.requests()).anyMatch(request -> request.path().equals("/v1/cluster"));
     }
@@ -157,7 +150,7 @@ class RingAwareTest {
 
   @Test
   void clientContactsOnlyTheConfiguredNodeIfRingAwareRoutingIsDisabled() {
-    AittaClient plain = AittaClient.builder().node(cluster.node(0).url()).followRing(false).build();
+    AittaClient plain = TestClients.builder().node(cluster.node(0).url()).followRing(false).build();
     for (int i = 0; i < 10; i++) {
       plain.put(Key.of("b", "k" + i), Value.text("x"));
     }
@@ -177,7 +170,7 @@ class RingAwareTest {
             most.add(++now[0]);
           }
           try {
-            hold.await(10, TimeUnit.SECONDS);
+            hold.await();
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
           }
@@ -187,7 +180,7 @@ class RingAwareTest {
           return null;
         });
     client =
-        AittaClient.builder()
+        TestClients.builder()
             .node(cluster.node(0).url())
             .followRing(false)
             .maxInFlight(4)

@@ -13,6 +13,7 @@ import aitta.client.error.NoAnswerException;
 import aitta.client.error.RefusedException;
 import aitta.core.model.Key;
 import aitta.testing.Background;
+import aitta.testing.TestClients;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +25,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
@@ -34,7 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests the client's change feed against scripted servers that send events, disconnect or reject
  * the request.
  */
-@Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = ThreadMode.SEPARATE_THREAD)
 class WatchTest {
   private static final int MAX = 1 << 16;
 
@@ -189,7 +191,7 @@ class WatchTest {
                   hold();
                 })) {
       AittaClient both =
-          AittaClient.builder().node(first.url()).node(second.url()).followRing(false).build();
+          TestClients.builder().node(first.url()).node(second.url()).followRing(false).build();
       try (both;
           Changes changes = both.changes("b")) {
         List<String> received = new ArrayList<>(next(changes, 2));
@@ -204,16 +206,21 @@ class WatchTest {
 
   @Test
   void changeFeedReconnectsAfterTheIdleTimeout() {
+    AtomicLong nanos = new AtomicLong();
     try (RawNode node =
             new RawNode(
                 (number, out) -> {
                   begin(out, cursor("c" + number));
                   hold();
                 });
-        AittaClient client = node.client(MAX);
+        AittaClient client =
+            TestClients.builder().node(node.url()).followRing(false).clock(nanos::get).build();
         Changes changes =
             new Changes(client.watch("b", WatchOptions.DEFAULT, Duration.ofMillis(200)))) {
-      assertThat(next(changes, 3)).containsExactly("c0", "c1", "c2");
+      for (String cursor : List.of("c0", "c1", "c2")) {
+        assertThat(next(changes, 1)).containsExactly(cursor);
+        nanos.addAndGet(Duration.ofMillis(201).toNanos());
+      }
       over.countDown();
     }
   }
@@ -270,7 +277,7 @@ class WatchTest {
 
   @Test
   void changeFeedFailsToOpenIfNoNodeIsReachable() {
-    AittaClient client = AittaClient.builder().node("http://127.0.0.1:1").followRing(false).build();
+    AittaClient client = TestClients.builder().node("http://127.0.0.1:1").followRing(false).build();
     try (client;
         Changes changes = client.changes("b")) {
       assertThatThrownBy(changes::hasNext).isInstanceOf(NoAnswerException.class);

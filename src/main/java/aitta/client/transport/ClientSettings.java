@@ -4,6 +4,7 @@ import aitta.client.ClientBuilder;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /**
  * The settings of a client, created by {@link ClientBuilder}.
@@ -14,6 +15,7 @@ import java.util.List;
  * @param deadline the time limit of each call, including retries
  * @param networkAllowance the time that is added to the timeout of each attempt
  * @param region the preferred region, or null for that of the first seed node that responds
+ * @param nanos the monotonic clock that measures deadlines and the idle time of change feeds
  */
 public record ClientSettings(
     List<URI> nodes,
@@ -21,7 +23,8 @@ public record ClientSettings(
     Duration ringInterval,
     Duration deadline,
     Duration networkAllowance,
-    String region) {
+    String region,
+    LongSupplier nanos) {
   public ClientSettings {
     nodes = List.copyOf(nodes);
     if (nodes.isEmpty()) {

@@ -60,6 +60,11 @@ public final class Dispatcher {
     return settings.deadline();
   }
 
+  /** Reads the clock of {@link ClientSettings#nanos}. */
+  public long nanos() {
+    return settings.nanos().getAsLong();
+  }
+
   public void close() {
     closed = true;
   }

@@ -37,14 +37,14 @@ final class PendingCall {
   private static final long MIN_ATTEMPT_MILLIS = 100;
 
   /**
-   * How long to keep retrying when every connection fails and no node has ever responded, which
+   * How often to try each node when every connection fails and no node has ever responded, which
    * suggests that the addresses are wrong.
    */
-  private static final long FIRST_CONTACT_MILLIS = 200;
+  private static final int FIRST_CONTACT_ROUNDS = 3;
 
   private final Dispatcher dispatcher;
   private final HttpCall call;
-  private final long startNanos = System.nanoTime();
+  private final long startNanos;
   private final Duration budget;
   private final CompletableFuture<HttpReply> result = new CompletableFuture<>();
 
@@ -73,6 +73,7 @@ final class PendingCall {
 
   PendingCall(Dispatcher dispatcher, HttpCall call, Duration deadline) {
     this.dispatcher = dispatcher;
+    this.startNanos = dispatcher.nanos();
     this.call = call;
     Duration least = call.timeout().plus(DEADLINE_MARGIN);
     this.budget = call.isTimeoutExplicit() && deadline.compareTo(least) < 0 ? least : deadline;
@@ -173,9 +174,7 @@ final class PendingCall {
     // Reduce the minimum attempt time for a short deadline, to leave room for retries.
     long least = Math.min(MIN_ATTEMPT_MILLIS, budget.toMillis() / 10);
     boolean neverReachedCluster =
-        onlyConnectionErrors
-            && !dispatcher.hasReachedCluster()
-            && budget.toMillis() - leftMillis() + pause.toMillis() > FIRST_CONTACT_MILLIS;
+        onlyConnectionErrors && !dispatcher.hasReachedCluster() && rounds >= FIRST_CONTACT_ROUNDS;
     if (neverReachedCluster || pause.toMillis() + least >= leftMillis()) {
       giveUp(); // Fail now, because waiting for the deadline would not help.
       return;
@@ -202,7 +201,7 @@ final class PendingCall {
     boolean answered = best != null && best.reply() != null;
     text.append(answered ? " had no usable answer: " : " had no answer: ").append(attempts);
     text.append(attempts == 1 ? " attempt in " : " attempts in ");
-    text.append(Duration.ofNanos(System.nanoTime() - startNanos).toMillis()).append(" ms");
+    text.append(Duration.ofNanos(dispatcher.nanos() - startNanos).toMillis()).append(" ms");
     if (last == null) {
       return new NoAnswerException(text.toString(), mayHaveTakenEffect, null);
     }
@@ -255,6 +254,6 @@ final class PendingCall {
   }
 
   private long leftMillis() {
-    return budget.minusNanos(System.nanoTime() - startNanos).toMillis();
+    return budget.minusNanos(dispatcher.nanos() - startNanos).toMillis();
   }
 }
