@@ -1,6 +1,7 @@
 package aitta;
 
 import aitta.cli.AittaCommand;
+import java.util.Locale;
 
 /**
  * The entry point of the process. Subcommands return an exit code, and this class exits with it.
@@ -12,6 +13,9 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] args) {
+    // Case conversion and number formats, including those of libraries, must be the same on every
+    // machine.
+    Locale.setDefault(Locale.ROOT);
     int code = AittaCommand.run(args);
     stopHttpSelectorThreads(Thread.currentThread().getThreadGroup());
     System.exit(code);

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -95,7 +96,9 @@ final class ClusterStatusPrinter {
   /** Prints the addresses of the nodes and example commands to try. */
   void allReady(List<ChildNode> children) {
     double seconds = (System.nanoTime() - started) / 1e9;
-    print(String.format("All %d nodes are ready after %.1f s.%n", children.size(), seconds));
+    print(
+        String.format(
+            Locale.ROOT, "All %d nodes are ready after %.1f s.%n", children.size(), seconds));
     String row = "  %-4s  %-7s  %-22s  %-15s  %s";
     print(String.format(row, "node", "process", "HTTP", "peers", "log"));
     for (ChildNode child : children) {

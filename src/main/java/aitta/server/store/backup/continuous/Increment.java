@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -69,7 +70,7 @@ record Increment(long from, long to, Instant named, Instant until) {
   }
 
   String fileName() {
-    return "%010d-%010d-%s.zst".formatted(from, to, TIME.format(named));
+    return String.format(Locale.ROOT, "%010d-%010d-%s.zst", from, to, TIME.format(named));
   }
 
   /**
