@@ -3,6 +3,7 @@ package aitta;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.server.support.clock.NodeClock;
+import aitta.testing.TestLimits;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
@@ -36,7 +37,7 @@ import scala.concurrent.duration.FiniteDuration;
  * only one such system at a time.
  */
 public final class VirtualTime {
-  private static final long SETTLE_TIMEOUT_NANOS = Duration.ofSeconds(60).toNanos();
+  private static final long SETTLE_TIMEOUT_NANOS = TestLimits.WAIT.toNanos();
   private static final Duration MAX_WAIT = Duration.ofMinutes(3);
   // The number of queued or running tasks of all actors.
   private static final AtomicInteger PENDING_TASKS = new AtomicInteger();
@@ -120,7 +121,7 @@ public final class VirtualTime {
       if (task != null) {
         runHere(task);
       } else if (System.nanoTime() - begin > SETTLE_TIMEOUT_NANOS) {
-        throw new IllegalStateException("the actors did not become idle within 60 seconds");
+        throw new IllegalStateException("the actors did not become idle within " + TestLimits.WAIT);
       } else {
         LockSupport.parkNanos(20_000); // A dispatcher thread is still running a task.
       }

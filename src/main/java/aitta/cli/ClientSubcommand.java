@@ -15,10 +15,10 @@ import aitta.client.error.RefusedException;
 import aitta.core.model.Key;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Mixin;
@@ -33,7 +33,7 @@ abstract class ClientSubcommand extends Subcommand {
   private static final Duration SLOW_NOTICE_DELAY = Duration.ofMillis(1_200);
 
   // The ids of the unreachable nodes that were already reported.
-  private final Set<String> reportedNodes = ConcurrentHashMap.newKeySet();
+  private final Set<String> reportedNodes = new HashSet<>();
 
   @Mixin private ConnectionOptions connection;
 
@@ -119,10 +119,13 @@ abstract class ClientSubcommand extends Subcommand {
     } catch (AittaException e) {
       return; // This lookup is best effort; the original error is more informative.
     }
-    report.nodes().stream()
-        .filter(node -> node.status() == ClusterReport.Status.UNREACHABLE)
-        .filter(node -> reportedNodes.add(node.id()))
-        .forEach(node -> printNotice(unreachableNotice(node)));
+    // The lock keeps the subcommand from exiting while another thread is about to print a notice.
+    synchronized (reportedNodes) {
+      report.nodes().stream()
+          .filter(node -> node.status() == ClusterReport.Status.UNREACHABLE)
+          .filter(node -> reportedNodes.add(node.id()))
+          .forEach(node -> printNotice(unreachableNotice(node)));
+    }
   }
 
   /**

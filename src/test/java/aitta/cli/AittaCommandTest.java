@@ -3,6 +3,7 @@ package aitta.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.cli.output.Console;
+import aitta.cluster.FreeTestPorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -47,7 +48,7 @@ class AittaCommandTest {
     assertThat(out.toString())
         .containsSubsequence(
             "Read and write keys:", "  get ", "Operate a cluster:", "  repair ", "Exit codes:");
-    for (String name : AittaCommand.commandLine(Console.ofProcess()).getSubcommands().keySet()) {
+    for (String name : CommandLineRun.commandLine(Console.ofProcess()).getSubcommands().keySet()) {
       assertThat(out.toString().lines().filter(line -> line.startsWith("  " + name + " ")))
           .singleElement()
           .asString()
@@ -89,7 +90,7 @@ class AittaCommandTest {
   @Test
   void unknownArgumentIsReportedBeforeMissingArguments() {
     List<String> unreported = new ArrayList<>();
-    for (List<String> subcommand : subcommands(AittaCommand.commandLine(Console.ofProcess()))) {
+    for (List<String> subcommand : subcommands(CommandLineRun.commandLine(Console.ofProcess()))) {
       for (List<String> between : List.of(List.<String>of(), List.of("b"), List.of("b", "k"))) {
         List<String> line = new ArrayList<>(subcommand);
         line.addAll(between);
@@ -133,7 +134,7 @@ class AittaCommandTest {
   void exitsWithCodeOneAndNamesThePortFlagIfThePortIsInUse() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       int port = taken.getLocalPort();
-      int other = freePort();
+      int other = FreeTestPorts.free();
       String data = folder.resolve("cluster").toString();
       assertThat(
               execute("cluster --nodes 1 --http-port " + port + " --port " + other, "--data", data))
@@ -142,12 +143,6 @@ class AittaCommandTest {
           .startsWith("aitta: port " + port + " (for HTTP of n1) cannot be used")
           .contains("--http-port");
       assertThat(Path.of(data)).doesNotExist();
-    }
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
     }
   }
 
@@ -160,7 +155,7 @@ class AittaCommandTest {
   }
 
   private int execute(String... args) {
-    CommandLine command = AittaCommand.commandLine(Console.ofProcess(), args);
+    CommandLine command = CommandLineRun.commandLine(Console.ofProcess(), args);
     command.setOut(new PrintWriter(out, true));
     command.setErr(new PrintWriter(err, true));
     return command.execute(args);

@@ -12,6 +12,7 @@ import aitta.client.ScriptedNode.RecordedRequest;
 import aitta.client.ScriptedNode.ScriptedResponse;
 import aitta.client.Value;
 import aitta.core.model.Key;
+import aitta.testing.TestClients;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -65,7 +66,7 @@ class ClusterSubcommandsTest {
 
   @Test
   void bucketSubcommandsCanListConfigureAndEmptyBuckets() {
-    try (AittaClient client = AittaClient.of(cluster.urls())) {
+    try (AittaClient client = TestClients.of(cluster.urls())) {
       client.put(Key.of("barn", "rye"), Value.text("x"));
       client.put(Key.of("bird", "owl"), Value.text("x"));
     }
@@ -300,7 +301,7 @@ class ClusterSubcommandsTest {
                 ? ScriptedResponse.json(200, clusterReport)
                 : ScriptedResponse.problem(503, "quorum-not-met").with("Retry-After", "60"));
     String notice = "Node n3 can't be reached; restart it with: start-n3";
-    assertThat(aitta.run("put b k v")).isEqualTo(6);
+    assertThat(aitta.run("put b k v --deadline 60s")).isEqualTo(6);
     assertThat(aitta.err()).contains(notice);
     assertThat(aitta.run("status")).isZero();
     assertThat(aitta.out())
@@ -333,7 +334,7 @@ class ClusterSubcommandsTest {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     PrintStream stream = new PrintStream(out);
     int code =
-        AittaCommand.commandLine(new Console(System.in, stream, stream, false))
+        CommandLineRun.commandLine(new Console(System.in, stream, stream, false))
             .execute("completion");
     assertThat(code).isZero();
     assertThat(out.toString())

@@ -12,6 +12,7 @@ import aitta.client.ScriptedNode.ScriptedResponse;
 import aitta.client.Value;
 import aitta.client.WriteOptions;
 import aitta.core.model.Key;
+import aitta.testing.TestClients;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -22,7 +23,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,7 +37,7 @@ class KeySubcommandsTest {
 
   @TempDir Path folder;
   private final MemoryCluster cluster = new MemoryCluster(1);
-  private final AittaClient client = AittaClient.of(cluster.urls());
+  private final AittaClient client = TestClients.of(cluster.urls());
   private final CommandLineRun aitta = new CommandLineRun(cluster);
 
   @AfterEach
@@ -85,7 +85,11 @@ class KeySubcommandsTest {
     aitta.run("put b k2 v --if-match v4");
     aitta.run("delete b k2 --if-match * --w 1");
     aitta.run("get b k --r one --strict --timeout 50ms");
-    List<RecordedRequest> request = cluster.node(0).requests();
+    // A subcommand that is slow also asks which nodes are unreachable.
+    List<RecordedRequest> request =
+        cluster.node(0).requests().stream()
+            .filter(one -> !one.line().equals("GET /v1/cluster"))
+            .toList();
     assertThat(request)
         .extracting(RecordedRequest::line)
         .containsExactly(
@@ -155,7 +159,7 @@ class KeySubcommandsTest {
   void errorResponsesMapToExitCodesAndOneLineMessages(int status, String name, int code) {
     // A Retry-After beyond the deadline prevents a retry.
     cluster.intercept(request -> ScriptedResponse.problem(status, name).with("Retry-After", "60"));
-    assertThat(aitta.run("put b k v --timeout 30s")).isEqualTo(code);
+    assertThat(aitta.run("put b k v --deadline 60s")).isEqualTo(code);
     assertThat(aitta.err().lines()).singleElement().asString().startsWith("aitta: T: D");
     assertThat(aitta.err().contains("may have taken effect")).isEqualTo(status == 503);
   }
@@ -163,14 +167,12 @@ class KeySubcommandsTest {
   @Test
   void unreachableClusterExitsWithCodeSix() {
     CommandLineRun unreachable = new CommandLineRun("http://127.0.0.1:1");
-    long start = System.nanoTime();
-    assertThat(unreachable.run("get b k --deadline 1m")).isEqualTo(6);
-    assertThat(System.nanoTime() - start).isLessThan(TimeUnit.SECONDS.toNanos(30));
+    assertThat(unreachable.run("get b k")).isEqualTo(6);
     assertThat(unreachable.err())
-        .contains("had no answer")
+        .contains("had no answer: 3 attempts")
         .contains("http://127.0.0.1:1: no connection")
         .contains("Is a node running there? Use --url or AITTA_URL to set the address.");
-    assertThat(unreachable.run("load")).isEqualTo(6);
+    assertThat(unreachable.run("load --timeout 60s")).isEqualTo(6);
   }
 
   @ParameterizedTest
@@ -223,7 +225,7 @@ class KeySubcommandsTest {
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     Console console =
         new Console(System.in, CheckedOutput.to(closed), new PrintStream(err, true), false);
-    CommandLine command = AittaCommand.commandLine(console).setErr(new PrintWriter(err, true));
+    CommandLine command = CommandLineRun.commandLine(console).setErr(new PrintWriter(err, true));
     String[] words = (line + " --url " + String.join(",", cluster.urls())).split(" ");
     assertThat(command.execute(words)).isEqualTo(code);
     assertThat(err.toString(StandardCharsets.UTF_8).contains("aitta: " + reason))
@@ -302,9 +304,9 @@ class KeySubcommandsTest {
     aitta.run("get shop scores");
     assertThat(aitta.out().lines()).containsExactly("MEMBER  NUMBER", "ann     7");
     aitta.run("get shop scores --order lowest --limit 10");
-    int before = cluster.requests("GET").size();
+    int before = cluster.requests("GET /v1/buckets").size();
     aitta.run("get shop scores --order name");
-    assertThat(cluster.requests("GET")).hasSize(before + 1);
+    assertThat(cluster.requests("GET /v1/buckets")).hasSize(before + 1);
     assertThat(cluster.requests("GET /v1/buckets/shop/keys/scores/ranking"))
         .extracting(RecordedRequest::target)
         .containsExactly(

@@ -26,7 +26,7 @@ import javax.net.ssl.SSLContext;
 public final class LoadRun {
   private static final Duration FILL_LIMIT = Duration.ofHours(2);
   private static final Duration POLICY_PROPAGATION_TIMEOUT = Duration.ofSeconds(15);
-  private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration MIN_ADMIN_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration POLL = Duration.ofMillis(100);
 
   /**
@@ -113,8 +113,12 @@ public final class LoadRun {
     return false;
   }
 
+  private Duration adminTimeout() {
+    return plan.timeout().compareTo(MIN_ADMIN_TIMEOUT) > 0 ? plan.timeout() : MIN_ADMIN_TIMEOUT;
+  }
+
   private HttpClient adminClient() {
-    HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(ADMIN_TIMEOUT);
+    HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(adminTimeout());
     if (encryption != null) {
       builder.sslContext(encryption);
     }
@@ -239,7 +243,7 @@ public final class LoadRun {
 
   private HttpRequest.Builder request(URI url) {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(url.resolve("/v1/buckets/" + plan.bucket())).timeout(ADMIN_TIMEOUT);
+        HttpRequest.newBuilder(url.resolve("/v1/buckets/" + plan.bucket())).timeout(adminTimeout());
     String token = plan.access().token();
     return token.isEmpty() ? request : request.header("Authorization", "Bearer " + token);
   }

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -194,17 +195,25 @@ public record ClusterPlan(
    *
    * @param inherited the environment that the nodes inherit. If it sets or disables a Redis port,
    *     that choice is kept.
+   * @throws CannotStartException if a port that is already planned is in use, in which case no
+   *     other port is probed
    */
   public ClusterPlan withFreeRedisPorts(Map<String, String> inherited) {
+    FreePorts.check(this);
+    return withFreeRedisPorts(inherited, FreePorts::isFree);
+  }
+
+  ClusterPlan withFreeRedisPorts(Map<String, String> inherited, IntPredicate isFree) {
     boolean hasPort = inherited.containsKey("AITTA_REDIS_PORT");
     boolean hasClusterPort = inherited.containsKey("AITTA_REDIS_CLUSTER_PORT");
     ClusterPlan plan =
         withRedis(
-            hasPort ? firstRedisPort : FreePorts.findConsecutive(REDIS_PORT, this),
+            hasPort ? firstRedisPort : FreePorts.findConsecutive(REDIS_PORT, this, isFree),
             firstRedisClusterPort);
     return hasClusterPort
         ? plan
-        : plan.withRedis(plan.firstRedisPort, FreePorts.findConsecutive(REDIS_CLUSTER_PORT, plan));
+        : plan.withRedis(
+            plan.firstRedisPort, FreePorts.findConsecutive(REDIS_CLUSTER_PORT, plan, isFree));
   }
 
   private ClusterPlan withRedis(int port, int clusterPort) {

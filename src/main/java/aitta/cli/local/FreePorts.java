@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.IntPredicate;
 
 /** Finds free ports, and checks the ports of a local cluster before its nodes start. */
 final class FreePorts {
@@ -63,7 +64,7 @@ final class FreePorts {
    *
    * @return the first port of the block, or 0 if there is no such block
    */
-  static int findConsecutive(int from, ClusterPlan plan) {
+  static int findConsecutive(int from, ClusterPlan plan, IntPredicate isFree) {
     Set<Integer> planned = new HashSet<>();
     for (NodePlan node : plan.list()) {
       planned.add(node.peerPort());
@@ -73,7 +74,7 @@ final class FreePorts {
     }
     int free = 0;
     for (int port = from; port < from + SEARCH_WIDTH; port++) {
-      free = !planned.contains(port) && isFree(port) ? free + 1 : 0;
+      free = !planned.contains(port) && isFree.test(port) ? free + 1 : 0;
       if (free == plan.nodes()) {
         return port - free + 1;
       }
@@ -81,7 +82,7 @@ final class FreePorts {
     return 0;
   }
 
-  private static boolean isFree(int port) {
+  static boolean isFree(int port) {
     try {
       bind(port);
       return true;

@@ -52,7 +52,8 @@ public final class StartRequest {
       return null;
     }
     out.println("starting " + node.id() + " ...");
-    if (isGone(taken, READY_WITHIN) && new ReadyProbe(authorities).probe(node).ready()) {
+    if (isGone(taken, READY_WITHIN)
+        && new ReadyProbe(authorities, READY_WITHIN).probe(node).ready()) {
       out.println(node.id() + " is ready: " + node.http());
       return 0;
     }
@@ -80,10 +81,10 @@ public final class StartRequest {
     watch.start();
   }
 
+  /** Counts polls instead of reading a clock, so that a pause of the machine uses up no time. */
   private static boolean isGone(Path file, Duration within) throws InterruptedException {
-    long start = System.nanoTime();
-    while (Files.exists(file)) {
-      if (System.nanoTime() - start > within.toNanos()) {
+    for (long waited = 0; Files.exists(file); waited += POLL_MILLIS) {
+      if (waited >= within.toMillis()) {
         return false;
       }
       Thread.sleep(POLL_MILLIS);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.server.support.security.TestAuthority;
+import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,9 +34,9 @@ class EncryptedLoadTest {
         "latest",
         true,
         Duration.ZERO,
-        Duration.ofSeconds(60),
+        TestLimits.WAIT,
         OPERATIONS,
-        Duration.ofSeconds(20),
+        TestLimits.REQUEST,
         1,
         new LoadPlan.Access("", authorities));
   }

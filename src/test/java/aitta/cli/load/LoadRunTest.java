@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.api.Json;
+import aitta.testing.TestLimits;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -122,7 +123,7 @@ class LoadRunTest {
             Duration.ZERO,
             Duration.ofSeconds(1),
             1_000,
-            Duration.ofSeconds(5),
+            TestLimits.REQUEST,
             1,
             LoadPlan.Access.OPEN);
     LoadReport report = run(plan).report();
@@ -182,9 +183,9 @@ class LoadRunTest {
         conflicts,
         fill,
         Duration.ZERO,
-        Duration.ofSeconds(60),
+        TestLimits.WAIT,
         operations,
-        Duration.ofSeconds(60),
+        TestLimits.REQUEST,
         1,
         LoadPlan.Access.OPEN);
   }

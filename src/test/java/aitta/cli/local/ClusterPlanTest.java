@@ -68,20 +68,24 @@ class ClusterPlanTest {
 
   @Test
   void unusedRedisPortsAreChosenIfNoPortIsConfigured() throws IOException {
-    ClusterPlan offered = plan(2).withFreeRedisPorts(Map.of());
-    assertThat(offered.firstRedisPort()).isBetween(6379, 6478);
-    assertThat(offered.firstRedisClusterPort()).isBetween(7379, 7478);
+    ClusterPlan offered = plan(2).withFreeRedisPorts(Map.of(), port -> port != 6380);
+    assertThat(offered.firstRedisPort()).isEqualTo(6381);
+    assertThat(offered.firstRedisClusterPort()).isEqualTo(7379);
     int first = FreeTestPorts.freeConsecutive(4);
     try (ServerSocket taken = new ServerSocket(first + 1, 1, InetAddress.getLoopbackAddress())) {
-      assertThat(FreePorts.findConsecutive(first, plan(2))).isEqualTo(taken.getLocalPort() + 1);
+      assertThat(FreePorts.findConsecutive(first, plan(2), FreePorts::isFree))
+          .isEqualTo(taken.getLocalPort() + 1);
     }
     Map<String, String> chosen =
         Map.of("AITTA_REDIS_PORT", "0", "AITTA_REDIS_CLUSTER_PORT", "7000");
-    ClusterPlan own = plan(2).withSettingsFrom(chosen).withFreeRedisPorts(chosen);
+    ClusterPlan own = plan(2).withSettingsFrom(chosen).withFreeRedisPorts(chosen, port -> true);
     assertThat(own.environment(own.list().get(1)))
         .doesNotContainKey("AITTA_REDIS_PORT")
         .containsEntry("AITTA_REDIS_CLUSTER_PORT", "7001");
-    assertThat(new ClusterPlan(1, 6379, 6380, folder).withFreeRedisPorts(Map.of()).firstRedisPort())
+    assertThat(
+            new ClusterPlan(1, 6379, 6380, folder)
+                .withFreeRedisPorts(Map.of(), port -> true)
+                .firstRedisPort())
         .isGreaterThan(6380);
   }
 

@@ -1,5 +1,6 @@
 package aitta.cli.local;
 
+import aitta.testing.TestLimits;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,7 +32,7 @@ final class FakeLocalCluster {
                 plan,
                 node -> java(FakeChildNode.class, nodeArguments),
                 new PrintWriter(System.out, true),
-                Duration.ofSeconds(hangs ? 5 : 60))
+                hangs ? Duration.ofSeconds(5) : TestLimits.WAIT)
             .run());
   }
 

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.cluster.FreeTestPorts;
+import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -23,8 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("extended")
 class LocalClusterIT {
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
-
   @TempDir Path folder;
   private Process cluster;
   private List<ProcessHandle> nodes = List.of();
@@ -100,20 +98,20 @@ class LocalClusterIT {
     nodes = cluster.descendants().toList();
     assertThat(nodes).hasSize(3);
     nodes.forEach(ProcessHandle::destroyForcibly);
-    assertThat(cluster.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    assertThat(cluster.waitFor(TestLimits.WAIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     assertThat(cluster.exitValue()).isEqualTo(1);
     assertThat(output()).contains("no node is left");
 
     Process standalone = new ProcessBuilder(script.toString()).start();
     assertThat(standalone.inputReader().readLine()).endsWith("Ctrl-C stops it");
     standalone.getOutputStream().close(); // The fake node exits when its standard input closes.
-    assertThat(standalone.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    assertThat(standalone.waitFor(TestLimits.WAIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
   }
 
   @Test
   void nodeCrashDuringStartupStopsTheCluster() throws IOException, InterruptedException {
     launch(3, "n2=die");
-    assertThat(cluster.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    assertThat(cluster.waitFor(TestLimits.WAIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     assertThat(cluster.exitValue()).isEqualTo(1);
     assertThat(cluster.descendants()).isEmpty();
     assertThat(output())
@@ -151,13 +149,11 @@ class LocalClusterIT {
   }
 
   private void awaitOutput(String text) {
-    await().atMost(TIMEOUT).untilAsserted(() -> assertThat(output()).contains(text));
+    await().untilAsserted(() -> assertThat(output()).contains(text));
   }
 
   private void awaitNothingLeft() {
-    await()
-        .atMost(TIMEOUT)
-        .untilAsserted(() -> assertThat(nodes).noneMatch(ProcessHandle::isAlive));
-    await().atMost(TIMEOUT).until(() -> !cluster.isAlive());
+    await().untilAsserted(() -> assertThat(nodes).noneMatch(ProcessHandle::isAlive));
+    await().until(() -> !cluster.isAlive());
   }
 }

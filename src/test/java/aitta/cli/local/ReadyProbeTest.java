@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.cli.local.ReadyProbe.ProbeResult;
 import aitta.server.support.security.TestAuthority;
+import aitta.testing.TestLimits;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
@@ -13,15 +14,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ReadyProbeTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
   private HttpServer server;
   private volatile int status = 503;
   private volatile String body = "";
@@ -85,9 +83,9 @@ class ReadyProbeTest {
     secure.start();
     try {
       NodePlan node = new NodePlan("n1", 7600, secure.getAddress().getPort(), Path.of("n1"), true);
-      assertThat(new ReadyProbe(farm.authorities(), TIMEOUT).probe(node))
+      assertThat(new ReadyProbe(farm.authorities(), TestLimits.WAIT).probe(node))
           .isEqualTo(new ProbeResult(true, "ready"));
-      ProbeResult refused = new ReadyProbe(stranger.authorities(), TIMEOUT).probe(node);
+      ProbeResult refused = new ReadyProbe(stranger.authorities(), TestLimits.WAIT).probe(node);
       assertThat(refused.ready()).isFalse();
       assertThat(refused.detail()).contains("AITTA_TLS_CA", "certification path");
     } finally {
@@ -103,7 +101,7 @@ class ReadyProbeTest {
   }
 
   private static ProbeResult probeServer(int port) throws InterruptedException {
-    return new ReadyProbe(null, TIMEOUT)
+    return new ReadyProbe(null, TestLimits.WAIT)
         .probe(new NodePlan("n1", 7600, port, Path.of("n1"), false));
   }
 }

@@ -16,6 +16,7 @@ import aitta.core.strong.request.ObjectRequestExecutor;
 import aitta.core.strong.row.RangePages;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.frontend.http.TestHttpServer;
+import aitta.testing.TestClients;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -102,7 +103,7 @@ class RedisObjectsTest {
   private static String copy() throws IOException {
     String url = "http://127.0.0.1:" + edge.server.address().getPort();
     ByteArrayOutputStream lines = new ByteArrayOutputStream();
-    try (AittaClient client = AittaClient.builder().node(url).followRing(false).build()) {
+    try (AittaClient client = TestClients.builder().node(url).followRing(false).build()) {
       new Exporter(client, "old", (items, last) -> {}).run(null, null, new NdjsonWriter(lines));
       new Importer(client, "new", Format.NDJSON, null, new SkippedRecords(null), done -> {})
           .run(new NdjsonReader(new ByteArrayInputStream(lines.toByteArray())));
@@ -143,7 +144,7 @@ class RedisObjectsTest {
     }
     String url = "http://127.0.0.1:" + edge.server.address().getPort();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    try (AittaClient client = AittaClient.builder().node(url).followRing(false).build()) {
+    try (AittaClient client = TestClients.builder().node(url).followRing(false).build()) {
       ItemWriter writer = isTar ? new TarWriter(out) : new NdjsonWriter(out);
       new Exporter(client, "old", (items, last) -> {}).run(null, null, writer);
       writer.finish();

@@ -15,6 +15,7 @@ import aitta.client.WriteOptions;
 import aitta.client.error.StrongBucketRequiredException;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
+import aitta.testing.TestClients;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -54,11 +55,7 @@ class TransferTest {
   @TempDir Path folder;
   private final MemoryCluster cluster = new MemoryCluster(3);
   private final AittaClient client =
-      AittaClient.builder()
-          .node(cluster.node(0).url())
-          .followRing(false)
-          .deadline(Duration.ofSeconds(5))
-          .build();
+      TestClients.builder().node(cluster.node(0).url()).followRing(false).build();
   private final ProgressBar bar =
       new ProgressBar(
           new PrintStream(new ByteArrayOutputStream()),

@@ -2,7 +2,6 @@ package aitta.server.support.concurrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -47,7 +46,7 @@ class SpawnerTest {
               allSent.complete(null);
               return Behaviors.empty();
             }));
-    assertThat(handled.receiveSeveralMessages(MESSAGES, Duration.ofSeconds(30)))
+    assertThat(handled.receiveSeveralMessages(MESSAGES))
         .isEqualTo(IntStream.rangeClosed(1, MESSAGES).boxed().toList());
   }
 }

@@ -2,6 +2,7 @@ package aitta.server.support.internals;
 
 import static org.awaitility.Awaitility.await;
 
+import aitta.testing.TestLimits;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -32,6 +33,7 @@ class OutboundConnectionsTest {
           stop-idle-outbound-after = 2s
           handshake-retry-interval = 300ms
           handshake-timeout = 1h
+          tcp.connection-timeout = 1h
         }
       }
       """;
@@ -42,7 +44,7 @@ class OutboundConnectionsTest {
         ActorSystem.create(
             "a", ConfigFactory.parseString(CONFIG).withFallback(ConfigFactory.load()));
     try (ServerSocket silentPeer = new ServerSocket(0, 8, InetAddress.getByName("127.0.0.1"))) {
-      silentPeer.setSoTimeout(60_000);
+      silentPeer.setSoTimeout(TestLimits.WAIT_MILLIS);
       Address peer = new Address("pekko", "b", "127.0.0.1", silentPeer.getLocalPort());
       Runnable send = () -> system.actorSelection(peer + "/user/x").tell("x", ActorRef.noSender());
       OutboundConnections connections = new OutboundConnections(system);
