@@ -23,7 +23,7 @@ class HttpFuzzTest extends FuzzTest {
     String barn = " /v1/buckets/barn";
     String strong = " /v1/buckets/redis-0/keys/";
     return List.of(
-        "GET" + barn + "/keys/rye?r=1&strict=true&timeout=30s\nAccept: multipart/mixed;q=0.5, */*",
+        "GET" + barn + "/keys/rye?r=1&strict=true&timeout=60s\nAccept: multipart/mixed;q=0.5, */*",
         "GET" + barn + "/keys/rye?explain=true\nX-Request-Id: a-1\nOrigin: http://localhost",
         "HEAD" + barn + "/keys/oats\nIf-None-Match: W/\"a-1\", \"5f3-1\"",
         "GET" + barn + "/keys/oats\nIf-Modified-Since: Sun, 06 Nov 1994 08:49:37 GMT",

@@ -10,6 +10,7 @@ import aitta.cli.transfer.SkippedRecords;
 import aitta.cli.transfer.TransferException;
 import aitta.client.AittaClient;
 import aitta.client.error.AittaException;
+import aitta.testing.TestLimits;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -38,7 +39,13 @@ class ImportFuzzTest extends FuzzTest {
   @Override
   protected void open(Path directory) throws IOException {
     node = new NodeUnderTest(directory);
-    client = AittaClient.builder().node(node.node.url()).build();
+    client =
+        AittaClient.builder()
+            .node(node.node.url())
+            .deadline(TestLimits.WAIT)
+            .connectTimeout(TestLimits.WAIT)
+            .networkAllowance(TestLimits.WAIT)
+            .build();
     skipped = directory.resolve("skipped");
   }
 

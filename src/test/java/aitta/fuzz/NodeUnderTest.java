@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.server.frontend.redis.RespClient;
 import aitta.server.node.ServingNode;
+import aitta.testing.TestLimits;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -67,7 +68,7 @@ final class NodeUnderTest implements AutoCloseable {
             + "Content-Length: %d\r\n\r\n%s".formatted(body.length(), body);
     StringBuilder response = new StringBuilder();
     try (Socket socket = new Socket("127.0.0.1", node.httpPort)) {
-      socket.setSoTimeout(90_000);
+      socket.setSoTimeout(TestLimits.WAIT_MILLIS);
       socket.setSoLinger(true, 0); // Closed connections must not use up the ephemeral ports.
       socket.getOutputStream().write(bytes(request));
       if (head.toLowerCase(Locale.ROOT).matches("(?s).*(content-length|transfer-encoding).*")) {
