@@ -79,7 +79,8 @@ public final class FrontEnds implements Part {
                 Set.copyOf(List.of(settings.cluster().host(), settings.node().id().value())),
                 settings.http().serverNames()),
             settings.http().allowedOrigins(),
-            settings.request().timeFactor());
+            settings.request().timeFactor(),
+            System::nanoTime);
     ActorSystem<?> system = guardian.getSystem();
     DataPlane data = dataPlane.get();
     Store store =

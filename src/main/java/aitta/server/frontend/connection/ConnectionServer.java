@@ -110,8 +110,14 @@ public final class ConnectionServer {
    */
   public static ConnectionServer bind(InetSocketAddress address, Limits limits, Handler opened)
       throws IOException {
-    return bind(
-        address, limits, Resources.ofThisProcess().socketThreads(), System::nanoTime, opened);
+    return bind(address, limits, System::nanoTime, opened);
+  }
+
+  /** Binds a server that enforces its limits by a clock on the scale of {@link System#nanoTime}. */
+  public static ConnectionServer bind(
+      InetSocketAddress address, Limits limits, LongSupplier nanos, Handler opened)
+      throws IOException {
+    return bind(address, limits, Resources.ofThisProcess().socketThreads(), nanos, opened);
   }
 
   static ConnectionServer bind(

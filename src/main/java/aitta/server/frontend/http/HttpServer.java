@@ -14,6 +14,7 @@ import aitta.server.frontend.http.request.BodyReader;
 import aitta.server.frontend.http.request.Telemetry;
 import aitta.server.frontend.http.settings.HttpServerSettings;
 import aitta.server.store.Store;
+import aitta.server.support.config.TimeFactor;
 import aitta.server.support.internals.RawContentTypes;
 import aitta.server.support.memory.Accounts;
 import aitta.server.support.security.Protection;
@@ -76,14 +77,20 @@ public final class HttpServer {
   private final RequestHandler handler;
   private final BodyMemory memory;
   private final ConnectionServer server;
+  private final TimeFactor timeFactor;
   private final AtomicReference<CompletableFuture<Done>> stopped = new AtomicReference<>();
 
   private HttpServer(
-      ActorSystem system, RequestHandler handler, BodyMemory memory, ConnectionServer server) {
+      ActorSystem system,
+      RequestHandler handler,
+      BodyMemory memory,
+      ConnectionServer server,
+      TimeFactor timeFactor) {
     this.system = system;
     this.handler = handler;
     this.memory = memory;
     this.server = server;
+    this.timeFactor = timeFactor;
   }
 
   /**
@@ -143,6 +150,7 @@ public final class HttpServer {
                   settings.idleTimeout(),
                   settings.timeFactor(),
                   admission),
+              settings.nanos(),
               client -> {
                 if (protection.tls() == null) {
                   client.queueIn(admission, () -> pool.lendTo(client), handler);
@@ -154,7 +162,8 @@ public final class HttpServer {
                 }
               });
       system.registerOnTermination(server::close);
-      return CompletableFuture.completedFuture(new HttpServer(system, handler, memory, server));
+      return CompletableFuture.completedFuture(
+          new HttpServer(system, handler, memory, server, settings.timeFactor()));
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -238,7 +247,7 @@ public final class HttpServer {
       return mine;
     }
     drained(deadline)
-        .thenCompose(done -> flushed())
+        .thenCompose(done -> flushed(timeFactor.value()))
         .thenRun(
             () -> {
               server.close();
@@ -262,8 +271,14 @@ public final class HttpServer {
     return Patterns.after(POLL, system, () -> drained(deadline));
   }
 
-  private CompletionStage<Done> flushed() {
+  /** Waits once for {@link #FLUSH}, and at most {@code times} times while a response is unsent. */
+  private CompletionStage<Done> flushed(int times) {
     return Patterns.after(
-        FLUSH, system, () -> CompletableFuture.completedFuture(Done.getInstance()));
+        FLUSH,
+        system,
+        () ->
+            times > 1 && handler.isSendingLastResponses()
+                ? flushed(times - 1)
+                : CompletableFuture.completedFuture(Done.getInstance()));
   }
 }

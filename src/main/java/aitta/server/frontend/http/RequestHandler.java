@@ -75,6 +75,7 @@ final class RequestHandler implements ConnectionAdmission.Heads {
   private final Duration defaultTimeout;
   private final int maxHeadBytes;
   private final Map<CompletableFuture<HttpResponse>, ApiCall> open = new ConcurrentHashMap<>();
+  private final AtomicInteger lastResponses = new AtomicInteger();
   private volatile boolean closing;
 
   RequestHandler(
@@ -117,6 +118,10 @@ final class RequestHandler implements ConnectionAdmission.Heads {
     open.put(routed, call);
     return routed.thenApply(
         response -> {
+          if (closing) {
+            lastResponses.incrementAndGet();
+            client.atEnd(lastResponses::decrementAndGet);
+          }
           open.remove(routed);
           client.answered();
           call.releaseSlot();
@@ -274,6 +279,11 @@ final class RequestHandler implements ConnectionAdmission.Heads {
             Problem.quorumNotMet(1, 0, "this node is stopping; the change may still take effect"));
     open.forEach(
         (answer, call) -> answer.complete(Problems.response(call.isRead() ? ofRead : ofWrite)));
+  }
+
+  /** Returns whether a connection that received a response after {@link #close} is still open. */
+  boolean isSendingLastResponses() {
+    return lastResponses.get() > 0;
   }
 
   /** Returns the number of requests that have no response yet. */

@@ -56,12 +56,12 @@ class ConnectionServerTest {
   private Socket connect() throws IOException {
     Socket client = new Socket();
     client.connect(server.address());
-    client.setSoTimeout(30_000);
+    client.setSoTimeout(TestLimits.WAIT_MILLIS);
     return client;
   }
 
   private ClientConnection next() throws InterruptedException {
-    return opened.poll(30, TimeUnit.SECONDS);
+    return opened.poll(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   @Tag("extended")

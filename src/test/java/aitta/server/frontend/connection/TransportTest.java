@@ -87,7 +87,7 @@ class TransportTest {
               connection = opened;
             });
     client.setReceiveBufferSize(64 << 10);
-    client.setSoTimeout(30_000);
+    client.setSoTimeout(TestLimits.WAIT_MILLIS);
     client.connect(server.address());
     await().until(() -> connection != null);
   }

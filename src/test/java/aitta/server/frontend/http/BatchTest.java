@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +31,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests non-atomic batches ({@code POST /v1/batch}). */
 class BatchTest {
-  @RegisterExtension static final TestHttpServer http = TestHttpServer.start();
+  @RegisterExtension
+  static final TestHttpServer http =
+      TestHttpServer.start(TestHttpServer.options().defaultTimeout(Duration.ofSeconds(2)).build());
 
   private static String put(String key, String value, String... more) {
     String base64 = Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8));
@@ -124,9 +127,9 @@ class BatchTest {
   void defaultTimeoutScalesWithBatchSize() throws Exception {
     String many =
         IntStream.range(0, 1000).mapToObj(i -> put("k" + i, "")).collect(Collectors.joining(","));
-    assertThat(timeoutOf("", many)).isBetween(Duration.ofSeconds(12), Duration.ofSeconds(22));
-    assertThat(timeoutOf("?timeout=3s", many)).isLessThanOrEqualTo(Duration.ofSeconds(3));
-    assertThat(timeoutOf("", put("k", ""))).isLessThanOrEqualTo(Duration.ofSeconds(2));
+    assertThat(timeoutOf("", many)).hasSeconds(22);
+    assertThat(timeoutOf("?timeout=3s", many)).hasSeconds(3);
+    assertThat(timeoutOf("", put("k", ""))).hasSeconds(2);
   }
 
   private static Duration timeoutOf(String query, String operations) throws Exception {
@@ -398,24 +401,26 @@ class BatchTest {
     JsonNode results = batch(get("a"), get("b"), get("c"), put("d", "v"));
     assertThat(statuses(results)).containsExactlyInAnyOrder("200", "200", "413", "204");
     assertThat(results.get(3).get("status").asInt()).isEqualTo(204);
-    assertThat(http.server.bodyBytes()).isZero();
+    Awaitility.await().until(() -> http.server.bodyBytes() == 0);
   }
 
   @Test
   void onlyOperationsOnDifferentKeysRunConcurrently() throws Exception {
     AtomicInteger now = new AtomicInteger();
     AtomicInteger most = new AtomicInteger();
-    Queue<CompletableFuture<Outcome>> held = new ConcurrentLinkedQueue<>();
+    CompletableFuture<Void> twoHaveStarted = new CompletableFuture<>();
     Queue<Request> order = new ConcurrentLinkedQueue<>();
     http.backend.script =
         request -> {
           most.accumulateAndGet(now.incrementAndGet(), Math::max);
           order.add(request);
-          CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-          held.add(outcome);
-          return outcome
+          if (most.get() >= 2) {
+            twoHaveStarted.complete(null);
+          }
+          return new CompletableFuture<Outcome>()
               .completeOnTimeout(
                   http.backend.execute(request), 5, java.util.concurrent.TimeUnit.MILLISECONDS)
+              .thenCombine(twoHaveStarted, (outcome, started) -> outcome)
               .whenComplete((done, failure) -> now.decrementAndGet());
         };
     List<String> operations = new ArrayList<>();
@@ -438,22 +443,28 @@ class BatchTest {
 
   @Test
   void returnsCompletedResultsWhenTheBatchTimesOut() throws Exception {
+    CompletableFuture<Outcome> slow = new CompletableFuture<>();
     http.backend.script =
         request -> {
           Duration left = request.timeout();
           assertThat(left).isLessThanOrEqualTo(Duration.ofMillis(300));
           return request.key().equals(Key.of("b", "slow"))
-              ? new CompletableFuture<Outcome>()
-                  .completeOnTimeout(
-                      new Outcome.QuorumNotMet(2, 1, "slow"),
-                      left.toMillis(),
-                      java.util.concurrent.TimeUnit.MILLISECONDS)
+              ? slow
               : CompletableFuture.completedFuture(http.backend.execute(request));
         };
     String body =
         "{\"operations\":[" + put("k", "v") + "," + get("slow") + "," + get("slow") + "]}";
-    RawConnection.Response response = post("?timeout=300ms", body);
-    JsonNode results = Json.MAPPER.readTree(response.body()).get("results");
+    JsonNode results;
+    try (RawConnection client = http.connect()) {
+      client.send(
+          TestHttpServer.request(
+              "POST /v1/batch?timeout=300ms", body, "Content-Type: application/json"));
+      Awaitility.await().until(() -> http.backend.requests.size() == 2);
+      http.advance(Duration.ofMillis(300));
+      slow.complete(new Outcome.QuorumNotMet(2, 1, "slow"));
+      results = Json.MAPPER.readTree(client.read().body()).get("results");
+    }
+    assertThat(http.backend.requests).as("the operations that began in time").hasSize(2);
     assertThat(results.get(0).get("status").asInt()).isEqualTo(204);
     for (int i = 1; i < 3; i++) {
       assertThat(results.get(i).get("status").asInt()).isEqualTo(503);

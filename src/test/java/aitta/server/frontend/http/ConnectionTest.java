@@ -75,7 +75,7 @@ class ConnectionTest {
         RawConnection slow = server.connect()) {
       assertThat(idle.send(LIVE).read().status()).isEqualTo(200);
       assertThat(slow.send(LIVE).read().status()).isEqualTo(200);
-      assertThat(slow.send("GET /health").read().status()).isEqualTo(400);
+      assertThat(server.advanceUntilResponse(slow.send("GET /health")).status()).isEqualTo(400);
       assertThat(slow.isAtEnd()).isTrue();
       assertThat(idle.send(LIVE).read().status()).isEqualTo(200);
       assertThat(silent.send(LIVE).read().status()).isEqualTo(200);
@@ -119,7 +119,7 @@ class ConnectionTest {
       try (RawConnection waiting = small.connect().send(LIVE)) {
         first.complete(new Outcome.Overloaded("busy"));
         assertThat(busy.read().text()).contains("busy");
-        assertThat(waiting.read().status()).isEqualTo(200);
+        assertThat(small.advanceUntilResponse(waiting).status()).isEqualTo(200);
       }
     } finally {
       small.afterAll(null);

@@ -46,6 +46,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests how change feed requests are parsed and how changes are streamed to the client. */
 class FeedTest {
+  private static final HttpClient CLIENT = HttpClient.newHttpClient();
   private static final String PATH = "/v1/buckets/b/changes";
   private static final FeedCursor CURSOR =
       new FeedCursor(false, FeedPart.WHOLE, Collections.nCopies(128, new FeedPosition(7, 9)));
@@ -122,7 +123,7 @@ class FeedTest {
     if (headers.length > 0) {
       request.headers(headers);
     }
-    return HttpClient.newHttpClient().send(request.build(), HttpResponse.BodyHandlers.ofString());
+    return CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofString());
   }
 
   @Test

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests of listings of buckets and keys. */
 class ListTest {
+  private static final HttpClient CLIENT = HttpClient.newHttpClient();
   private static final String KEYS = "/v1/buckets/b/keys";
 
   @RegisterExtension static final TestHttpServer http = TestHttpServer.start();
@@ -255,7 +256,7 @@ class ListTest {
     URI uri = URI.create("http://127.0.0.1:" + http.server.address().getPort() + target);
     HttpRequest request =
         HttpRequest.newBuilder(uri).header("Accept", "application/x-ndjson").build();
-    return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+    return CLIENT.send(request, HttpResponse.BodyHandlers.ofString());
   }
 
   @Test

@@ -48,6 +48,14 @@ class OverloadTest {
     assertThat(response.text()).contains("/problems/overloaded", "nothing was done");
   }
 
+  private void timesOutInTheQueue(String request) throws Exception {
+    try (RawConnection connection = http.connect().send(request)) {
+      Awaitility.await().until(() -> http.admission.queued() == 1);
+      http.advance(Duration.ofMillis(101));
+      isOverloaded(connection.read());
+    }
+  }
+
   @Test
   void requestsBeyondTheLimitGet429WhileHealthChecksSucceed() throws Exception {
     http.backend.script = this::hold;
@@ -57,12 +65,10 @@ class OverloadTest {
     }
     Awaitility.await().until(() -> held.size() == REQUESTS);
     String shortWait = " /v1/buckets/b/keys/k?timeout=100ms";
-    isOverloaded(http.send("GET" + shortWait));
-    isOverloaded(http.sendWithBody("PUT" + shortWait, "x"));
-    try (RawConnection connection = http.connect()) {
-      connection.send(TestHttpServer.request("PUT" + shortWait, "", "Content-Length: 90000"));
-      isOverloaded(connection.read()); // The 429 arrives although no body was sent.
-    }
+    timesOutInTheQueue(TestHttpServer.request("GET" + shortWait, ""));
+    timesOutInTheQueue(TestHttpServer.request("PUT" + shortWait, "x"));
+    // The 429 arrives although no body was sent.
+    timesOutInTheQueue(TestHttpServer.request("PUT" + shortWait, "", "Content-Length: 90000"));
     assertThat(http.send("GET /health/live").status()).isEqualTo(200);
     assertThat(http.send("GET /health/ready").status()).isEqualTo(200);
     release();
@@ -151,7 +157,9 @@ class OverloadTest {
       Awaitility.await().until(() -> http.server.bodyBytes() == 2L * size);
       assertThat(http.sendWithBody("PUT /v1/buckets/b/keys/k", "x").status()).isEqualTo(204);
 
-      assertThat(three.send(head).send(new byte[size]).read().status()).isEqualTo(204);
+      three.send(head).send(new byte[size]);
+      Awaitility.await().until(() -> http.server.open() == 3 && http.admission.usedSlots() == 0);
+      assertThat(http.advanceUntilResponse(three).status()).isEqualTo(204);
 
       assertThat(http.server.bodyBytes()).isLessThan(2L * size);
     }
@@ -173,7 +181,11 @@ class OverloadTest {
     for (int i = 0; i < 100; i++) { // more than the limit on concurrent requests
       announced.add(http.connect().send(head));
     }
-    Awaitility.await().until(() -> http.admission.queued() + http.admission.usedSlots() == 0);
+    Awaitility.await()
+        .until(
+            () ->
+                http.server.open() == announced.size()
+                    && http.admission.queued() + http.admission.usedSlots() == 0);
     byte[] value = new byte[TestHttpServer.MAX_VALUE];
     try (RawConnection other = http.connect()) {
       assertThat(other.send(head).send(value).read().status()).isEqualTo(204);

@@ -128,7 +128,7 @@ class ParserProblemsTest {
     TestHttpServer server =
         TestHttpServer.start(TestHttpServer.options().headTimeout(Duration.ofSeconds(1)).build());
     try (RawConnection connection = server.connect()) {
-      isProblem(connection.send(text).read(), 400, "invalid-request");
+      isProblem(server.advanceUntilResponse(connection.send(text)), 400, "invalid-request");
       assertThat(connection.isAtEnd()).isTrue();
     } finally {
       server.afterAll(null);

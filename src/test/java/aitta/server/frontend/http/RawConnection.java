@@ -103,6 +103,10 @@ public final class RawConnection implements AutoCloseable {
     return new Response(status, headers, body);
   }
 
+  boolean hasInput() throws IOException {
+    return in.available() > 0;
+  }
+
   /** Reads until the connection is closed or reset. */
   String readToEnd() {
     StringBuilder text = new StringBuilder();

@@ -123,12 +123,15 @@ class TelemetryTest {
 
   @Test
   void slowRequestsDoNotFloodTheLog() throws IOException {
+    long startNanos = System.nanoTime();
     slow = Duration.ZERO;
     start();
     for (int i = 0; i < 100; i++) {
       running.send("GET /health/live");
     }
-    assertThat(log.list.size()).isLessThan(100);
+    // Each second allows ten requests, and one line that counts the others.
+    long seconds = 1 + Duration.ofNanos(System.nanoTime() - startNanos).toSeconds();
+    assertThat((long) log.list.size()).isBetween(10L, 11 * seconds);
   }
 
   @Test

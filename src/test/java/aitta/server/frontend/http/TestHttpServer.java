@@ -22,7 +22,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.ActorSystem;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
@@ -32,6 +35,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * A JUnit extension that runs a real {@link HttpServer} on a {@link FakeStore}. The store is reset
  * before each test. If the extension is in a static field, one server serves the whole test class.
  * If it is in an instance field, call {@link #forOneTest} so that the server stops after each test.
+ *
+ * <p>The clock of the server stands still unless the test advances it.
  */
 public final class TestHttpServer
     implements BeforeEachCallback, AfterEachCallback, AfterAllCallback {
@@ -75,15 +80,17 @@ public final class TestHttpServer
   final Accounts accounts;
   final AdmissionQueue admission;
   public final HttpServer server;
+  private final ManualClock clock;
   private boolean forOneTest;
 
   private TestHttpServer(
       HttpServerSettings settings, Telemetry telemetry, Protection protection, long bytes) {
+    clock = (ManualClock) settings.nanos();
     accounts = Accounts.of(new Accounts.Shares(bytes + bytes / 2, bytes, 1, 1, 1, 1, 1));
     admission =
         new AdmissionQueue(
             SYSTEM.dispatcher(),
-            System::nanoTime,
+            clock,
             settings.defaultTimeout().toNanos() / 2,
             settings.maxRequests());
     server =
@@ -155,7 +162,7 @@ public final class TestHttpServer
 
   /** Builds settings whose time limits are out of reach, except for those that a test sets. */
   public static final class Options {
-    private static final Duration NEVER = Duration.ofHours(1);
+    private static final Duration NEVER = Duration.ofDays(100);
 
     private int port;
     private int maxValueBytes = MAX_VALUE;
@@ -232,8 +239,36 @@ public final class TestHttpServer
           NEVER,
           new ServerNames(Set.of("edge", "aitta-0.aitta.svc.local"), Set.of("aitta.example")),
           allowedOrigins,
-          timeFactor);
+          timeFactor,
+          new ManualClock());
     }
+  }
+
+  private static final class ManualClock implements LongSupplier {
+    private final AtomicLong nanos = new AtomicLong(System.nanoTime());
+
+    @Override
+    public long getAsLong() {
+      return nanos.get();
+    }
+  }
+
+  public void advance(Duration time) {
+    clock.nanos.addAndGet(time.toNanos());
+  }
+
+  /** Advances the clock in steps of ten seconds until the client has a response, and reads it. */
+  public RawConnection.Response advanceUntilResponse(RawConnection client) throws IOException {
+    Awaitility.await()
+        .until(
+            () -> {
+              if (client.hasInput()) {
+                return true;
+              }
+              advance(Duration.ofSeconds(10));
+              return false;
+            });
+    return client.read();
   }
 
   @Override

@@ -35,7 +35,8 @@ class TouchTest {
 
   @Test
   void touchChangesOnlyTheExpiryTime() throws Exception {
-    http.sendWithBody("PUT " + KEY + "?ttl=5s", "v", "Content-Type: a/b", "Content-Encoding: br");
+    Instant start = Instant.now();
+    http.sendWithBody("PUT " + KEY + "?ttl=30m", "v", "Content-Type: a/b", "Content-Encoding: br");
     RawConnection.Response touched = http.send(TOUCH + "?ttl=1h&timeout=5s");
     assertThat(touched.status()).isEqualTo(204);
     assertThat(touched.header("aitta-context")).isNotEmpty();
@@ -44,9 +45,9 @@ class TouchTest {
     assertThat(now.header("content-type")).isEqualTo("a/b");
     assertThat(now.header("content-encoding")).isEqualTo("br");
     assertThat(now.header("etag")).isEqualTo(touched.header("etag"));
-    assertThat(expiry()).isAfter(Instant.now().plus(Duration.ofMinutes(59)));
-    http.send(TOUCH + "?ttl=1m");
-    assertThat(expiry()).isBefore(Instant.now().plus(Duration.ofMinutes(2)));
+    assertThat(expiry()).isAfter(start.plus(Duration.ofMinutes(59)));
+    http.send(TOUCH + "?ttl=20m");
+    assertThat(expiry()).isBefore(Instant.now().plus(Duration.ofMinutes(21)));
   }
 
   @Test
@@ -61,12 +62,13 @@ class TouchTest {
 
   @Test
   void touchAppliesTheBucketsDefaultTtlIfTheRequestGivesNoTtl() throws Exception {
+    Instant start = Instant.now();
     http.sendWithBody("PUT " + KEY, "v");
     assertThat(http.send(TOUCH).text()).contains("'ttl' is missing");
     http.backend.properties.put(
         "b", BucketProperties.of(Map.of("consistency", "strong", "ttl", "2h")));
     assertThat(http.send(TOUCH).status()).isEqualTo(204);
-    assertThat(expiry()).isAfter(Instant.now().plus(Duration.ofMinutes(119)));
+    assertThat(expiry()).isAfter(start.plus(Duration.ofMinutes(119)));
   }
 
   @Test

@@ -49,8 +49,10 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
   private volatile AsyncCallback<Integer> arrivals;
 
   /**
-   * Creates a sink with an explicit clock.
+   * Creates a sink that collects one body.
    *
+   * @param announced the Content-Length, at most {@code limit}, or -1 if it is unknown
+   * @param room the permit, which grows with the body
    * @param nanos a monotonic clock like {@link System#nanoTime}
    */
   public BodySink(
@@ -61,16 +63,6 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
     this.room = room;
     this.nanos = nanos;
     this.rest = new UnreadBody(announced, pace.timeFactor());
-  }
-
-  /**
-   * Creates a sink that collects one body.
-   *
-   * @param announced the Content-Length, at most {@code limit}, or -1 if it is unknown
-   * @param room the permit, which grows with the body
-   */
-  public static BodySink gathering(long announced, int limit, BodyPace.Limits pace, Permit room) {
-    return new BodySink(announced, limit, pace, room, System::nanoTime);
   }
 
   /** Creates a sink that reads and discards one body. */

@@ -55,7 +55,7 @@ public record BatchHandlers(
   private CompletionStage<HttpResponse> run(
       ApiCall call, BatchRequests requests, Duration wanted, boolean isAtomic, byte[] body)
       throws Refusal {
-    long nanos = System.nanoTime();
+    long nanos = settings.nanos().getAsLong();
     List<BatchItem> operations =
         IdempotencyKey.forEach(call.idempotencyKey(), BatchParser.parse(body));
     Duration timeout = wanted == null ? scaledDefaultTimeout(operations.size()) : wanted;

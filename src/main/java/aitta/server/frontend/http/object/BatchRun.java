@@ -181,7 +181,7 @@ final class BatchRun {
   }
 
   private CompletableFuture<BatchResponse.Result> submit(Step step) {
-    Duration time = Duration.ofNanos(deadlineNanos - System.nanoTime());
+    Duration time = Duration.ofNanos(deadlineNanos - requests.settings().nanos().getAsLong());
     if (time.compareTo(HttpServerSettings.MIN_TIMEOUT) < 0) {
       return CompletableFuture.completedFuture(BatchResponse.Result.of(tooLate()));
     }

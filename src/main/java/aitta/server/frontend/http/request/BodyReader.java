@@ -9,6 +9,7 @@ import aitta.server.frontend.http.settings.HttpServerSettings;
 import aitta.server.support.memory.Permit;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -24,7 +25,8 @@ import org.apache.pekko.util.ByteString;
  *
  * @param pace the limits on how slowly a body may arrive
  */
-public record BodyReader(Materializer materializer, BodyMemory memory, BodyPace.Limits pace) {
+public record BodyReader(
+    Materializer materializer, BodyMemory memory, BodyPace.Limits pace, LongSupplier nanos) {
   /** Handles a request once its whole body has arrived. */
   public interface BodyHandler {
     CompletionStage<HttpResponse> answer(byte[] body) throws Refusal;
@@ -35,7 +37,7 @@ public record BodyReader(Materializer materializer, BodyMemory memory, BodyPace.
       Materializer materializer, BodyMemory memory, HttpServerSettings settings) {
     BodyPace.Limits pace =
         new BodyPace.Limits(settings.bodyStall(), settings.minBodyRate(), settings.timeFactor());
-    return new BodyReader(materializer, memory, pace);
+    return new BodyReader(materializer, memory, pace, settings.nanos());
   }
 
   /**
@@ -79,7 +81,7 @@ public record BodyReader(Materializer materializer, BodyMemory memory, BodyPace.
     }
     call.releaseSlot(); // A slow upload must not hold an admission slot.
     call.setAwaitingClient(room, true);
-    return run(call, BodySink.gathering(announced(entity), limit, pace, room))
+    return run(call, new BodySink(announced(entity), limit, pace, room, nanos))
         .result()
         .whenComplete((body, failure) -> call.setAwaitingClient(room, false))
         .thenCompose(body -> readmit(call, body));

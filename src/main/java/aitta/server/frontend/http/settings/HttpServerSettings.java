@@ -4,6 +4,7 @@ import aitta.server.support.config.TimeFactor;
 import java.time.Duration;
 import java.util.Set;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * The validated settings of the HTTP server.
@@ -31,6 +32,7 @@ import java.util.function.IntSupplier;
  * @param names the host names that the node accepts while access control is off
  * @param allowedOrigins the origins of the web pages that may call the API, as browsers send them
  * @param timeFactor extends the time limits that are not listed here
+ * @param nanos the monotonic clock for the limits on batches, uploads and connections
  */
 public record HttpServerSettings(
     String host,
@@ -49,7 +51,8 @@ public record HttpServerSettings(
     Duration streamStall,
     ServerNames names,
     Set<String> allowedOrigins,
-    TimeFactor timeFactor) {
+    TimeFactor timeFactor,
+    LongSupplier nanos) {
   public static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
   public static final Duration MAX_TIMEOUT = Duration.ofSeconds(60);
 

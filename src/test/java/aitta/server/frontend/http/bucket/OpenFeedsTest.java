@@ -10,7 +10,7 @@ import aitta.server.support.security.Role;
 import aitta.server.support.security.TokenTable;
 import aitta.server.support.security.TokenText;
 import aitta.server.support.security.TokensFile;
-import java.time.Duration;
+import aitta.testing.TestLimits;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
@@ -29,7 +29,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class OpenFeedsTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final ActorSystem system = ActorSystem.create();
   private final String token = TokenText.fresh("reader", new Random(5));
@@ -60,7 +59,7 @@ class OpenFeedsTest {
     // Check the cause of the failure, because failsWithin also passes if the feed stays open until
     // the timeout.
     assertThat(feed)
-        .failsWithin(TIMEOUT)
+        .failsWithin(TestLimits.WAIT)
         .withThrowableOfType(ExecutionException.class)
         .withCauseInstanceOf(KeyStream.StreamAbortedException.class);
   }

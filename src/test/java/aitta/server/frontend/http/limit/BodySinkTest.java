@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.stream.OverflowStrategy;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -28,7 +29,7 @@ class BodySinkTest {
   private final Account requests = new Account("requests", 100);
 
   private BodySink run(long announced, int limit, Source<ByteString, ?> body) {
-    BodySink sink = BodySink.gathering(announced, limit, PACE, requests.newPermit());
+    BodySink sink = new BodySink(announced, limit, PACE, requests.newPermit(), () -> 0);
     body.runWith(Sink.fromGraph(sink), TestHttpServer.SYSTEM);
     return sink;
   }
@@ -67,7 +68,7 @@ class BodySinkTest {
   @Test
   void unansweredBodyHoldsUpOnlyBodiesThatDoNotFit() throws Exception {
     Permit unanswered = requests.newPermit();
-    BodySink first = BodySink.gathering(40, 40, PACE, unanswered);
+    BodySink first = new BodySink(40, 40, PACE, unanswered, () -> 0);
     Source.repeat(FIVE).take(8).runWith(Sink.fromGraph(first), TestHttpServer.SYSTEM);
     assertThat(got(first.result())).hasSize(40);
 
@@ -119,17 +120,24 @@ class BodySinkTest {
             new BodyPace.Limits(stall, 0, TestLimits.FACTOR),
             requests.newPermit(),
             nanos::get);
-    Source<ByteString, ?> arriving =
-        Source.tick(stall.multipliedBy(2), stall.multipliedBy(2), FIVE)
-            .take(5)
-            .map(
-                bytes -> {
-                  nanos.addAndGet(stall.toNanos() * 3 / 4);
-                  sink.bytesReceived(bytes.size());
-                  return bytes;
-                });
-    (inOneChunk ? arriving.fold(ByteString.emptyByteString(), ByteString::concat) : arriving)
-        .runWith(Sink.fromGraph(sink), TestHttpServer.SYSTEM);
+    var arriving = Source.<ByteString>queue(8, OverflowStrategy.backpressure());
+    var upload =
+        (inOneChunk ? arriving.fold(ByteString.emptyByteString(), ByteString::concat) : arriving)
+            .to(sink)
+            .run(TestHttpServer.SYSTEM);
+    upload
+        .offer(ByteString.emptyByteString())
+        .toCompletableFuture()
+        .join(); // The sink has started.
+    for (int i = 1; i <= 5; i++) {
+      long received = i * FIVE.size();
+      nanos.addAndGet(stall.toNanos() * 3 / 4);
+      sink.bytesReceived(FIVE.size());
+      // The delay gives the sink's timer a chance to fire.
+      Awaitility.await().pollDelay(stall.multipliedBy(2)).until(() -> requests.used() >= received);
+      upload.offer(FIVE).toCompletableFuture().join();
+    }
+    upload.complete();
     assertThat(got(sink.result())).hasSize(25);
   }
 

@@ -222,6 +222,7 @@ class ObjectRoutesTest {
 
   @Test
   void bucketPropertiesSupplyDefaultsForOmittedParameters() throws Exception {
+    long start = System.currentTimeMillis();
     Duration hour = Duration.ofHours(1);
     http.backend.properties.put(
         "b", BucketSamples.of(ConsistencyLevel.ALL, ConsistencyLevel.ONE, true, true, hour));
@@ -237,7 +238,7 @@ class ObjectRoutesTest {
               assertThat(write.strict()).isTrue();
               assertThat(write.latest()).isTrue();
               assertThat(write.content().expiresAtMillis())
-                  .isBetween(now + hour.toMillis() - 60_000, now + hour.toMillis());
+                  .isBetween(start + hour.toMillis(), now + hour.toMillis());
             },
             read ->
                 assertThat(read)
@@ -298,10 +299,11 @@ class ObjectRoutesTest {
 
   @Test
   void readReportsTheExpiryTime() throws Exception {
+    long startOfSecond = System.currentTimeMillis() / 1000 * 1000;
     http.sendWithBody("PUT " + KEY + "?ttl=1h", "x");
     long expires = HttpDates.parse(get().header("aitta-expires"));
     long hour = Duration.ofHours(1).toMillis();
-    assertThat(expires - System.currentTimeMillis()).isBetween(hour - 60_000, hour);
+    assertThat(expires - hour).isBetween(startOfSecond, System.currentTimeMillis());
   }
 
   @Test

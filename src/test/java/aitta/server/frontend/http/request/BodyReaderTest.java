@@ -98,7 +98,7 @@ class BodyReaderTest {
       assertThat(stored()).isEqualTo(value);
       connection.send(head("Transfer-Encoding: chunked")).send(chunk(value)).send("0\r\n\r\n");
       assertThat(connection.read().status()).isEqualTo(204);
-      assertThat(http.server.bodyBytes()).isZero();
+      Awaitility.await().until(() -> http.server.bodyBytes() == 0);
     }
   }
 
@@ -149,7 +149,7 @@ class BodyReaderTest {
       connection.send(head("Transfer-Encoding: chunked"));
       isTooLarge(connection.send(Integer.toHexString(BatchHandlers.MAX_BYTES + 1) + "\r\n").read());
     }
-    assertThat(http.server.bodyBytes()).isZero();
+    Awaitility.await().until(() -> http.server.bodyBytes() == 0);
   }
 
   @Test
@@ -180,6 +180,8 @@ class BodyReaderTest {
   void bodyThatStopsArrivingIsTimedOut(String framing) throws Exception {
     try (RawConnection connection = shortStallServer.connect()) {
       connection.send(head(framing) + (framing.startsWith("T") ? chunk(new byte[5]) : "hello"));
+      Awaitility.await().until(() -> shortStallServer.server.bodyBytes() > 0);
+      shortStallServer.advance(Duration.ofSeconds(1));
       RawConnection.Response response = connection.read();
       assertThat(response.status()).isEqualTo(408);
       assertThat(response.text()).contains("/problems/request-timeout", "after 5 bytes");
