@@ -2,15 +2,22 @@ package aitta.simulation;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import java.util.HashMap;
+import java.util.Map;
 import org.slf4j.LoggerFactory;
 
 /** Turns logging off, since a search crashes simulated nodes millions of times. */
 final class LogSilencer {
   private LogSilencer() {}
 
-  static void logs() {
+  /** Turns logging off, and returns an action that restores the previous levels. */
+  static Runnable logs() {
+    Map<Logger, Level> previous = new HashMap<>();
     for (String name : new String[] {"aitta", "org.apache.pekko"}) {
-      ((Logger) LoggerFactory.getLogger(name)).setLevel(Level.OFF);
+      Logger logger = (Logger) LoggerFactory.getLogger(name);
+      previous.put(logger, logger.getLevel());
+      logger.setLevel(Level.OFF);
     }
+    return () -> previous.forEach(Logger::setLevel);
   }
 }

@@ -8,16 +8,18 @@ import org.junit.jupiter.api.BeforeAll;
 /** The base class of tests that run simulations sequentially in one shared {@link World}. */
 abstract class SimulationTestBase {
   static World world;
+  private static Runnable restoreLogging;
 
   @BeforeAll
   static void makeWorld() {
-    LogSilencer.logs();
+    restoreLogging = LogSilencer.logs();
     world = new World();
   }
 
   @AfterAll
   static void closeWorld() {
     world.close();
+    restoreLogging.run();
   }
 
   /**
