@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.persistence.state.table.TableId;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,7 +37,6 @@ class CheckpointerTest {
 
   private void awaitShort(Checkpointer checkpointer) {
     await()
-        .atMost(Duration.ofSeconds(60))
         .untilAsserted(
             () -> {
               checkpointer.checkpointIfNeeded();

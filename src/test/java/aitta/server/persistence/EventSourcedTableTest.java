@@ -63,7 +63,7 @@ class EventSourcedTableTest {
     try (TestSystem system = TestSystem.with(journal, dir)) {
       AtomicInteger commits = new AtomicInteger();
       RowWriter writer = new RowWriter(system, TABLE, fullAtSecondCommit(system.store(), commits));
-      await().until(() -> commits.get() == 2);
+      await().until(() -> commits.get() >= 2);
       // The test journal resumes the paused replay when another actor starts to recover.
       new RowWriter(system, TableId.range(4, 1)).awaitReady();
 

@@ -6,7 +6,6 @@ import aitta.server.eventual.replica.TestSystem;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
-import java.time.Duration;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -26,7 +25,6 @@ import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
  */
 final class RowWriter {
   private static final String READY = "ready";
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final TestProbe<Object> reports;
   private final ActorRef<byte[]> actor;
@@ -48,12 +46,12 @@ final class RowWriter {
   }
 
   RowWriter awaitReady() {
-    reports.expectMessage(TIMEOUT, READY);
+    reports.expectMessage(READY);
     return this;
   }
 
   Throwable awaitFailure() {
-    return reports.expectMessageClass(Throwable.class, TIMEOUT);
+    return reports.expectMessageClass(Throwable.class);
   }
 
   void send(byte[] value) {
@@ -62,7 +60,7 @@ final class RowWriter {
 
   /** Waits for the actor's next commit, and checks that the table then has {@code count} rows. */
   void awaitRows(int count) {
-    assertThat(reports.receiveMessage(TIMEOUT)).isEqualTo(count);
+    assertThat(reports.receiveMessage()).isEqualTo(count);
   }
 
   private final class Actor extends EventSourcedBehavior<byte[], byte[], Integer> {

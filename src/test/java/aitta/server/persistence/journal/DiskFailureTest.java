@@ -137,6 +137,7 @@ class DiskFailureTest {
   void deletingEventsLetsTheJournalAcceptWritesAgainOnAFullDisk() {
     String text = "x".repeat(1000);
     try (OpenJournal journal = OpenJournal.in(dir, disk)) {
+      journal.awaitSpare();
       journal.write("old", 1, text);
       long last = 0;
       for (int i = 0; i < 200; i++) {

@@ -113,7 +113,7 @@ class JournalPluginTest {
       }
     }
     for (int i = 0; i < 1000; i++) {
-      probe.receiveMessage(Duration.ofSeconds(20));
+      probe.receiveMessage();
     }
     JournalStatistics statistics = JournalMonitor.get(system).statistics().orElseThrow();
     assertThat(statistics.records()).isEqualTo(1000);
@@ -179,7 +179,7 @@ class JournalPluginTest {
     try {
       start(ConfigFactory.empty());
       ActorRef<Tape.Command> refused = spawn("tape");
-      probe().expectTerminated(refused, Duration.ofSeconds(10));
+      probe().expectTerminated(refused);
       assertThat(JournalMonitor.get(system).failure())
           .get()
           .extracting(Throwable::getMessage)
@@ -200,7 +200,7 @@ class JournalPluginTest {
     JournalDamageTest.flip(new JournalFiles(dir).segment(1), "the damaged one");
     start(ConfigFactory.empty());
     assertThat(ask(spawn("good")).last()).isEqualTo("fine");
-    probe().expectTerminated(spawn("bad"), Duration.ofSeconds(10));
+    probe().expectTerminated(spawn("bad"));
     assertThat(JournalMonitor.get(system).isTailLost()).isFalse();
     CompletionStage<?> discarded = JournalMonitor.get(system).discard("bad");
     await().until(() -> discarded.toCompletableFuture().isDone());
@@ -243,12 +243,12 @@ class JournalPluginTest {
   private Tape.State append(ActorRef<Tape.Command> tape, String text) {
     TestProbe<Tape.State> probe = probe();
     tape.tell(new Tape.Append(text, probe.getRef()));
-    return probe.receiveMessage(Duration.ofSeconds(10));
+    return probe.receiveMessage();
   }
 
   private Tape.State ask(ActorRef<Tape.Command> tape) {
     TestProbe<Tape.State> probe = probe();
     tape.tell(new Tape.Ask(probe.getRef()));
-    return probe.receiveMessage(Duration.ofSeconds(20));
+    return probe.receiveMessage();
   }
 }

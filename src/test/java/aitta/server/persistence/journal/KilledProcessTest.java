@@ -2,6 +2,7 @@ package aitta.server.persistence.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.testing.TestLimits;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -79,7 +80,7 @@ class KilledProcessTest {
       }
     } finally {
       child.destroyForcibly();
-      assertThat(child.waitFor(30, TimeUnit.SECONDS)).isTrue();
+      assertThat(child.waitFor(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
     }
   }
 

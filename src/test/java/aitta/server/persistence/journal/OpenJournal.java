@@ -7,6 +7,7 @@ import aitta.server.persistence.journal.segment.Disk;
 import aitta.server.persistence.journal.segment.FileDisk;
 import aitta.server.persistence.journal.segment.JournalException;
 import aitta.server.persistence.journal.segment.JournalPluginSettings;
+import aitta.testing.TestLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -108,7 +109,7 @@ final class OpenJournal implements AutoCloseable {
   /** Waits for the future. If the write failed, throws its {@link JournalException} directly. */
   static void await(CompletableFuture<Void> future) {
     try {
-      future.orTimeout(30, TimeUnit.SECONDS).join();
+      future.orTimeout(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
     } catch (CompletionException e) {
       if (e.getCause() instanceof JournalException known) {
         throw known;

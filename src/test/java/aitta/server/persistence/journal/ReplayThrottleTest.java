@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.testing.Background;
+import aitta.testing.TestLimits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -33,7 +34,9 @@ class ReplayThrottleTest {
     @Override
     public Receive createReceive() {
       return receiveBuilder()
-          .matchAny(event -> assertThat(latch.await(20, TimeUnit.SECONDS)).isTrue())
+          .matchAny(
+              event ->
+                  assertThat(latch.await(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue())
           .build();
     }
   }
@@ -46,7 +49,7 @@ class ReplayThrottleTest {
 
   @Test
   void replayBlocksAtTheInFlightByteLimitUntilTheActorCatchesUp() throws Exception {
-    ReplayThrottle throttle = new ReplayThrottle(slow, 100, Duration.ofSeconds(10));
+    ReplayThrottle throttle = new ReplayThrottle(slow, 100, TestLimits.WAIT);
     throttle.beforeSend(60);
     slow.tell("event", ActorRef.noSender());
     throttle.beforeSend(40);
@@ -63,7 +66,7 @@ class ReplayThrottleTest {
     assertThatThrownBy(() -> third.get(100, TimeUnit.MILLISECONDS))
         .isInstanceOf(TimeoutException.class);
     latch.countDown();
-    third.get(10, TimeUnit.SECONDS);
+    third.get(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   @Test

@@ -169,6 +169,7 @@ class SegmentReuseTest {
   void nextSegmentUsesPreallocatedFile() {
     FaultyDisk disk = new FaultyDisk();
     try (OpenJournal journal = OpenJournal.in(dir, disk)) {
+      journal.awaitSpare();
       long last = fill(journal, "a", 1, 1);
       await().until(() -> journal.store.statistics().spares() == 2);
       disk.usableBytes = 0; // No new file can be created from now on.

@@ -1,5 +1,6 @@
 package aitta.server.persistence.state;
 
+import aitta.testing.TestLimits;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -42,8 +43,8 @@ final class KilledJvm implements AutoCloseable {
   }
 
   int exitCode() throws InterruptedException {
-    if (!process.waitFor(60, TimeUnit.SECONDS)) {
-      throw new IllegalStateException("the child process did not exit within 60 seconds");
+    if (!process.waitFor(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS)) {
+      throw new IllegalStateException("the child process did not exit in time");
     }
     return process.exitValue();
   }

@@ -10,7 +10,6 @@ import aitta.server.persistence.state.table.TableMark;
 import com.typesafe.config.ConfigFactory;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.actor.BootstrapSetup;
@@ -114,7 +113,7 @@ class MarkSnapshotStoreTest {
     TestProbe<Long> probe = kit.createTestProbe();
     for (String text : texts) {
       writer.tell(new Add(text, probe.getRef()));
-      probe.receiveMessage(Duration.ofSeconds(10));
+      probe.receiveMessage();
     }
   }
 

@@ -36,7 +36,7 @@ class OpenFilesTest {
       for (int i = 0; i < FILES; i++) {
         store.apply(TableId.range(i, 1), 1, List.of(RowChange.put(ROW, ROW)), new byte[0]);
       }
-      new SpaceReclaimer(store, System::nanoTime).run(Map.of(), true);
+      new SpaceReclaimer(store, () -> 0).run(Map.of(), true);
       assertThat(store.compactor().files().files()).hasSize(FILES);
     }
     assertThat(filesOpenedBySecondPass(1024)).isGreaterThan(FILES / 2);

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 class SharedFlushTest {
@@ -28,7 +30,10 @@ class SharedFlushTest {
       caller.start();
       waiting.add(caller);
     }
-    await().until(() -> waiting.stream().allMatch(t -> t.getState() == Thread.State.WAITING));
+    // A caller that still waits for the lock has not requested its flush yet.
+    await()
+        .until(
+            () -> waiting.stream().allMatch(t -> LockSupport.getBlocker(t) instanceof Condition));
     firstMayEnd.countDown();
     first.get();
     for (Thread caller : waiting) {

@@ -1,6 +1,7 @@
 package aitta.server.persistence.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowScan;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -73,9 +75,21 @@ class SpaceReclaimerTest {
         store.apply(table, ++events, List.of(RowChange.put(row(i), value(i))), new byte[0]);
         live.merge(table, (long) valueBytes, Long::sum);
       }
+      // A fifth of the rows fits into one memtable, so the files are the same in every run.
+      if (5 * (i + 1) / rowsPerTable > 5 * i / rowsPerTable) {
+        flushAndAwaitCompaction();
+      }
     }
-    store.flush();
     reclaimer.run(live, false);
+  }
+
+  /**
+   * RocksDB compacts level 0 at four files. A late compaction would include the test's next
+   * changes.
+   */
+  private void flushAndAwaitCompaction() {
+    store.flush();
+    await().pollDelay(Duration.ZERO).until(() -> store.statistics().level0Files() < 4);
   }
 
   /** Replaces the values by {@code remains}, as a tombstone does, or deletes them if it is null. */
@@ -263,7 +277,7 @@ class SpaceReclaimerTest {
         store.apply(table, ++events, List.of(RowChange.put(row(i), value(i))), new byte[0]);
       }
     }
-    store.flush();
+    flushAndAwaitCompaction();
   }
 
   /** Compacts all files outside a round, as RocksDB does when writes have filled level 0. */

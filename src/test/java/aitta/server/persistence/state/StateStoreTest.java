@@ -219,9 +219,10 @@ class StateStoreTest {
         store.flush();
       }
     }
+    // File.length() tolerates that RocksDB deletes an old log in the background.
     try (Stream<Path> files = Files.list(directory)) {
       assertThat(files.filter(file -> file.toString().endsWith(".log")))
-          .allSatisfy(log -> assertThat(Files.size(log)).isZero());
+          .allSatisfy(log -> assertThat(log.toFile().length()).isZero());
     }
   }
 
