@@ -197,7 +197,8 @@ class RangeExchangerTest {
   }
 
   private Ended end() {
-    await().until(() -> !ends.isEmpty());
+    cluster.settle();
+    assertThat(ends).isNotEmpty();
     return ends.remove();
   }
 

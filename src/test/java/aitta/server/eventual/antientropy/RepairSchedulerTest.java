@@ -187,13 +187,15 @@ class RepairSchedulerTest {
       }
     }
     cluster.node("n1").replicas.put(RANGE, KnownReplicas.unfilled());
+    // The copy takes virtual time, so it cannot finish before the second task has arrived.
+    cluster.node("n2").linkBytesPerSecond = 1 << 20;
     ActorRef<RepairScheduler.Command> scheduler = cluster.spawn(scheduler("n1", 2));
     TestProbe<RangeExchanger.Ended> ended = cluster.kit().createTestProbe();
     for (String peer : List.of("n2", "n3")) {
       RangeExchanger.Task task = new RangeExchanger.Task(RANGE, new NodeId(peer), true);
       scheduler.tell(new RepairScheduler.CatchUp(task, ended.ref()));
     }
-    cluster.settle();
+    cluster.pass(Duration.ofSeconds(1));
     assertThat(ended.receiveSeveralMessages(2))
         .extracting(RangeExchanger.Ended::keysRepaired)
         .containsExactly(20L, 0L);
@@ -258,8 +260,7 @@ class RepairSchedulerTest {
                 progress -> {
                   throw new IllegalStateException("a bug");
                 })));
-    assertThat(caller.receiveMessage(Duration.ofSeconds(30)).end())
-        .isInstanceOf(ExchangeStep.Failed.class);
+    assertThat(caller.receiveMessage().end()).isInstanceOf(ExchangeStep.Failed.class);
   }
 
   private ActorRef<RepairScheduler.Command> start(String node) {

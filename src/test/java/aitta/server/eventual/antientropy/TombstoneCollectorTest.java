@@ -96,6 +96,7 @@ class TombstoneCollectorTest {
     holdEverywhere();
     start("n1").tell(new TombstoneCollector.Collect(ExchangingNode.RANGE));
     await().until(() -> approvals() == 3);
+    cluster.settle();
     first.epoch++;
     pass(3);
     cluster.settle();

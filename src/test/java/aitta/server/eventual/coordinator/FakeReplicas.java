@@ -407,6 +407,7 @@ final class FakeReplicas implements AutoCloseable {
 
   /** Moves the clocks forward without running timers or delivering messages in between. */
   void skip(Duration some) {
+    time.settle(); // Requests that were already submitted must start at the earlier time.
     skippedNanos.addAndGet(some.toNanos());
   }
 

@@ -71,11 +71,9 @@ class DamagedHintsTest {
       targets.reach(A);
       targets.reach(B);
       await()
-          .atMost(HintsUnderTest.TIMEOUT)
           .pollInterval(POLL_INTERVAL)
           .until(() -> delivered() > HINTS && hints.statistics.damagedPlaces() > 0);
       await()
-          .atMost(HintsUnderTest.TIMEOUT)
           .pollInterval(POLL_INTERVAL)
           .until(
               () -> {
@@ -86,7 +84,7 @@ class DamagedHintsTest {
       Key fresh = Key.of("z-bucket", "fresh");
       assertThat(HintsUnderTest.get(hints.store(fresh, set(0), A)))
           .isInstanceOf(PeerMessage.HintStored.class);
-      await().atMost(HintsUnderTest.TIMEOUT).until(() -> targets.siblings(A, fresh).equals(set(0)));
+      await().until(() -> targets.siblings(A, fresh).equals(set(0)));
     }
   }
 

@@ -242,6 +242,6 @@ class HintStoreDeliveryTest {
   }
 
   private static void until(BooleanSupplier condition) {
-    await().atMost(HintsUnderTest.TIMEOUT).until(condition::getAsBoolean);
+    await().until(condition::getAsBoolean);
   }
 }

@@ -86,7 +86,7 @@ class HintStoreEventsTest {
             EventSourcedBehaviorTestKit.disabledSerializationSettings()
                 .withVerifyEvents(true)
                 .withVerifyEquality(true));
-    parent.expectMessage(Duration.ofSeconds(30), Ready.INSTANCE);
+    parent.expectMessage(Ready.INSTANCE);
   }
 
   @AfterEach

@@ -44,9 +44,7 @@ class HintTableReplacementTest {
       assertThat(hints.fetch(EARLY, A)).isEqualTo(set(EARLY));
       assertThat(hints.fetch(LATE, A)).isEqualTo(set(LATE));
       store(hints, LOST);
-      await()
-          .atMost(HintsUnderTest.TIMEOUT)
-          .untilAsserted(() -> assertThat(HintsUnderTest.tables(system)).containsExactly(NEXT));
+      await().untilAsserted(() -> assertThat(HintsUnderTest.tables(system)).containsExactly(NEXT));
       assertThat(inACheckpointOf(system)).containsExactlyInAnyOrder(EARLY, LATE, LOST);
     }
     expectDelivered(EARLY, LATE, LOST);
@@ -81,7 +79,7 @@ class HintTableReplacementTest {
       HintsUnderTest hints = HintsUnderTest.ready(system, targets);
       store(hints, EARLY);
       long afterwards = hints.clock.millis() + 1;
-      await().atMost(HintsUnderTest.TIMEOUT).until(() -> hints.clock.millis() > afterwards);
+      await().until(() -> hints.clock.millis() > afterwards);
       later = afterwards;
       store(hints, LATE);
       system.stop(hints.actor);
@@ -110,9 +108,7 @@ class HintTableReplacementTest {
       HintsUnderTest.ready(system, targets);
       targets.reach(A);
       for (Key key : keys) {
-        await()
-            .atMost(HintsUnderTest.TIMEOUT)
-            .until(() -> targets.siblings(A, key).equals(set(key)));
+        await().until(() -> targets.siblings(A, key).equals(set(key)));
       }
     }
   }

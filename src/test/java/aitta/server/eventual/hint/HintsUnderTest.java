@@ -16,6 +16,7 @@ import aitta.server.persistence.state.table.TableId;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.memory.Account;
 import aitta.testing.DirectRef;
+import aitta.testing.TestLimits;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +31,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 /** Starts a hint store for a test, and sends it the requests that a coordinator would send. */
 final class HintsUnderTest {
   static final NodeId SELF = new NodeId("self");
-  static final Duration TIMEOUT = Duration.ofSeconds(30);
   static final int BATCH_COUNT = 10;
 
   private final TestSystem system;
@@ -54,7 +54,7 @@ final class HintsUnderTest {
       boolean copied,
       long forgottenBeforeMillis) {
     this.system = system;
-    clock = system.clock();
+    clock = system.pauseFreeClock();
     peers =
         new Peers(
             SELF,
@@ -146,19 +146,21 @@ final class HintsUnderTest {
   private CompletableFuture<PeerMessage.PeerResponse> fetchAny() {
     Key any = Key.of("any", "any");
     return ask(
-        new PeerMessage.FetchHint(0, any, List.of(), true), clock.nanos() + TIMEOUT.toNanos());
+        new PeerMessage.FetchHint(0, any, List.of(), true),
+        clock.nanos() + TestLimits.WAIT.toNanos());
   }
 
   CompletableFuture<PeerMessage.PeerResponse> store(Key key, Siblings siblings, NodeId... targets) {
     return ask(
         new PeerMessage.StoreHint(ids.incrementAndGet(), key, Set.of(targets), siblings),
-        clock.nanos() + TIMEOUT.toNanos());
+        clock.nanos() + TestLimits.WAIT.toNanos());
   }
 
   Siblings fetch(Key key, NodeId... owners) {
     PeerMessage.FetchHint fetch =
         new PeerMessage.FetchHint(ids.incrementAndGet(), key, List.of(owners), true);
-    return ((PeerMessage.DataReply) get(ask(fetch, clock.nanos() + TIMEOUT.toNanos()))).siblings();
+    return ((PeerMessage.DataReply) get(ask(fetch, clock.nanos() + TestLimits.WAIT.toNanos())))
+        .siblings();
   }
 
   /** Returns the indexes of the given keys for which the store has a hint. */
@@ -168,7 +170,7 @@ final class HintsUnderTest {
         new RangeMessage.FindHints(ids.incrementAndGet(), 0, List.of(keys));
     actor.tell(
         new HintedHandoff.HandleHintRequest(
-            about, clock.nanos() + TIMEOUT.toNanos(), DirectRef.of(reply::complete)));
+            about, clock.nanos() + TestLimits.WAIT.toNanos(), DirectRef.of(reply::complete)));
     return ((RangeMessage.HeldHints) get(reply)).held();
   }
 
@@ -204,6 +206,6 @@ final class HintsUnderTest {
   }
 
   static <T> T get(CompletableFuture<T> future) {
-    return future.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+    return future.orTimeout(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
   }
 }

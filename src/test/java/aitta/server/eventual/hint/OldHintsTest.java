@@ -81,7 +81,7 @@ class OldHintsTest {
     holdAtBoth(LONELY);
     HintsUnderTest.get(hints.store(HELD, young, TARGET));
     HintsUnderTest.get(hints.store(LONELY, SET, TARGET));
-    await().atMost(HintsUnderTest.TIMEOUT).until(() -> hints.statistics.expiredCount() > 0);
+    await().until(() -> hints.statistics.expiredCount() > 0);
     awaitDeliveryIntervals(hints);
     assertThat(hints.fetch(HELD, TARGET)).isEqualTo(young);
   }
@@ -142,7 +142,7 @@ class OldHintsTest {
   private void awaitDeliveryIntervals(HintsUnderTest hints) {
     for (int i = 0; i < 3; i++) {
       HintsUnderTest.get(hints.store(Key.of("bucket", "tick" + i), SET, OWNER));
-      await().atMost(HintsUnderTest.TIMEOUT).until(() -> !hints.counts().containsKey(OWNER));
+      await().until(() -> !hints.counts().containsKey(OWNER));
     }
   }
 
@@ -155,14 +155,12 @@ class OldHintsTest {
     HintsUnderTest before = HintsUnderTest.ready(system, targets);
     HintsUnderTest.get(before.store(HELD, SET, TARGET));
     long later = before.clock.millis() + 1;
-    await().atMost(HintsUnderTest.TIMEOUT).until(() -> before.clock.millis() > later);
+    await().until(() -> before.clock.millis() > later);
     HintsUnderTest.get(before.store(LONELY, SET, TARGET));
     system.stop(before.actor);
     HintsUnderTest copied = HintsUnderTest.inCopiedDirectory(system, targets, later);
     copied.awaitCounts(Map.of(TARGET, 1L));
-    await()
-        .atMost(HintsUnderTest.TIMEOUT)
-        .until(() -> copied.fetch(HELD, TARGET).equals(Siblings.EMPTY));
+    await().until(() -> copied.fetch(HELD, TARGET).equals(Siblings.EMPTY));
     assertThat(copied.held(HELD, LONELY)).containsExactly(1);
     assertThat(copied.fetch(LONELY, TARGET)).isEqualTo(SET);
   }

@@ -60,8 +60,7 @@ class ReplicaSupervisorTest {
   @Test
   void replicasRunOnTheStorageDispatcher() {
     kit.spawn(supervisor(), DispatcherSelector.fromConfig("aitta.storage-dispatcher"));
-    await().until(() -> threads.size() == RANGES);
-    assertThat(replicas).hasSize(RANGES);
+    await().until(() -> threads.size() == RANGES && replicas.size() == RANGES);
     assertThat(threads).allSatisfy(thread -> assertThat(thread).contains("storage-dispatcher"));
   }
 
@@ -80,7 +79,7 @@ class ReplicaSupervisorTest {
     // The response proves that the supervisor has also processed the earlier failure.
     heard.receiveMessage();
     wallMillis.addAndGet(-Duration.ofHours(1).toMillis());
-    repairs.expectMessageClass(RepairScheduler.CatchUp.class, Duration.ofSeconds(2));
+    repairs.expectMessageClass(RepairScheduler.CatchUp.class);
   }
 
   @Test

@@ -4,6 +4,7 @@ import aitta.core.version.AssignedVersion;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.Caller;
 import aitta.testing.DirectRef;
+import aitta.testing.TestLimits;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -37,7 +38,8 @@ public record NewVersion(
   }
 
   public AssignedVersion outcome() {
-    VersionRequester.Assignment reply = assigned.orTimeout(30, TimeUnit.SECONDS).join();
+    VersionRequester.Assignment reply =
+        assigned.orTimeout(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
     return (AssignedVersion) ((VersionRequester.Assigned) reply).outcome();
   }
 

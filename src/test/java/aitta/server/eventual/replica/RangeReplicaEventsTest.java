@@ -37,6 +37,7 @@ import aitta.server.persistence.state.table.TableId;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Permit;
+import aitta.testing.TestLimits;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -107,7 +108,7 @@ class RangeReplicaEventsTest {
             EventSourcedBehaviorTestKit.disabledSerializationSettings()
                 .withVerifyEvents(true)
                 .withVerifyEquality(true));
-    parent.expectMessageClass(Ready.class, Duration.ofSeconds(30));
+    parent.expectMessageClass(Ready.class);
     return started;
   }
 
@@ -117,7 +118,7 @@ class RangeReplicaEventsTest {
   }
 
   private long deadline() {
-    return clock.nanos() + Duration.ofMinutes(1).toNanos();
+    return clock.nanos() + TestLimits.WAIT.toNanos();
   }
 
   private void put(Key key, Siblings siblings) {
@@ -136,7 +137,7 @@ class RangeReplicaEventsTest {
   private List<Event> flush() {
     int before = persisted().size();
     replica.runCommand(Flush.INSTANCE);
-    parent.expectMessageClass(Ready.class, Duration.ofSeconds(30));
+    parent.expectMessageClass(Ready.class);
     List<Event> all = persisted();
     return all.subList(before, all.size());
   }

@@ -20,7 +20,6 @@ import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.TableMark;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -98,7 +97,6 @@ class RangeReplicaTest extends ReplicaFixture {
             VersionRequester.Refused.class,
             refused -> assertThat(refused.reason()).isEqualTo(Reason.INTERNAL_ERROR));
     await("the restarted replica to assign versions with a fresh writer id")
-        .atMost(Duration.ofSeconds(30))
         .until(
             () ->
                 get(replica.assign(Writes.add(KEY, "third")).assigned())

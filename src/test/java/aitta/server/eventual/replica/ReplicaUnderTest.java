@@ -21,6 +21,7 @@ import aitta.server.support.clock.NodeClock;
 import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Permit;
 import aitta.testing.DirectRef;
+import aitta.testing.TestLimits;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,8 +46,6 @@ public final class ReplicaUnderTest {
 
   /** A directory id that makes the replica treat its data directory as a copy. */
   static final String COPIED_DIRECTORY = "copied";
-
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final TestSystem system;
   final NodeClock clock;
@@ -95,7 +94,7 @@ public final class ReplicaUnderTest {
       int forced,
       SiblingLimits limits) {
     this.system = system;
-    clock = system.clock();
+    clock = system.pauseFreeClock();
     budget = new Account("storing", budgetBytes).newPermit();
     rows = new CountedRows(system.store(), first);
     ReplicaSetup shared =
@@ -244,7 +243,7 @@ public final class ReplicaUnderTest {
 
   /** Waits until the replica is caught up and has persisted that state. */
   public void awaitCaughtUp() {
-    await().atMost(TIMEOUT).until(() -> replica().recovery() == RecoveryState.CAUGHT_UP);
+    await().until(() -> replica().recovery() == RecoveryState.CAUGHT_UP);
   }
 
   public void awaitReady() {
@@ -262,12 +261,12 @@ public final class ReplicaUnderTest {
   }
 
   public CompletableFuture<PeerMessage.PeerResponse> ask(PeerMessage.PeerRequest request) {
-    return ask(request, clock.nanos() + TIMEOUT.toNanos());
+    return ask(request, clock.nanos() + TestLimits.WAIT.toNanos());
   }
 
   /** Sends a request as the replica's own node does. */
   public CompletableFuture<PeerMessage.PeerResponse> askLocally(PeerMessage.PeerRequest request) {
-    return ask(SELF, request, clock.nanos() + TIMEOUT.toNanos());
+    return ask(SELF, request, clock.nanos() + TestLimits.WAIT.toNanos());
   }
 
   CompletableFuture<PeerMessage.PeerResponse> ask(
@@ -322,6 +321,6 @@ public final class ReplicaUnderTest {
   }
 
   public static <T> T get(CompletableFuture<T> future) {
-    return future.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+    return future.orTimeout(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
   }
 }

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.BootstrapSetup;
@@ -43,6 +44,12 @@ public final class TestSystem implements AutoCloseable {
   private final ActorTestKit kit;
   private NodeClock clock = NodeClock.system(Duration.ofMinutes(1));
   private @Nullable VirtualTime time;
+  private final AtomicLong readings = new AtomicLong();
+  private final NodeClock countingClock =
+      new NodeClock(
+          System::currentTimeMillis,
+          () -> 10_000 * readings.incrementAndGet(),
+          Duration.ofMinutes(1));
 
   private TestSystem(Path dir, TestJournal journal, StateSettings state) {
     this(dir, journal, state, ConfigFactory.empty());
@@ -117,6 +124,15 @@ public final class TestSystem implements AutoCloseable {
 
   public NodeClock clock() {
     return clock;
+  }
+
+  /**
+   * Returns a clock on which no deadline expires and no flush stalls because the machine is slow.
+   * Unless the system uses virtual time, the monotonic time advances by 10 microseconds per
+   * reading, which is enough for a rate limiter to make progress.
+   */
+  public NodeClock pauseFreeClock() {
+    return time == null ? countingClock : clock;
   }
 
   /** Waits for a condition, in virtual time if this system uses it. */

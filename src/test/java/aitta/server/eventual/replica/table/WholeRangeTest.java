@@ -291,7 +291,6 @@ class WholeRangeTest extends ReplicaFixture {
 
   private void awaitOtherIncarnation(long incarnation) {
     await()
-        .atMost(Duration.ofSeconds(30))
         .until(
             () ->
                 replica
@@ -381,9 +380,7 @@ class WholeRangeTest extends ReplicaFixture {
    * which then finds itself damaged.
    */
   private void loseAnEvent() throws IOException {
-    system.store().flush();
-    Path flushed = dir.resolve("flushed");
-    copy(dir.resolve("state"), flushed);
+    Path flushed = Files.move(system.store().checkpoint(), dir.resolve("flushed"));
     get(replica.store(Key.of("bucket", "lost"), Writes.set(PEER, 9, "lost event")));
     get(replica.store(Key.of("bucket", "next"), Writes.set(PEER, 9, "next event")));
     system.close();
@@ -400,15 +397,6 @@ class WholeRangeTest extends ReplicaFixture {
     replica = ReplicaUnderTest.starting(system);
     replica.awaitReady();
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
-  }
-
-  private static void copy(Path from, Path to) throws IOException {
-    Files.createDirectory(to);
-    try (Stream<Path> files = Files.list(from)) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        Files.copy(file, to.resolve(file.getFileName()));
-      }
-    }
   }
 
   private static ReplicaStatus statusWithCollections(long collections) {
