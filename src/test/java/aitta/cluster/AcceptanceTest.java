@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Marks a test class that runs against complete nodes. A failing test prints the logs of the nodes,
- * and every test times out after 10 minutes.
+ * and every test times out after 30 minutes.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
