@@ -1,7 +1,6 @@
 package aitta.server.cluster.handoff;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import aitta.VirtualTime;
 import aitta.core.model.NodeId;
@@ -118,13 +117,7 @@ class RebalancerTest {
   }
 
   private void passUntilAllHaveChanged(List<Integer> ranges) {
-    await()
-        .pollInterval(Duration.ofMillis(5))
-        .until(
-            () -> {
-              pass(Duration.ofMillis(100));
-              return ranges.stream().allMatch(this::hasChanged);
-            });
+    time.advanceUntil(() -> ranges.stream().allMatch(this::hasChanged));
   }
 
   private void pass(Duration duration) {

@@ -2,8 +2,8 @@ package aitta.server.store.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
+import aitta.VirtualTime;
 import aitta.core.feed.FeedPart;
 import aitta.core.feed.FeedPosition;
 import aitta.core.model.Key;
@@ -17,31 +17,31 @@ import aitta.server.cluster.peer.message.RangeMessage.FetchChanges;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.memory.Account;
 import aitta.testing.DirectRef;
+import aitta.testing.TestLimits;
+import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests the {@link Feeds} actor on a node that is the only owner of a single range. */
-@Execution(ExecutionMode.CONCURRENT)
 class FeedsTest {
   private static final NodeId SELF = new NodeId("a");
 
-  private final ActorTestKit kit = ActorTestKit.create();
-  private final NodeClock clock =
-      new NodeClock(System::currentTimeMillis, System::nanoTime, Duration.ofDays(1));
+  private final ActorTestKit kit =
+      ActorTestKit.create(VirtualTime.config().withFallback(ConfigFactory.load()));
+  private final VirtualTime time = VirtualTime.of(kit.system());
+  private final NodeClock clock = time.clock();
   private final ChangeSignals signals = new ChangeSignals();
-  private final Watchers watchers = new Watchers(signals, System::nanoTime);
+  private final Watchers watchers = new Watchers(signals, time::nanos);
   private final FakeOwners owner = new FakeOwners(0, List.of(SELF));
   private final AtomicInteger asked = new AtomicInteger();
   private final FeedStatistics statistics = new FeedStatistics();
@@ -60,7 +60,7 @@ class FeedsTest {
           Feeds.create(
               new FeedSetup(
                   new SharedContext(clock, new Random(), peers, null),
-                  peers::request,
+                  (to, request, millis) -> peers.request(to, request, TestLimits.WAIT_MILLIS),
                   range -> isStrong ? List.of() : List.of(SELF),
                   range -> List.of(SELF),
                   range -> 1,
@@ -71,6 +71,12 @@ class FeedsTest {
                   new Account("feeds", 1 << 20),
                   Duration.ofSeconds(1),
                   statistics)));
+
+  /** Feeds use the time 0 to mean "never". */
+  @BeforeEach
+  void startClock() {
+    time.advance(Duration.ofMillis(1));
+  }
 
   @AfterEach
   void end() {
@@ -96,7 +102,7 @@ class FeedsTest {
     signals.changed(0, Key.of("b", key));
   }
 
-  private FeedOutcome open(FeedPosition since, Duration wait) throws Exception {
+  private FeedOutcome open(FeedPosition since, Duration wait) {
     CompletableFuture<FeedOutcome> outcome = new CompletableFuture<>();
     feeds.tell(
         new Feeds.Open(
@@ -111,19 +117,19 @@ class FeedsTest {
                 wait,
                 Duration.ofMillis(500)),
             DirectRef.of(outcome::complete)));
-    return outcome.get(30, TimeUnit.SECONDS);
+    return time.get(outcome);
   }
 
   private static Feed feed(FeedOutcome outcome) {
     return ((FeedOutcome.Opened) outcome).feed();
   }
 
-  private static Feed.Batch next(Feed feed) throws Exception {
-    return feed.next().toCompletableFuture().get(30, TimeUnit.SECONDS);
+  private Feed.Batch next(Feed feed) {
+    return time.get(feed.next().toCompletableFuture());
   }
 
   /** Reads a feed until it has caught up, and returns all its lines. */
-  private Feed.Batch all(FeedPosition since) throws Exception {
+  private Feed.Batch all(FeedPosition since) {
     Feed feed = feed(open(since, Duration.ZERO));
     List<Feed.Line> lines = new ArrayList<>();
     for (Feed.Batch batch = next(feed); ; batch = next(feed)) {
@@ -147,13 +153,13 @@ class FeedsTest {
   }
 
   @Test
-  void openFeedDeliversEachChangeAsSoonAsItIsWritten() throws Exception {
+  void openFeedDeliversEachChangeAsSoonAsItIsWritten() {
     Feed feed = feed(open(FeedPosition.NOW, Duration.ofHours(1)));
     assertThat(cursor(next(feed))).as("the initial cursor").isNotNull();
     for (int i = 0; i < 20; i++) {
       CompletableFuture<Feed.Batch> batch = feed.next().toCompletableFuture();
       write("k" + i);
-      List<String> received = new ArrayList<>(keys(batch.get(30, TimeUnit.SECONDS)));
+      List<String> received = new ArrayList<>(keys(time.get(batch)));
       while (received.isEmpty()) { // the batch held only a cursor
         received.addAll(keys(next(feed)));
       }
@@ -161,11 +167,11 @@ class FeedsTest {
     }
     assertThat(statistics.deliveredCount()).isEqualTo(20);
     feed.close();
-    await().until(() -> statistics.openCount() == 0);
+    time.advanceUntil(() -> statistics.openCount() == 0);
   }
 
   @Test
-  void feedResumedFromItsLastCursorDeliversOnlyNewerChanges() throws Exception {
+  void feedResumedFromItsLastCursorDeliversOnlyNewerChanges() {
     write("k1");
     Feed.Batch all = all(FeedPosition.BEGINNING);
     assertThat(keys(all)).containsExactly("k1");
@@ -178,22 +184,22 @@ class FeedsTest {
    * but not for feeds of strong buckets.
    */
   @Test
-  void feedOfAStrongBucketUsesANodeEvenIfItsEventuallyConsistentDataIsStale() throws Exception {
+  void feedOfAStrongBucketUsesANodeEvenIfItsEventuallyConsistentDataIsStale() {
     isStrong = true;
     write("k");
     assertThat(keys(all(FeedPosition.BEGINNING))).containsExactly("k");
   }
 
   @Test
-  void feedEndsAfterItsIdleTimeout() throws Exception {
+  void feedEndsAfterItsIdleTimeout() {
     Feed feed = feed(open(FeedPosition.NOW, Duration.ofSeconds(1)));
     assertThat(next(feed).isLast()).isFalse();
     assertThat(next(feed).isLast()).isTrue();
-    await().until(() -> statistics.openCount() == 0);
+    time.advanceUntil(() -> statistics.openCount() == 0);
   }
 
   @Test
-  void feedThatCannotOpenReportsTheReason() throws Exception {
+  void feedThatCannotOpenReportsTheReason() {
     refusal = PeerMessage.Reason.FORGOTTEN;
     assertThat(open(FeedPosition.BEGINNING, Duration.ZERO)).isEqualTo(FeedOutcome.Expired.INSTANCE);
     refusal = PeerMessage.Reason.ROLLED_BACK;
@@ -209,7 +215,7 @@ class FeedsTest {
   }
 
   @Test
-  void feedIsAbortedWhenItsRangeLosesAllOwners() throws Exception {
+  void feedIsAbortedWhenItsRangeLosesAllOwners() {
     Feed feed = feed(open(FeedPosition.NOW, Duration.ofHours(1)));
     next(feed);
     refusal = PeerMessage.Reason.NOT_OWNER;
@@ -219,7 +225,7 @@ class FeedsTest {
   }
 
   @Test
-  void feedIsAbortedWhenItsBucketBecomesStrong() throws Exception {
+  void feedIsAbortedWhenItsBucketBecomesStrong() {
     Feed feed = feed(open(FeedPosition.NOW, Duration.ofHours(1)));
     next(feed);
     isStrong = true;

@@ -2,6 +2,7 @@ package aitta.server.store.listing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.VirtualTime;
 import aitta.core.model.NodeId;
 import aitta.core.model.Spread;
 import aitta.core.quorum.ListEntry;
@@ -13,6 +14,7 @@ import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.ListingMessage;
 import aitta.server.support.clock.NodeClock;
 import aitta.testing.DirectRef;
+import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +22,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterEach;
@@ -32,9 +33,10 @@ class ListingsTest {
   private static final NodeId OTHER = new NodeId("b");
   private static final Duration LONG = Duration.ofMinutes(1);
 
-  private final ActorTestKit kit = ActorTestKit.create();
-  private final NodeClock clock =
-      new NodeClock(System::currentTimeMillis, System::nanoTime, Duration.ofDays(1));
+  private final ActorTestKit kit =
+      ActorTestKit.create(VirtualTime.config().withFallback(ConfigFactory.load()));
+  private final VirtualTime time = VirtualTime.of(kit.system());
+  private final NodeClock clock = time.clock();
   private final AtomicInteger asked = new AtomicInteger();
   private final List<NodeId> askedNodes = new CopyOnWriteArrayList<>();
   private Map<NodeId, Long> lacking = Map.of();
@@ -51,11 +53,11 @@ class ListingsTest {
    *
    * @param refusals the number of initial requests whose responses report the range as missing
    */
-  private ListOutcome list(NodeId owner, int refusals, Duration timeout) throws Exception {
+  private ListOutcome list(NodeId owner, int refusals, Duration timeout) {
     return list(new Route(0, List.of(owner), 1, Set.of(SELF), List.of()), refusals, timeout);
   }
 
-  private ListOutcome list(Route route, int refusals, Duration timeout) throws Exception {
+  private ListOutcome list(Route route, int refusals, Duration timeout) {
     peers =
         new Peers(
             SELF,
@@ -87,17 +89,17 @@ class ListingsTest {
     CompletableFuture<ListOutcome> outcome = new CompletableFuture<>();
     var request = new ListRequest(ListRequest.Show.KEYS, "", "", 10, 1 << 20, false, timeout);
     listings.tell(new Listings.Submit(request, DirectRef.of(outcome::complete)));
-    return outcome.get(30, TimeUnit.SECONDS);
+    return time.get(outcome);
   }
 
   @Test
-  void listingRetriesARangeWhileItsOwnersAreChanging() throws Exception {
+  void listingRetriesARangeWhileItsOwnersAreChanging() {
     assertThat(list(SELF, 3, LONG)).isInstanceOf(ListOutcome.Page.class);
     assertThat(asked).hasValue(4);
   }
 
   @Test
-  void pageFailsAtTheDeadlineIfNoOwnerServesARange() throws Exception {
+  void pageFailsAtTheDeadlineIfNoOwnerServesARange() {
     ListOutcome outcome = list(SELF, Integer.MAX_VALUE, Duration.ofMillis(300));
     // The message depends on whether the deadline falls between two attempts or while a request is
     // outstanding.
@@ -106,7 +108,7 @@ class ListingsTest {
 
   /** A stale owner was down for a while, so its listing would omit the writes that it missed. */
   @Test
-  void staleOwnerIsQueriedLastEvenIfTheOthersAreRemote() throws Exception {
+  void staleOwnerIsQueriedLastEvenIfTheOthersAreRemote() {
     Route both =
         new Route(0, List.of(OTHER, SELF), 1, Set.of(SELF, OTHER), List.of(), Set.of(OTHER));
     assertThat(list(both, 0, LONG)).isInstanceOf(ListOutcome.Page.class);
@@ -118,7 +120,7 @@ class ListingsTest {
   }
 
   @Test
-  void listingFailsImmediatelyIfAllOwnersOfARangeAreDown() throws Exception {
+  void listingFailsImmediatelyIfAllOwnersOfARangeAreDown() {
     assertThat(list(OTHER, 0, LONG)).isInstanceOf(ListOutcome.Incomplete.class);
     assertThat(asked).hasValue(0);
   }

@@ -2,6 +2,7 @@ package aitta.server.store.listing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.VirtualTime;
 import aitta.core.model.NodeId;
 import aitta.core.model.Spread;
 import aitta.core.quorum.ListOutcome;
@@ -14,6 +15,7 @@ import aitta.server.cluster.peer.message.ListingMessage.ListRows;
 import aitta.server.cluster.peer.message.ListingMessage.Rows;
 import aitta.server.support.clock.NodeClock;
 import aitta.testing.DirectRef;
+import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +23,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -37,7 +38,9 @@ class StrongListingsTest {
   private static final NodeId SILENT = new NodeId("b");
   private static final int RANGES = 128;
 
-  private final ActorTestKit kit = ActorTestKit.create();
+  private final ActorTestKit kit =
+      ActorTestKit.create(VirtualTime.config().withFallback(ConfigFactory.load()));
+  private final VirtualTime time = VirtualTime.of(kit.system());
   private final List<ListRows> asked = new CopyOnWriteArrayList<>();
   private List<NodeId> owners = List.of(SELF);
   private Duration timeout = Duration.ofMinutes(1);
@@ -49,8 +52,7 @@ class StrongListingsTest {
   }
 
   private ListOutcome list(Spread spread, Show show) {
-    NodeClock clock =
-        new NodeClock(System::currentTimeMillis, System::nanoTime, Duration.ofDays(1));
+    NodeClock clock = time.clock();
     Peers peers =
         new Peers(
             SELF,
@@ -77,7 +79,7 @@ class StrongListingsTest {
                 range -> null,
                 any -> null))
         .tell(new Listings.Submit(request, DirectRef.of(outcome::complete)));
-    return outcome.orTimeout(30, TimeUnit.SECONDS).join();
+    return time.get(outcome);
   }
 
   @Test
