@@ -36,7 +36,6 @@ class BootstrapClusterTest {
       cluster.node(2).start();
       cluster.node(1).start();
       await()
-          .atMost(InProcessCluster.TIMEOUT)
           .until(() -> cluster.node(1).readiness().reason().contains("2 of 3 are present: n1, n2"));
       assertThat(cluster.node(2).isReady()).isFalse();
 
@@ -59,9 +58,7 @@ class BootstrapClusterTest {
       late.with("AITTA_INITIAL_NODES", "1").start();
       cluster.awaitConnected();
       for (InProcessNode node : cluster.nodes()) {
-        await(node + " has the updated ring")
-            .atMost(InProcessCluster.TIMEOUT)
-            .until(() -> members(node) == 3);
+        await(node + " has the updated ring").until(() -> members(node) == 3);
         assertThat(node.ring()).isEqualTo(before.id());
         assertThat(ringOf(node).replicaSets()).isEqualTo(before.replicaSets());
         RingMember member = new RingMember(new NodeId("a"), "z2", 2);
@@ -86,7 +83,6 @@ class BootstrapClusterTest {
       cluster.awaitConnected();
       for (InProcessNode node : cluster.nodes()) {
         await(node + " has the updated ring")
-            .atMost(InProcessCluster.TIMEOUT)
             .until(() -> ringOf(node).entryOf(second).orElseThrow().version() == 2);
         assertThat(ringOf(node).members()).containsEntry(second, new RingMember(second, "z2", 0.5));
       }
@@ -134,10 +130,7 @@ class BootstrapClusterTest {
       InProcessNode second =
           cluster.addNode("n1").with("AITTA_DATA_DIR", home.resolve("second").toString()).start();
       assertThat(second.exit().reason()).contains("node id n1 is in use");
-      await()
-          .during(Duration.ofSeconds(1))
-          .atMost(InProcessCluster.TIMEOUT)
-          .until(cluster.node(1)::isReady);
+      await().during(Duration.ofSeconds(1)).until(cluster.node(1)::isReady);
     }
   }
 
@@ -147,7 +140,7 @@ class BootstrapClusterTest {
    */
   @Test
   void nodeWithDuplicateIdDoesNotReplaceARunningNonSeedNode() {
-    try (InProcessCluster cluster = new InProcessCluster(home, 2).start()) {
+    try (InProcessCluster cluster = new InProcessCluster(home, 2).faultless().start()) {
       cluster.awaitConnected();
       InProcessNode second =
           cluster
@@ -158,7 +151,6 @@ class BootstrapClusterTest {
       assertThat(second.exit().reason()).contains("node id n2 is in use");
       await()
           .during(Duration.ofSeconds(1))
-          .atMost(InProcessCluster.TIMEOUT)
           .until(() -> cluster.node(2).isReady() && !cluster.node(2).hasEnded());
     }
   }

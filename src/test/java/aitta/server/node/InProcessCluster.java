@@ -3,8 +3,8 @@ package aitta.server.node;
 import static org.awaitility.Awaitility.await;
 
 import aitta.cluster.FreeTestPorts;
+import aitta.testing.TestLimits;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -14,8 +14,6 @@ import java.util.stream.Stream;
  * A test cluster whose nodes {@code n1}, {@code n2}, … run in one process. Every node is a seed.
  */
 public final class InProcessCluster implements AutoCloseable {
-  /** The timeout for awaited conditions. It exceeds all timeouts in {@link InProcessNode}. */
-  public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final Path home;
   private final List<Integer> ports;
@@ -29,6 +27,12 @@ public final class InProcessCluster implements AutoCloseable {
     for (int i = 0; i < size; i++) {
       nodes.add(new InProcessNode(home, "n" + (i + 1), ports.get(i), seeds));
     }
+  }
+
+  /** Keeps the nodes from suspecting a slow peer, for a test in which no member fails. */
+  public InProcessCluster faultless() {
+    nodes.forEach(node -> node.withConfig(TestLimits.FAULTLESS_CLUSTER_CONFIG));
+    return this;
   }
 
   public InProcessCluster start() {
@@ -74,7 +78,7 @@ public final class InProcessCluster implements AutoCloseable {
   }
 
   static void awaitReady(InProcessNode node) {
-    await(node + " is ready").atMost(TIMEOUT).until(node::isReady);
+    await(node + " is ready").until(node::isReady);
   }
 
   /** Waits until every running node is ready and sees exactly the running nodes as reachable. */
@@ -87,9 +91,7 @@ public final class InProcessCluster implements AutoCloseable {
             .toList();
     for (InProcessNode node : nodes) {
       if (node.isAlive()) {
-        await(node + " sees " + all)
-            .atMost(TIMEOUT)
-            .until(() -> node.isReady() && node.reachable().equals(all));
+        await(node + " sees " + all).until(() -> node.isReady() && node.reachable().equals(all));
       }
     }
   }

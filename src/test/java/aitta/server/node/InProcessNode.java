@@ -1,5 +1,6 @@
 package aitta.server.node;
 
+import aitta.cluster.FreeTestPorts;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.join.JoinTimeouts;
@@ -8,6 +9,7 @@ import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.cluster.membership.view.Peer;
 import aitta.server.cluster.membership.view.Readiness;
 import aitta.server.support.config.Settings;
+import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -52,7 +54,7 @@ public final class InProcessNode implements AutoCloseable {
   private final Map<String, String> environment = new HashMap<>();
   private final Path home;
   private BiFunction<Settings, DataDirectory, Part> dataPlane = (settings, directory) -> Part.NONE;
-  private String config = PEKKO;
+  private String config = TestLimits.NODE_CONFIG + PEKKO;
   private long seedWaitMillis = 500;
   private NodeLoop loop;
   private volatile ActorSystem<?> system;
@@ -62,7 +64,7 @@ public final class InProcessNode implements AutoCloseable {
     this.home = home;
     environment.put("AITTA_NODE_ID", id);
     environment.put("AITTA_PORT", Integer.toString(port));
-    environment.put("AITTA_HTTP_PORT", Integer.toString(port == 8080 ? 8081 : 8080));
+    environment.put("AITTA_HTTP_PORT", Integer.toString(FreeTestPorts.free()));
     environment.put("AITTA_SEEDS", seeds);
     environment.put("AITTA_DATA_DIR", home.resolve("data-" + id).toString());
     environment.put("AITTA_CLUSTER", "test");
@@ -81,9 +83,13 @@ public final class InProcessNode implements AutoCloseable {
     return this;
   }
 
-  /** Gives the node a data plane and additional HOCON configuration. */
-  InProcessNode withData(String config, BiFunction<Settings, DataDirectory, Part> dataPlane) {
-    this.config = PEKKO + config;
+  /** Adds HOCON configuration. */
+  InProcessNode withConfig(String more) {
+    config += more;
+    return this;
+  }
+
+  InProcessNode withData(BiFunction<Settings, DataDirectory, Part> dataPlane) {
     this.dataPlane = dataPlane;
     return this;
   }
@@ -92,7 +98,17 @@ public final class InProcessNode implements AutoCloseable {
   InProcessNode start() {
     Settings settings = settings();
     JoinTimeouts times =
-        new JoinTimeouts(100, 1500, seedWaitMillis, 1500, 500, 4000, 5000, 2000, 20_000, 500);
+        new JoinTimeouts(
+            100,
+            1500,
+            seedWaitMillis,
+            1500,
+            500,
+            4000,
+            TestLimits.WAIT_MILLIS,
+            2000,
+            TestLimits.WAIT_MILLIS,
+            500);
     try {
       NodeThread thread =
           new NodeThread(
@@ -151,7 +167,7 @@ public final class InProcessNode implements AutoCloseable {
 
   /** Waits for the node to stop, and returns its exit code and reason. */
   ExitReason.Exit exit() {
-    return exit.orTimeout(20, TimeUnit.SECONDS).join();
+    return exit.orTimeout(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
   }
 
   boolean isAlive() {
@@ -187,10 +203,8 @@ public final class InProcessNode implements AutoCloseable {
 
   /** Stops the node without notifying its peers, to simulate a crash. */
   void crash() {
-    ActorSystem<?> last = system;
     loop.crash();
     exit.join();
-    last.getWhenTerminated().toCompletableFuture().join(); // Wait until the port has been released.
   }
 
   /** Empties the data directory, as if the disk had been replaced. */

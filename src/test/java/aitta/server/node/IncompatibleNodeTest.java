@@ -8,6 +8,7 @@ import aitta.server.cluster.membership.directory.MemberRoles;
 import aitta.server.cluster.membership.view.Addresses;
 import aitta.server.support.config.HostPort;
 import aitta.server.support.config.Settings;
+import aitta.testing.TestLimits;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
@@ -44,9 +45,7 @@ class IncompatibleNodeTest {
       ActorSystem<Void> stranger = join(cluster.node(1), difference);
       try {
         CoordinatedShutdown shutdown = CoordinatedShutdown.get(stranger);
-        await()
-            .atMost(InProcessCluster.TIMEOUT)
-            .until(() -> shutdown.getShutdownReason().isPresent());
+        await().until(() -> shutdown.getShutdownReason().isPresent());
         assertThat(shutdown.getShutdownReason())
             .get()
             .isInstanceOf(CoordinatedShutdown.IncompatibleConfigurationDetectedReason$.class);
@@ -62,12 +61,13 @@ class IncompatibleNodeTest {
     try (InProcessCluster cluster = new InProcessCluster(home, 1).start()) {
       ActorSystem<Void> other = join(cluster.node(1), "");
       try {
-        await()
-            .atMost(InProcessCluster.TIMEOUT)
-            .until(() -> cluster.node(1).reachable().equals(List.of("n1", "stranger")));
+        await().until(() -> cluster.node(1).reachable().equals(List.of("n1", "stranger")));
       } finally {
         other.terminate();
-        other.getWhenTerminated().toCompletableFuture().get(30, TimeUnit.SECONDS);
+        other
+            .getWhenTerminated()
+            .toCompletableFuture()
+            .get(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS);
       }
     }
   }

@@ -1,10 +1,10 @@
 package aitta.server.node;
 
-import static aitta.server.node.InProcessCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.server.cluster.membership.Membership;
+import aitta.testing.TestLimits;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
@@ -45,7 +45,7 @@ class LostDiskClusterTest {
       second.crash();
       replaceDisk(first);
       first.start();
-      await().atMost(TIMEOUT).until(() -> first.readiness().reason().contains("existing cluster"));
+      await().until(() -> first.readiness().reason().contains("existing cluster"));
       second.start();
       cluster.awaitConnected();
       assertThat(first.ring()).isEqualTo(ring);
@@ -54,13 +54,12 @@ class LostDiskClusterTest {
 
   @Test
   void seedThatLostItsDiskCreatesNoClusterWithNewNodes() {
-    try (InProcessCluster cluster = new InProcessCluster(home, 2)) {
+    try (InProcessCluster cluster = new InProcessCluster(home, 2).faultless()) {
       // To n1, the silence of n2 looks the same whether n2 is partitioned or has never run.
       InProcessNode seed = cluster.node(1).start();
-      InProcessNode added = cluster.addNode("n3").start();
-      await()
-          .atMost(TIMEOUT)
-          .until(() -> seed.readiness().reason().contains("waiting for the seeds"));
+      InProcessNode added =
+          cluster.addNode("n3").withConfig(TestLimits.FAULTLESS_CLUSTER_CONFIG).start();
+      await().until(() -> seed.readiness().reason().contains("waiting for the seeds"));
       assertThat(List.of(seed, added)).allMatch(node -> node.view().ring().isEmpty());
     }
   }
@@ -75,7 +74,7 @@ class LostDiskClusterTest {
       List<InProcessNode> seeds = cluster.nodes().subList(0, 2);
       seeds.forEach(LostDiskClusterTest::replaceDisk);
       // The seeds listen for as long as it takes, so that the test does not depend on timing.
-      seeds.forEach(seed -> seed.listeningFor(TIMEOUT).start());
+      seeds.forEach(seed -> seed.listeningFor(TestLimits.WAIT).start());
       cluster.awaitConnected();
       assertThat(cluster.nodes()).extracting(InProcessNode::ring).containsOnly(ring);
     }
@@ -136,7 +135,7 @@ class LostDiskClusterTest {
       int configuredPort = moved.port();
       moved.crash();
       cluster.node(3).crash();
-      await().atMost(TIMEOUT).until(() -> cluster.node(1).reachable().size() == 1);
+      await().until(() -> cluster.node(1).reachable().size() == 1);
       moved.start();
       cluster.awaitConnected();
       assertThat(moved.port()).isNotEqualTo(configuredPort);

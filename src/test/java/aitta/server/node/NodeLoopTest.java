@@ -4,16 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import aitta.cluster.FreeTestPorts;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.join.JoinTimeouts;
 import aitta.server.support.config.InvalidSettingException;
 import aitta.server.support.config.Settings;
 import aitta.server.support.security.Credentials;
+import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +25,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class NodeLoopTest {
-  private static final Duration LIMIT = Duration.ofMinutes(2);
 
   @TempDir Path home;
 
@@ -38,13 +38,18 @@ class NodeLoopTest {
     Path file = home.resolve("node.conf");
     Files.writeString(file, "pekko." + setting + " = " + value);
     Settings settings =
-        Settings.load(Optional.of(file), Map.of("AITTA_DATA_DIR", home.resolve("data").toString()));
+        Settings.load(
+            Optional.of(file),
+            Map.of(
+                "AITTA_DATA_DIR",
+                home.resolve("data").toString(),
+                "AITTA_PORT",
+                Integer.toString(FreeTestPorts.free())));
     try (DataDirectory directory =
         DataDirectory.open(
             settings.node().dataDir(), settings.node().id(), settings.cluster().name())) {
       Parts parts = new Parts((s, d) -> Part.NONE, (s, d) -> Part.NONE, Optional.empty());
-      NodeLoop loop =
-          new NodeLoop(settings, directory, parts, JoinTimeouts.of(Duration.ofSeconds(1)));
+      NodeLoop loop = new NodeLoop(settings, directory, parts, JoinTimeouts.of(TestLimits.WAIT));
       // Request the stop in advance. Otherwise the loop would run forever if it wrongly accepted
       // the setting.
       loop.stop("end of test");
@@ -81,23 +86,19 @@ class NodeLoopTest {
       Parts all = Parts.all(Credentials.NONE);
       Part front = all.front().apply(settings, directory);
       Parts parts = new Parts((s, d) -> front, all.dataPlane(), Optional.empty());
-      NodeLoop loop =
-          new NodeLoop(settings, directory, parts, JoinTimeouts.of(Duration.ofSeconds(1)));
+      NodeLoop loop = new NodeLoop(settings, directory, parts, JoinTimeouts.of(TestLimits.WAIT));
       new Thread(loop::run).start();
       try {
         await()
-            .atMost(LIMIT)
             .until(() -> loop.context().filter(node -> node.readiness().get().ready()).isPresent());
         assertThat(clientPorts).allMatch(NodeLoopTest::isListening);
 
         front.close();
 
-        await()
-            .atMost(LIMIT)
-            .until(() -> clientPorts.stream().noneMatch(NodeLoopTest::isListening));
+        await().until(() -> clientPorts.stream().noneMatch(NodeLoopTest::isListening));
       } finally {
         loop.stop("end of test");
-        loop.awaitEnd(LIMIT);
+        loop.awaitEnd(TestLimits.WAIT);
       }
     }
   }

@@ -44,6 +44,10 @@ public final class NodeThread {
     try (directory;
         credentials) {
       ExitReason.Exit ended = loop.run();
+      // The loop waits only briefly for its actors, because it expects the process to exit.
+      loop.context()
+          .ifPresent(
+              node -> node.buckets().system().getWhenTerminated().toCompletableFuture().join());
       LOG.info("Node {} has stopped: {}", directory.node(), ended.reason());
       return ended;
     } catch (IOException | RuntimeException e) {
@@ -56,7 +60,9 @@ public final class NodeThread {
     return loop;
   }
 
-  /** Returns a future that completes once the node has stopped and unlocked its data directory. */
+  /**
+   * Returns a future that completes once the node has released its ports and its data directory.
+   */
   public CompletableFuture<ExitReason.Exit> exit() {
     return exit;
   }

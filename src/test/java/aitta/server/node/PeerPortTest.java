@@ -78,7 +78,6 @@ class PeerPortTest {
         silent.add(socket);
       }
       await("the node to close all silent connections")
-          .atMost(InProcessCluster.TIMEOUT)
           .until(() -> silent.stream().allMatch(PeerPortTest::isClosedByNode));
       cluster.awaitConnected();
     } finally {
@@ -102,7 +101,6 @@ class PeerPortTest {
   void revokingASecretAtRuntimeDisconnectsPeersThatStillUseIt() throws Exception {
     writeSecrets(1, NEW);
     await("the nodes to disconnect from each other")
-        .atMost(InProcessCluster.TIMEOUT)
         .until(
             () ->
                 cluster.node(1).reachable().equals(List.of("n1"))
@@ -157,7 +155,6 @@ class PeerPortTest {
               "parent",
               org.apache.pekko.actor.typed.Props.empty());
       await("the remote deployment to be rejected or performed")
-          .atMost(InProcessCluster.TIMEOUT)
           .until(() -> refused.get() || Spy.MADE.get());
       assertThat(Spy.MADE).isFalse();
     } finally {

@@ -2,6 +2,7 @@ package aitta.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchIOException;
 
 import aitta.server.support.config.PortRange;
 import java.io.IOException;
@@ -33,10 +34,14 @@ class PortsTest {
   void errorForBusyPortNamesItsEnvironmentVariable() throws IOException {
     try (ServerSocket used = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       int port = used.getLocalPort();
+      // The operating system gives the reason in the user's language.
+      String reason =
+          catchIOException(() -> new ServerSocket(port, 1, used.getInetAddress()).close())
+              .getMessage();
       assertThatThrownBy(() -> Ports.requireFree("127.0.0.1", port, "AITTA_PORT"))
           .hasMessage(
-              "cannot listen on port %d of 127.0.0.1: Address already in use; choose a free port"
-                      .formatted(port)
+              "cannot listen on port %d of 127.0.0.1: %s; choose a free port"
+                      .formatted(port, reason)
                   + " with AITTA_PORT");
     }
   }

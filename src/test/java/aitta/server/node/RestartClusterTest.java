@@ -35,7 +35,7 @@ class RestartClusterTest {
       String ring = cluster.node(1).ring();
       int port = cluster.node(2).port();
       cluster.node(2).crash();
-      await().atMost(InProcessCluster.TIMEOUT).until(() -> cluster.node(1).reachable().size() == 2);
+      await().until(() -> cluster.node(1).reachable().size() == 2);
 
       cluster.node(2).start();
       cluster.awaitConnected();
@@ -51,7 +51,7 @@ class RestartClusterTest {
     try (InProcessCluster cluster = new InProcessCluster(home, 2).start()) {
       cluster.awaitConnected();
       cluster.node(2).stop();
-      await().atMost(InProcessCluster.TIMEOUT).until(() -> cluster.node(1).reachable().size() == 1);
+      await().until(() -> cluster.node(1).reachable().size() == 1);
       assertThat(cluster.node(2).exit().code()).isZero();
       assertThat(cluster.node(1).view().peers()).hasSize(2);
     }
@@ -64,7 +64,7 @@ class RestartClusterTest {
       int port = cluster.node(2).port();
       cluster.node(2).crash();
       cluster.node(3).crash();
-      await().atMost(InProcessCluster.TIMEOUT).until(() -> cluster.node(1).reachable().size() == 1);
+      await().until(() -> cluster.node(1).reachable().size() == 1);
 
       cluster.node(2).start();
       cluster.awaitConnected();
@@ -119,9 +119,7 @@ class RestartClusterTest {
       DataDirectory other = cluster.node(2).context().directory();
       // Shortly after n1 has joined, n2 learns that the id n1 now belongs to the new data
       // directory.
-      await()
-          .atMost(InProcessCluster.TIMEOUT)
-          .until(() -> other.claims().isHeldBy(new NodeId("n1"), newDirectoryId));
+      await().until(() -> other.claims().isHeldBy(new NodeId("n1"), newDirectoryId));
       cluster.node(1).crash();
 
       cluster.node(1).with("AITTA_DATA_DIR", home.resolve("old").toString()).start();
@@ -160,7 +158,7 @@ class RestartClusterTest {
       long start = startCountOf(removed);
       var peers = Cluster.get(cluster.node(1).system());
       peers.manager().tell(new Down(Cluster.get(removed.system()).selfMember().address()));
-      await().atMost(InProcessCluster.TIMEOUT).until(() -> startCountOf(removed) > start);
+      await().until(() -> startCountOf(removed) > start);
       cluster.awaitConnected();
       assertThat(cluster.nodes()).noneMatch(InProcessNode::hasEnded);
     }
@@ -198,13 +196,11 @@ class RestartClusterTest {
         .tell(
             new RingKeeper.Change(
                 new RingChange.Remove(node, true, Set.of()), by.system().ignoreRef()));
-    await().atMost(InProcessCluster.TIMEOUT).until(() -> ringOf(by).isRemoved(node));
+    await().until(() -> ringOf(by).isRemoved(node));
   }
 
   private static void awaitEntry(InProcessNode at, NodeId node, int version) {
-    await()
-        .atMost(InProcessCluster.TIMEOUT)
-        .until(() -> ringOf(at).entryOf(node).orElseThrow().version() == version);
+    await().until(() -> ringOf(at).entryOf(node).orElseThrow().version() == version);
     assertThat(ringOf(at).members()).containsKey(node);
   }
 
@@ -221,7 +217,7 @@ class RestartClusterTest {
       UniqueAddress one = Cluster.get(quarantined.system()).selfMember().uniqueAddress();
       var provider = (RemoteActorRefProvider) cluster.node(1).system().classicSystem().provider();
       provider.quarantine(one.address(), Option.apply(one.longUid()), "test of quarantine");
-      await().atMost(InProcessCluster.TIMEOUT).until(() -> startCountOf(quarantined) > start);
+      await().until(() -> startCountOf(quarantined) > start);
       cluster.awaitConnected();
       assertThat(cluster.nodes()).noneMatch(InProcessNode::hasEnded);
     }

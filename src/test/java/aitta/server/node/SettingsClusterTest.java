@@ -13,6 +13,7 @@ import aitta.server.cluster.settings.RuntimeSetting;
 import aitta.server.cluster.settings.SettingsKeeper;
 import aitta.server.cluster.settings.SettingsTable;
 import aitta.server.cluster.settings.TooManySettingsException;
+import aitta.testing.TestLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -49,7 +50,7 @@ class SettingsClusterTest {
     AskPattern.<SettingsKeeper.Command, Map<String, String>>askWithStatus(
             node.context().settingsKeeper(),
             replyTo -> new SettingsKeeper.Change(SettingsTable.NODES, changes, replyTo),
-            Duration.ofSeconds(10),
+            TestLimits.WAIT,
             node.system().scheduler())
         .toCompletableFuture()
         .join();
@@ -58,7 +59,6 @@ class SettingsClusterTest {
   private static void awaitSettings(
       InProcessNode node, BucketProperties carts, BucketProperties other, int concurrency) {
     await()
-        .atMost(InProcessCluster.TIMEOUT)
         .until(
             () ->
                 of(node, "carts").equals(carts)
@@ -80,6 +80,7 @@ class SettingsClusterTest {
 
       // n2 misses the following changes, and restarts with the older values on its disk.
       cluster.node(2).crash();
+      cluster.awaitConnected();
       change(cluster.node(1), "other", BucketUpdate.to(LATEST));
       change(cluster.node(1), "carts", BucketUpdate.RESET);
       change(cluster.node(1), Map.of(CONCURRENCY, "9"));
@@ -107,7 +108,7 @@ class SettingsClusterTest {
     BucketProperties both =
         BucketSamples.of(
             LATEST.r(), ConsistencyLevel.ALL, LATEST.strict(), LATEST.latest(), LATEST.ttl());
-    try (InProcessCluster cluster = new InProcessCluster(home, 2).start()) {
+    try (InProcessCluster cluster = new InProcessCluster(home, 2).faultless().start()) {
       cluster.awaitConnected();
       for (int i = 0; i < 10; i++) {
         change(cluster.node(1), "b" + i, BucketUpdate.to(LATEST));

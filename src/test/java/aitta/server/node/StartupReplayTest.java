@@ -1,6 +1,5 @@
 package aitta.server.node;
 
-import static aitta.server.node.InProcessCluster.TIMEOUT;
 import static aitta.server.node.InProcessCluster.awaitReady;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
@@ -21,6 +20,7 @@ import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.support.config.Settings;
+import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,14 +66,13 @@ class StartupReplayTest {
             .node(1)
             .with("AITTA_RANGES", "16")
             .with("AITTA_BACKUP_DIR", home.resolve("backups").toString())
-            .withData(SMALL, this::dataPlane);
+            .withConfig(SMALL)
+            .withData(this::dataPlane);
   }
 
   @AfterEach
   void stop() {
     node.stop();
-    // Wait until the node has closed its files.
-    node.system().getWhenTerminated().toCompletableFuture().join();
     data = null;
   }
 
@@ -204,7 +203,7 @@ class StartupReplayTest {
             ConsistencyLevel.QUORUM,
             false,
             false,
-            TIMEOUT);
+            TestLimits.REQUEST);
     await()
         .until(
             () -> get(data.actors().engines().submit(delete, Caller.THIS_NODE)),

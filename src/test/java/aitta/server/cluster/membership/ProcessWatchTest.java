@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.VirtualTime;
+import aitta.cluster.FreeTestPorts;
 import aitta.server.support.config.HostPort;
+import aitta.testing.TestLimits;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -56,14 +58,14 @@ class ProcessWatchTest {
   }
 
   private static void expectEnd(Socket peer) throws IOException {
-    peer.setSoTimeout(30_000);
+    peer.setSoTimeout(TestLimits.WAIT_MILLIS);
     assertThat(peer.getInputStream().read()).as("end of stream, without any data").isEqualTo(-1);
   }
 
   @Test
   void reportsThatAPeerProcessExitedWhenItsPortStartsRefusingConnections() throws IOException {
     HostPort at;
-    try (ServerSocket server = listen(0)) {
+    try (ServerSocket server = listen(FreeTestPorts.free())) {
       at = new HostPort("127.0.0.1", server.getLocalPort());
       watch.watch(Set.of(at));
       try (Socket peer = accept(server)) {
@@ -87,10 +89,7 @@ class ProcessWatchTest {
 
   @Test
   void doesNotReportAPeerAsExitedIfItsPortNeverAcceptedAConnection() throws Exception {
-    HostPort at;
-    try (ServerSocket server = listen(0)) {
-      at = new HostPort("127.0.0.1", server.getLocalPort());
-    }
+    HostPort at = new HostPort("127.0.0.1", FreeTestPorts.free());
     watch.watch(Set.of(at));
     long begin = TIME.nanos();
     awaitResult(TIME::nanos, now -> now - begin > Duration.ofSeconds(20).toNanos());

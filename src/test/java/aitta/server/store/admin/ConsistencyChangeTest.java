@@ -56,7 +56,7 @@ class ConsistencyChangeTest {
   private static final ListOutcome ONLY_TOMBSTONES = new ListOutcome.Page(List.of(), "next");
   private static final ListEntry KEY = new ListEntry("b\0k", List.of(), List.of(), null, 0);
   private static final BucketUpdate STRONG = new BucketUpdate(Map.of("consistency", "strong"));
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
   private static final String ALONE =
       """
       pekko.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
@@ -131,7 +131,7 @@ class ConsistencyChangeTest {
               },
               bucket -> CompletableFuture.completedStage(bucket.equals(hinted)),
               ConsistencyChangeTest.this::list,
-              TIMEOUT);
+              TestLimits.WAIT);
     }
 
     private void answer(
@@ -156,7 +156,7 @@ class ConsistencyChangeTest {
     }
 
     void stop() throws IOException {
-      kit.stop(buckets.keeper(), TIMEOUT);
+      kit.stop(buckets.keeper());
       directory.close();
     }
   }

@@ -26,7 +26,7 @@ class DeparturesClusterTest {
 
   @Test
   void oneOfTwoConcurrentLeaveRequestsIsRefusedIfTooFewNodesWouldRemain() throws Exception {
-    try (InProcessCluster cluster = new InProcessCluster(home, 4).start()) {
+    try (InProcessCluster cluster = new InProcessCluster(home, 4).faultless().start()) {
       cluster.awaitConnected();
       CompletableFuture<MemberOutcome> first = leave(cluster.node(3), "n1");
       CompletableFuture<MemberOutcome> second = leave(cluster.node(4), "n2");
@@ -35,7 +35,6 @@ class DeparturesClusterTest {
       long begun = outcomes.stream().filter(MemberOutcome.Started.INSTANCE::equals).count();
       for (InProcessNode node : cluster.nodes()) {
         await(node + " knows which nodes are leaving")
-            .atMost(InProcessCluster.TIMEOUT)
             .until(
                 () -> {
                   Ring ring = node.view().ring().orElseThrow();
@@ -56,7 +55,7 @@ class DeparturesClusterTest {
   }
 
   private static boolean isLeaving(InProcessNode node, String id) {
-    await().atMost(InProcessCluster.TIMEOUT).until(() -> isAnyLeaving(ring(node)));
+    await().until(() -> isAnyLeaving(ring(node)));
     return ring(node).isLeaving(new NodeId(id));
   }
 
@@ -76,6 +75,6 @@ class DeparturesClusterTest {
   }
 
   private static MemberOutcome of(CompletableFuture<MemberOutcome> outcome) throws Exception {
-    return outcome.get(20, TimeUnit.SECONDS);
+    return outcome.get(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS);
   }
 }

@@ -120,7 +120,7 @@ class MemberAdminTest {
   }
 
   private static MemberOutcome of(CompletionStage<MemberOutcome> outcome) throws Exception {
-    return outcome.toCompletableFuture().get(10, TimeUnit.SECONDS);
+    return outcome.toCompletableFuture().get(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   @Test

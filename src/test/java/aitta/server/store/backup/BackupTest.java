@@ -2,6 +2,7 @@ package aitta.server.store.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import aitta.api.BackupReport.State;
 import aitta.api.Json;
@@ -324,6 +325,7 @@ class BackupTest {
       assertThat(finished.join()).contains("\"done\"");
       assertThat(unknown.join()).contains("is not responding");
       assertThat(prepared.join()).isEqualTo("{}");
+      await("the thread of the step has started").until(node.backup::isRunning);
       assertThat(node.backup.report("tuesday").state()).isEqualTo(State.RUNNING);
       recovery.complete(null);
       node.backup.firstCheckpoint("tuesday");

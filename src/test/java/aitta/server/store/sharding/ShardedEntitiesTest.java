@@ -53,11 +53,10 @@ class ShardedEntitiesTest {
                     """
         pekko.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
         pekko.cluster.sharding.retry-interval = 200ms
-        pekko.actor.testkit.typed.single-expect-default = 60s
         aitta.storage-dispatcher = "pekko.actor.default-blocking-io-dispatcher"
         """)
                 .withFallback(ConfigFactory.parseResources("pekko.conf"))
-                .withFallback(ConfigFactory.defaultReference())
+                .withFallback(ConfigFactory.load())
                 .resolve());
     Cluster cluster = Cluster.get(kit.system());
     cluster.manager().tell(Join.create(cluster.selfMember().address()));
@@ -88,7 +87,7 @@ class ShardedEntitiesTest {
 
   @Test
   void tombstoneGcIsScheduledForEveryRange() {
-    await().atMost(Duration.ofSeconds(60)).until(() -> COLLECTED.size() == RANGES);
+    await().until(() -> COLLECTED.size() == RANGES);
   }
 
   @Test
@@ -96,10 +95,7 @@ class ShardedEntitiesTest {
     BUCKET.put("p1");
     DeletionJob job = new DeletionJob("n1.1", "b", "p", "b\0q", 1).sharded();
     RecipientRef<BulkDeletion.Command> entity =
-        await()
-            .atMost(Duration.ofSeconds(60))
-            .until(() -> entities.bulkDeletion(job.id()), Optional::isPresent)
-            .orElseThrow();
+        await().until(() -> entities.bulkDeletion(job.id()), Optional::isPresent).orElseThrow();
     TestProbe<BulkDeletion.Response> origin = kit.createTestProbe();
     entity.tell(new BulkDeletion.Offer(job, origin.ref()));
     ActorRef<BulkDeletion.Command> entityActor =

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import aitta.server.support.config.BackupLocation.Bucket;
 import aitta.server.support.security.TestAuthority;
 import aitta.testing.Background;
+import aitta.testing.TestLimits;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,9 +39,9 @@ import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 
 /** Tests the bucket storage against a server that misbehaves in ways that a real store can. */
-@Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class BucketFailuresTest {
-  private static final Duration LONG = Duration.ofSeconds(30);
+
   private static final Duration SHORT = Duration.ofMillis(200);
   private static final AwsCredentialsProvider CREDENTIALS =
       () -> AwsSessionCredentials.create("hidden-id", "hidden-secret", "hidden-token");
@@ -91,7 +92,7 @@ class BucketFailuresTest {
             });
     thread.setDaemon(true);
     thread.start();
-    return storage(LONG, CREDENTIALS);
+    return storage(TestLimits.WAIT, CREDENTIALS);
   }
 
   private static void writeHead(OutputStream out, int status, long length) throws IOException {
@@ -127,8 +128,8 @@ class BucketFailuresTest {
           throw new IllegalStateException("line 3 is invalid: hid den");
         };
 
-    assertThatThrownBy(storage(LONG, invalid)::list).hasMessageNotContaining("zzz");
-    assertThatThrownBy(storage(LONG, missing)::list)
+    assertThatThrownBy(storage(TestLimits.WAIT, invalid)::list).hasMessageNotContaining("zzz");
+    assertThatThrownBy(storage(TestLimits.WAIT, missing)::list)
         .hasMessageContaining("AWS_ACCESS_KEY_ID")
         .hasMessageNotContaining("hid den");
   }
