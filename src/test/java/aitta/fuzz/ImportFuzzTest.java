@@ -10,7 +10,7 @@ import aitta.cli.transfer.SkippedRecords;
 import aitta.cli.transfer.TransferException;
 import aitta.client.AittaClient;
 import aitta.client.error.AittaException;
-import aitta.testing.TestLimits;
+import aitta.testing.TestClients;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -39,13 +39,7 @@ class ImportFuzzTest extends FuzzTest {
   @Override
   protected void open(Path directory) throws IOException {
     node = new NodeUnderTest(directory);
-    client =
-        AittaClient.builder()
-            .node(node.node.url())
-            .deadline(TestLimits.WAIT)
-            .connectTimeout(TestLimits.WAIT)
-            .networkAllowance(TestLimits.WAIT)
-            .build();
+    client = TestClients.of(node.node.url());
     skipped = directory.resolve("skipped");
   }
 

@@ -40,9 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * import.
  */
 class RedisObjectsTest {
-  @RegisterExtension
-  static final TestHttpServer edge =
-      TestHttpServer.start(TestHttpServer.settings(64, Duration.ofSeconds(30)));
+  @RegisterExtension static final TestHttpServer edge = TestHttpServer.start();
 
   private static final Key JOBS = Key.of("old", "jobs");
   private static final Key EVENTS = Key.of("old", "events");

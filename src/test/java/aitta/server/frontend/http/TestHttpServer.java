@@ -152,10 +152,6 @@ public final class TestHttpServer
     return this;
   }
 
-  public static HttpServerSettings settings(int maxRequests, Duration bodyStall) {
-    return options().maxRequests(maxRequests).bodyStall(bodyStall).build();
-  }
-
   public static Options options() {
     return new Options();
   }

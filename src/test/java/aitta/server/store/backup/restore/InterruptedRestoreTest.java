@@ -14,7 +14,6 @@ import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.frontend.http.TestHttpServer;
 import aitta.server.store.backup.SavedNode;
 import aitta.server.strong.table.WrittenRaftLog;
-import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -32,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 class InterruptedRestoreTest {
   @RegisterExtension
   static final TestHttpServer EDGE =
-      TestHttpServer.withMemory(TestHttpServer.settings(64, TestLimits.WAIT), 100_000_000);
+      TestHttpServer.withMemory(TestHttpServer.options().build(), 100_000_000);
 
   private static final Key SAVED = Key.of("redis-0", "jobs");
   private static final Key COPY = Key.of("queues", "jobs");
