@@ -33,7 +33,7 @@ public final class SlowLog {
   private final Deque<SlowReport.Request> worked = new ArrayDeque<>();
   private long nextId;
 
-  SlowLog(String node, Duration slowRequest) {
+  public SlowLog(String node, Duration slowRequest) {
     this.node = node;
     this.slowNanos = slowRequest.toNanos();
   }

@@ -73,7 +73,7 @@ public final class TrafficSampler {
   private long load; // the sum of the intervals at which samples were taken since the last tick
   private int atThisInterval; // the number of samples since the interval was set
 
-  TrafficSampler(LongSupplier nanos) {
+  public TrafficSampler(LongSupplier nanos) {
     this.nanos = nanos;
     windowStartNanos = nanos.getAsLong();
     tickNanos = windowStartNanos;

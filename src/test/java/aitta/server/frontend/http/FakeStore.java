@@ -28,6 +28,8 @@ import aitta.server.cluster.settings.BucketSamples;
 import aitta.server.cluster.settings.BucketUpdate;
 import aitta.server.store.Store;
 import aitta.server.store.activity.Activity;
+import aitta.server.store.activity.SlowLog;
+import aitta.server.store.activity.TrafficSampler;
 import aitta.server.store.admin.Administration;
 import aitta.server.store.feed.FeedOutcome;
 import aitta.server.store.feed.FeedRequest;
@@ -41,6 +43,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 
@@ -73,7 +76,11 @@ public final class FakeStore implements Store {
   public volatile Function<ListRequest, CompletionStage<ListOutcome>> listScript;
   public volatile Function<FeedRequest, FeedOutcome> feeds;
   public final FakeAdministration administration = new FakeAdministration(this);
-  private final Activity activity = Activity.of("n1", Duration.ofSeconds(1));
+  // The clock of the sampler only counts its readings, so no sample expires during a test.
+  private final Activity activity =
+      new Activity(
+          new TrafficSampler(new AtomicLong()::incrementAndGet),
+          new SlowLog("n1", Duration.ofSeconds(1)));
   volatile int ranges = 128;
   public volatile String notReady;
   public volatile String pausedReason;
