@@ -16,13 +16,12 @@ final class Leaders {
   private Leaders() {}
 
   /**
-   * Waits until every range is led by its first owner, so that no transfer of leadership is due.
-   * All nodes must be running.
+   * Waits until every range has a leader whose followers have caught up. All nodes must be running.
    *
    * @param strongBucket a bucket in which one key per range is read, because a range elects a
    *     leader on its first use
    */
-  static void awaitPreferred(TestClient client, String strongBucket) {
+  static void awaitElections(TestClient client, String strongBucket) {
     JsonNode ranges = client.get("/v1/cluster/ring").expect(200).json().path("ranges");
     Map<Integer, String> paths = new HashMap<>();
     for (int i = 0; paths.size() < ranges.size(); i++) {
@@ -30,8 +29,9 @@ final class Leaders {
       Reply located = client.get("/v1/cluster/locate?bucket=" + strongBucket + "&key=" + key);
       paths.put(located.expect(200).json().path("range").asInt(), Paths.key(strongBucket, key));
     }
-    Workers.inParallel(ranges.size(), range -> client.get(paths.get(range)).expect(404));
-    await("the preferred leaders")
+    Workers.Task<Reply> read = range -> client.get(paths.get(range)).expect(404);
+    Workers.inParallel(ranges.size(), read);
+    await("all followers to catch up")
         .pollDelay(Duration.ZERO)
         .untilAsserted(
             () ->
@@ -39,8 +39,12 @@ final class Leaders {
                     .isNotEmpty()
                     .allSatisfy(
                         range ->
-                            assertThat(range.path("leader"))
-                                .isEqualTo(
-                                    ranges.get(range.path("range").asInt()).at("/owners/0"))));
+                            assertThat(range.path("followers"))
+                                .isNotEmpty()
+                                .allMatch(follower -> follower.path("lag").asLong(-1) == 0)));
+    // Each leader has now offered its range to the preferred owner, and reads wait for that
+    // transfer.
+    // The offer is made only once, so the preferred owner does not always end up leading.
+    Workers.inParallel(ranges.size(), read);
   }
 }

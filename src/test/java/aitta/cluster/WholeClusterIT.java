@@ -98,7 +98,7 @@ class WholeClusterIT {
 
     dead.startAndAwaitReady();
     cluster.awaitAllUp();
-    Leaders.awaitPreferred(dead.client(), bucket);
+    Leaders.awaitElections(dead.client(), bucket);
     for (String key : keys) {
       dead.client().put(key, "back", "If-Match", tags.get(key)).expect(204);
     }
@@ -156,7 +156,7 @@ class WholeClusterIT {
 
   private void fill(Faults faults) {
     strong = faults.node(0).client().createStrongBucket("strong");
-    Leaders.awaitPreferred(faults.node(0).client(), strong);
+    Leaders.awaitElections(faults.node(0).client(), strong);
     write(faults.node(0), "first");
   }
 
