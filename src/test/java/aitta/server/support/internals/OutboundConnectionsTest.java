@@ -2,7 +2,6 @@ package aitta.server.support.internals;
 
 import static org.awaitility.Awaitility.await;
 
-import aitta.testing.TestLimits;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -33,7 +32,6 @@ class OutboundConnectionsTest {
           stop-idle-outbound-after = 2s
           handshake-retry-interval = 300ms
           handshake-timeout = 1h
-          tcp.connection-timeout = 1h
         }
       }
       """;
@@ -44,13 +42,12 @@ class OutboundConnectionsTest {
         ActorSystem.create(
             "a", ConfigFactory.parseString(CONFIG).withFallback(ConfigFactory.load()));
     try (ServerSocket silentPeer = new ServerSocket(0, 8, InetAddress.getByName("127.0.0.1"))) {
-      silentPeer.setSoTimeout(TestLimits.WAIT_MILLIS);
+      silentPeer.setSoTimeout(100);
       Address peer = new Address("pekko", "b", "127.0.0.1", silentPeer.getLocalPort());
       Runnable send = () -> system.actorSelection(peer + "/user/x").tell("x", ActorRef.noSender());
       OutboundConnections connections = new OutboundConnections(system);
-      send.run();
-      try (Socket control = silentPeer.accept();
-          Socket ordinary = silentPeer.accept()) {
+      try (Socket control = acceptWhileSending(silentPeer, send);
+          Socket ordinary = acceptWhileSending(silentPeer, send)) {
         await()
             .pollInterval(Duration.ofMillis(10))
             .until(
@@ -59,11 +56,22 @@ class OutboundConnectionsTest {
                   return isClosed(control) && isClosed(ordinary);
                 });
       }
-      send.run();
-      silentPeer.accept().close();
+      acceptWhileSending(silentPeer, send).close();
     } finally {
       TestKit.shutdownActorSystem(system);
     }
+  }
+
+  /** Keeps sending, because Artery drops a message that reaches a stream while it stops. */
+  private static Socket acceptWhileSending(ServerSocket peer, Runnable send) {
+    return await()
+        .ignoreException(SocketTimeoutException.class)
+        .until(
+            () -> {
+              send.run();
+              return peer.accept();
+            },
+            Socket::isConnected);
   }
 
   private static boolean isClosed(Socket socket) {
