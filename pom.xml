@@ -27,6 +27,8 @@
     <aitta.commit>auto</aitta.commit>
     <!-- The contents of the client jar. ClientJarIT checks that these classes need nothing else but Jackson. -->
     <client.files>aitta/build.properties,aitta/client/**,aitta/api/**,aitta/core/model/**,aitta/core/codec/**,aitta/core/quorum/ConsistencyLevel*</client.files>
+    <!-- Maven rewrites jars in place, so it builds them here. src/launcher/Launcher.java installs them in target. -->
+    <staging.directory>${project.build.directory}/staging</staging.directory>
     <scala.binary>2.13</scala.binary>
     <!-- Every pekko-* core jar has this one version; Pekko refuses to start on a mixture. -->
     <pekko.version>1.7.0</pekko.version>
@@ -358,6 +360,11 @@
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <version>3.5.1</version>
+        <configuration>
+          <outputDirectory>${staging.directory}</outputDirectory>
+          <!-- Otherwise a second build could add the dependencies to a jar that already has them. -->
+          <forceCreation>true</forceCreation>
+        </configuration>
         <executions>
           <!-- The client jar for Java applications. Its pom is src/release/aitta-client.pom. -->
           <execution>
@@ -524,8 +531,8 @@
       </plugin>
       <!--
         Records the version and commit in the jar. Renders the documentation into the jar, from which nodes serve it, and
-        as a web site for `mvn site`. Also creates the launcher target/aitta, which needs the packaged jar, so this plugin
-        must come after the packaging plugins.
+        as a web site for `mvn site`. Also installs the packaged jars and the launcher target/aitta, so this plugin must
+        come after the packaging plugins.
       -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
@@ -572,7 +579,8 @@
               <arguments combine.self="override">
                 <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>src/launcher/Launcher.java</argument>
-                <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
+                <argument>${staging.directory}</argument>
+                <argument>${project.build.directory}</argument>
               </arguments>
             </configuration>
           </execution>

@@ -20,8 +20,9 @@ RUN groupadd --gid 10001 aitta \
     && useradd --uid 10001 --gid 10001 --home-dir /var/lib/aitta --no-create-home --no-log-init aitta \
     && install -d -o aitta -g aitta /var/lib/aitta /backups
 COPY --from=build /build/target/aitta.jar /opt/aitta/aitta.jar
+COPY --from=build /build/target/aitta /opt/aitta/aitta
 COPY LICENSE /opt/aitta/LICENSE
-RUN ln -s /opt/aitta/aitta.jar /usr/local/bin/aitta && aitta class-archive
+RUN ln -s /opt/aitta/aitta /usr/local/bin/aitta && aitta class-archive
 
 # Kubernetes can verify runAsNonRoot only for a numeric user.
 USER 10001:10001

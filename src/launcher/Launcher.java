@@ -1,69 +1,82 @@
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Makes a jar executable. Run {@code java Launcher.java JAR} from the root of the source tree.
+ * Installs the jars, the launcher script and the class archive. Run {@code java Launcher.java
+ * STAGING TARGET} from the root of the source tree, after Maven has written the jars to STAGING.
  *
- * <p>This program prepends {@code aitta.sh}, with the options from {@code conf/jvm.options}, to the
- * jar. It then creates a symbolic link without the {@code .jar} extension, and builds the class
- * archive.
+ * <p>Nodes may be running from TARGET, and a JVM crashes if its jar is rewritten. This program
+ * therefore replaces a file only by renaming another one over it, and only if the contents differ.
+ * An unchanged jar also keeps its class archive valid.
  */
 class Launcher {
-  private static final int END = 0x06054b50;
-  private static final int END_BYTES = 22;
-  private static final int ENTRY = 0x02014b50;
-  private static final int ENTRY_BYTES = 46;
+  private static final String JAVA_HOME = System.getProperty("java.home");
 
   public static void main(String[] arguments) throws IOException, InterruptedException {
-    Path jar = Path.of(arguments[0]);
+    Path staging = Path.of(arguments[0]);
+    Path target = Path.of(arguments[1]);
+    writeScript(staging.resolve("aitta"));
+    for (String name : List.of("aitta.jar", "aitta-client.jar", "aitta")) {
+      install(staging.resolve(name), target.resolve(name));
+    }
+    if (!hasValidClassArchive(target)) {
+      createClassArchive(target);
+    }
+  }
+
+  /** Writes {@code aitta.sh} with the options from {@code conf/jvm.options}. */
+  private static void writeScript(Path file) throws IOException {
     String options =
         Files.readAllLines(Path.of("conf", "jvm.options")).stream()
             .filter(line -> !line.isBlank() && !line.startsWith("#"))
             .collect(Collectors.joining(" "));
-    byte[] script =
-        Files.readString(Path.of("src", "launcher", "aitta.sh"))
-            .replace("@jvm.options@", options)
-            .getBytes();
-    byte[] packed = Files.readAllBytes(jar);
-    move(ByteBuffer.wrap(packed).order(ByteOrder.LITTLE_ENDIAN), script.length);
-    Path made = jar.resolveSibling("aitta.new");
-    Files.write(made, script);
-    Files.write(made, packed, StandardOpenOption.APPEND);
-    Files.setPosixFilePermissions(made, PosixFilePermissions.fromString("rwxr-xr-x"));
-    Files.move(made, jar, StandardCopyOption.REPLACE_EXISTING);
-    Path link = Path.of(jar.toString().replaceAll("\\.jar$", ""));
-    Files.deleteIfExists(link);
-    Files.createSymbolicLink(link, jar.getFileName());
-    System.out.println("Building a class archive for faster starts. This takes up to half a minute.");
-    ProcessBuilder archive =
-        new ProcessBuilder(link.toString(), "class-archive")
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .redirectError(ProcessBuilder.Redirect.INHERIT);
-    archive.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    if (archive.start().waitFor() != 0) {
-      System.err.println("Could not build the class archive. Aitta works, but starts more slowly.");
+    String script = Files.readString(Path.of("src", "launcher", "aitta.sh"));
+    Files.writeString(file, script.replace("@jvm.options@", options));
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
+  }
+
+  private static void install(Path built, Path file) throws IOException {
+    if (!Files.exists(file) || Files.mismatch(built, file) >= 0) {
+      Path next = file.resolveSibling(file.getFileName() + ".new");
+      Files.copy(built, next, StandardCopyOption.REPLACE_EXISTING);
+      Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
     }
   }
 
-  /** Adds {@code bytes} to every offset in the ZIP file's central directory. */
-  private static void move(ByteBuffer zip, int bytes) {
-    int end = zip.limit() - END_BYTES;
-    while (zip.getInt(end) != END) {
-      end--;
-    }
-    int entry = zip.getInt(end + 16);
-    zip.putInt(end + 16, entry + bytes);
-    while (zip.getInt(entry) == ENTRY) {
-      zip.putInt(entry + 42, zip.getInt(entry + 42) + bytes);
-      entry +=
-          ENTRY_BYTES + zip.getShort(entry + 28) + zip.getShort(entry + 30) + zip.getShort(entry + 32);
+  /** Asks the JVM, which refuses an archive that was made for another JVM or another jar. */
+  private static boolean hasValidClassArchive(Path target)
+      throws IOException, InterruptedException {
+    Path java = Path.of(JAVA_HOME, "bin", "java");
+    Path maker = target.resolve("aitta.jvm");
+    ProcessBuilder check =
+        new ProcessBuilder(
+                java.toString(),
+                "-Xshare:on",
+                "-XX:SharedArchiveFile=" + target.resolve("aitta.jsa"),
+                "-cp",
+                target.resolve("aitta.jar").toString(),
+                "-version")
+            .redirectErrorStream(true)
+            .redirectOutput(Redirect.DISCARD);
+    return Files.exists(maker) && Files.isSameFile(maker, java) && check.start().waitFor() == 0;
+  }
+
+  private static void createClassArchive(Path target) throws IOException, InterruptedException {
+    System.out.println("Building a class archive for faster starts. This can take a minute or two.");
+    ProcessBuilder archive =
+        new ProcessBuilder(target.resolve("aitta").toString(), "class-archive")
+            .redirectOutput(Redirect.DISCARD)
+            .redirectError(Redirect.INHERIT);
+    archive.environment().put("JAVA_HOME", JAVA_HOME);
+    archive.environment().remove("JAVA_OPTS");
+    if (archive.start().waitFor() != 0) {
+      System.err.println("Could not build the class archive. Aitta works, but starts more slowly.");
     }
   }
 }

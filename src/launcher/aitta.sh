@@ -1,18 +1,53 @@
 #!/bin/sh
-# Starts Aitta from the jar that is appended to this script. JAVA_HOME selects the JVM, and JAVA_OPTS adds JVM options.
+# Starts Aitta from the file aitta.jar next to this script. JAVA_HOME selects the JVM, and JAVA_OPTS adds JVM options.
+set -f # An option such as -Xlog:gc* is not a file name pattern.
 self=$(readlink -f "$0")
-base=${self%.jar}
+base=${self%/*}/aitta
+if [ ! -f "$base.jar" ]; then
+  echo "aitta: cannot find $base.jar; keep the jar next to this script, or call the script through a symbolic link" >&2
+  exit 1
+fi
 # The class archive from the build or from `aitta class-archive` works only with the JVM that created it, so prefer that
 # JVM.
 maker=$(readlink "$base.jvm")
 java=${JAVA_HOME:+$JAVA_HOME/bin/java}
 [ -n "$java" ] || if [ -x "$maker" ]; then java=$maker; else java=java; fi
-main='-jar "$self"'
-case $1 in
+
+# Each step below puts its arguments in front of the others. If an option is repeated, the JVM uses the last one.
+subcommand=$1
+case $subcommand in
   # Client subcommands do not need the manifest, and -jar would read the jar's directory of 35,000 entries twice.
-  get | put | delete | add | touch | list | status) main='-cp "$self" aitta.Main' ;;
+  get | put | delete | add | touch | list | status) set -- -cp "$base.jar" aitta.Main "$@" ;;
+  *) set -- -jar "$base.jar" "$@" ;;
 esac
-case $1 in
+
+case $JAVA_OPTS in
+  # Quotes and backslashes protect spaces. Unlike a shell, xargs removes them without expanding or running anything.
+  *[\'\"\\]*)
+    if ! lines=$(printf '%s\n' "$JAVA_OPTS" | xargs printf '%s\n'); then
+      echo "aitta: cannot split JAVA_OPTS into options; check that each quote is closed" >&2
+      exit 2
+    fi
+    IFS='
+'
+    set -- $lines "$@"
+    unset IFS
+    ;;
+  *) set -- $JAVA_OPTS "$@" ;;
+esac
+
+# An incompatible class archive is harmless, so its warnings are disabled. Relocation is disabled too, because it would
+# cost half of the time that the archive saves.
+if [ "$java" -ef "$maker" ]; then
+  set -- -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 "$@"
+  if [ "$subcommand" = node ] && [ "$base.aot" -nt "$base.jar" ]; then
+    set -- -XX:AOTCache="$base.aot" '-Xlog:aot*=off' "$@"
+  elif [ "$base.jsa" -nt "$base.jar" ]; then
+    set -- -XX:SharedArchiveFile="$base.jsa" '-Xlog:cds*=off' "$@"
+  fi
+fi
+
+case $subcommand in
   node)
     options="@jvm.options@"
     # By default, glibc creates up to eight malloc arenas per core, and each arena keeps the memory that was freed in it.
@@ -34,16 +69,4 @@ case $1 in
     esac
     ;;
 esac
-# An incompatible class archive is harmless, so its warnings are disabled. Relocation is disabled too, because it would
-# cost half of the time that the archive saves.
-quick=
-if [ "$java" -ef "$maker" ]; then
-  if [ "$1" = node ] && [ "$base.aot" -nt "$self" ]; then
-    quick="-XX:AOTCache=\"\$base.aot\" '-Xlog:aot*=off'"
-  elif [ "$base.jsa" -nt "$self" ]; then
-    quick="-XX:SharedArchiveFile=\"\$base.jsa\" '-Xlog:cds*=off'"
-  fi
-  quick="$quick -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0"
-fi
-eval "exec \"\$java\" $options $quick $JAVA_OPTS $main \"\$@\""
-exit # Never run the appended jar as shell code, even if JAVA_OPTS broke the line above.
+exec "$java" $options "$@"

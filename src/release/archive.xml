@@ -18,6 +18,11 @@
     <file>
       <source>target/aitta.jar</source>
       <outputDirectory>lib</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>target/aitta</source>
+      <outputDirectory>lib</outputDirectory>
       <fileMode>0755</fileMode>
     </file>
     <file>

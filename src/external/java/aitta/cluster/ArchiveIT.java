@@ -7,6 +7,7 @@ import aitta.Installed;
 import aitta.ShellBlock;
 import aitta.api.Build;
 import aitta.cluster.PastedBlock.Shell;
+import aitta.testing.Packaged;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +49,7 @@ class ArchiveIT {
     Installed.requireProgram("setpriv", "util-linux");
     Files.setAttribute(home, "unix:uid", NOBODY);
     for (String name : List.of(NAME + ".tar.gz", NAME + ".tar.gz.sha256")) {
-      Path built = Path.of(System.getProperty("aitta.jar")).resolveSibling(name);
+      Path built = Packaged.JAR.resolveSibling(name);
       assertThat(built).as("the archive; 'mvn -Pexternal,release verify' builds it").exists();
       Files.setAttribute(Files.copy(built, home.resolve(name)), "unix:uid", NOBODY);
     }
@@ -76,7 +77,8 @@ class ArchiveIT {
     assertThat(Pattern.compile("(?m)^\\| `([^`]+)`").matcher(Files.readString(PAGE)).results())
         .isNotEmpty()
         .allSatisfy(documented -> assertThat(unpacked.resolve(documented.group(1))).exists());
-    assertThat(unpacked.resolve("lib").toFile().list()).containsExactly("aitta.jar");
+    assertThat(unpacked.resolve("lib").toFile().list())
+        .containsExactlyInAnyOrder("aitta", "aitta.jar");
     assertThat(unpacked.resolve("licenses/pekko-actor_2.13/META-INF/NOTICE")).exists();
     for (String list : List.of("THIRD-PARTY.txt", "sbom.json")) {
       assertThat(unpacked.resolve(list))

@@ -13,6 +13,7 @@ import aitta.client.BucketChange;
 import aitta.client.Value;
 import aitta.core.model.Key;
 import aitta.testing.Background;
+import aitta.testing.Packaged;
 import aitta.testing.TestClients;
 import aitta.testing.TestLimits;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -181,7 +182,7 @@ class BucketBackupIT {
 
   /** Runs the command line as a process, because the AWS SDK reads the real environment. */
   private String restore(TestNode node, String arguments) throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of("sh", System.getProperty("aitta.jar")));
+    List<String> command = new ArrayList<>(List.of("sh", Packaged.LAUNCHER.toString()));
     command.addAll(List.of(("restore " + ROOT + "/" + arguments).split(" ")));
     command.addAll(TestClients.OPTIONS);
     Path output = home.resolve("restore.log");

@@ -236,7 +236,7 @@ class ContainersIT {
           for option; do install -g 10001 -m 440 "${option#--from-file=}" $name; done
         }
         """;
-    String aitta = "aitta() { '%s' \"$@\"; }\n".formatted(image.file("/opt/aitta/aitta.jar"));
+    String aitta = "aitta() { '%s' \"$@\"; }\n".formatted(image.file("/opt/aitta/aitta"));
     String containers = Files.readString(Path.of("src/site/markdown/containers.md"));
     StringBuilder script = new StringBuilder("cd " + folder + "\n" + kubectl + aitta);
     script.append(containers.replaceFirst("(?s).*(names=.*?\n).*", "$1"));

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import aitta.Installed;
 import aitta.ShellBlock;
 import aitta.cluster.PastedBlock.Shell;
+import aitta.testing.Packaged;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,9 +41,6 @@ class ReadmeIT {
       Map.of(
           "AITTA_REDIS_PORT", "" + REDIS_PORT,
           "AITTA_REDIS_CLUSTER_PORT", "" + FreeTestPorts.freeConsecutive(NODES));
-
-  private final Path jar =
-      Path.of(System.getProperty("aitta.jar", "target/aitta.jar")).toAbsolutePath();
 
   @TempDir Path home;
 
@@ -158,7 +156,7 @@ class ReadmeIT {
       throws IOException {
     String here =
         commands
-            .replace("target/aitta", jar.toString().replaceFirst("\\.jar$", ""))
+            .replace("target/aitta", Packaged.LAUNCHER.toString())
             // Each shell gets its own, initially empty buckets.
             .replace("/buckets/", "/buckets/" + shell.name());
     for (int node = 0; node < NODES; node++) {

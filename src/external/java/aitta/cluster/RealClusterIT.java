@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.ShellBlock;
 import aitta.cluster.PastedBlock.Shell;
+import aitta.testing.Packaged;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,8 +32,6 @@ class RealClusterIT {
   private static final int INTRUDER = NODES;
   private static final int PEER_PORT = 7600;
 
-  private final Path program =
-      Path.of(System.getProperty("aitta.jar", "target/aitta.jar")).toAbsolutePath();
   private final List<PastedBlock> running = new ArrayList<>();
   private final List<PastedBlock> nodes = new ArrayList<>();
   private TestNetwork network;
@@ -175,7 +174,7 @@ class RealClusterIT {
   }
 
   private PastedBlock paste(int host, Path folder, String commands) throws IOException {
-    String here = commands.replace("target/aitta", program.toString().replaceFirst("\\.jar$", ""));
+    String here = commands.replace("target/aitta", Packaged.LAUNCHER.toString());
     for (int other = 0; other <= NODES; other++) {
       here = here.replace("10.0.0." + (other + 1), network.address(other));
     }

@@ -114,8 +114,8 @@ final class ReplayedImage {
     String source = words.get(words.size() - 2);
     Path target = file(words.get(words.size() - 1));
     Files.createDirectories(target.getParent());
-    boolean isJar = source.equals("/build/target/aitta.jar");
-    Files.copy(Path.of(isJar ? System.getProperty("aitta.jar") : source), target, COPY_ATTRIBUTES);
+    // The working directory of the tests stands in for that of the build stage.
+    Files.copy(Path.of(source.replaceFirst("^/build/", "")), target, COPY_ATTRIBUTES);
   }
 
   /** Returns where the image's file with this absolute path is stored. */

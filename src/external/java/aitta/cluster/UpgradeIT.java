@@ -3,10 +3,10 @@ package aitta.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.Installed;
+import aitta.testing.Packaged;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -29,9 +29,9 @@ class UpgradeIT {
 
   @Test
   void rollingUpgradeAndDowngradeUnderLoadLoseNoWrites() throws Exception {
-    Path newer = Path.of(System.getProperty("aitta.jar", "target/aitta.jar")).toAbsolutePath();
+    Path newer = Packaged.LAUNCHER;
     Path older = firstRelease();
-    Files.copy(older, program());
+    select(older);
     try (TestCluster cluster =
         TestCluster.of("upgrade", 3)
             .program(program())
@@ -68,7 +68,7 @@ class UpgradeIT {
   private void restart(TestCluster cluster, TestNode node, Path with, InsertWorkload load)
       throws IOException {
     assertThat(node.term()).isZero();
-    replace(program(), with);
+    select(with);
     node.startAndAwaitReady();
     cluster.awaitHealthy();
     load.awaitMore();
@@ -92,10 +92,10 @@ class UpgradeIT {
     return build(folder.resolve("older"));
   }
 
-  /** Replaces the program file atomically. Running nodes keep using the old file. */
-  private static void replace(Path program, Path by) throws IOException {
-    Path copy = Files.copy(by, program.resolveSibling("next"));
-    Files.move(copy, program, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+  /** Selects the launcher for the nodes that start from now on. */
+  private void select(Path launcher) throws IOException {
+    Files.deleteIfExists(program());
+    Files.createSymbolicLink(program(), launcher.toAbsolutePath());
   }
 
   private static boolean isInHistory() throws Exception {

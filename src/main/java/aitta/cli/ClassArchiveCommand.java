@@ -100,7 +100,7 @@ final class ClassArchiveCommand extends Subcommand {
   private static void replace(Path file, Path with) throws IOException {
     Path next = file.resolveSibling(file.getFileName() + ".new");
     Files.copy(with, next, StandardCopyOption.REPLACE_EXISTING, LinkOption.NOFOLLOW_LINKS);
-    Files.move(next, file, StandardCopyOption.REPLACE_EXISTING);
+    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
   }
 
   private static void delete(Path folder) throws IOException {
@@ -181,6 +181,9 @@ final class ClassArchiveCommand extends Subcommand {
         new ProcessBuilder(command)
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(work.resolve("said").toFile()));
+    // The user's token and certificates are meant for another cluster than that of the training
+    // run.
+    jvm.environment().keySet().removeIf(name -> name.startsWith("AITTA_"));
     try (ChildProcesses children = new ChildProcesses(Duration.ZERO)) {
       return children.run(jvm, process -> {}) == 0;
     }

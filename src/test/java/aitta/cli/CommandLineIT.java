@@ -7,6 +7,7 @@ import aitta.Installed;
 import aitta.client.MemoryCluster;
 import aitta.client.ScriptedNode;
 import aitta.client.ScriptedNode.ScriptedResponse;
+import aitta.testing.Packaged;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the packaged jar by running it from a shell. */
 class CommandLineIT {
   @TempDir Path folder;
-  private Path jar = Path.of(System.getProperty("aitta.jar"));
+  private Path launcher = Packaged.LAUNCHER;
 
   @Test
   void versionFlagPrintsTheJarVersion() throws Exception {
@@ -35,7 +36,7 @@ class CommandLineIT {
   @Test
   @Tag("extended")
   void invalidJvmClassDataSharingArchiveIsSilentlyIgnored() throws Exception {
-    jar = Files.copy(jar, folder.resolve("aitta.jar"));
+    useCopyWithoutClassArchive();
     Files.writeString(folder.resolve("aitta.jsa"), "of another Java");
     Files.createSymbolicLink(
         folder.resolve("aitta.jvm"), Path.of(System.getProperty("java.home"), "bin", "java"));
@@ -51,7 +52,7 @@ class CommandLineIT {
   @Test
   @Tag("endurance")
   void launcherUsesTheJvmThatCreatedTheClassDataSharingArchive() throws Exception {
-    jar = Files.copy(jar, folder.resolve("aitta.jar"));
+    useCopyWithoutClassArchive();
     Map<String, String> any = Map.of("JAVA_HOME", "", "LC_ALL", "C");
     assertThat(run(any, "class-archive")).as(output("err")).isZero();
     String java = output("out").replaceFirst(".* ", "").strip();
@@ -196,6 +197,11 @@ class CommandLineIT {
     }
   }
 
+  private void useCopyWithoutClassArchive() throws IOException {
+    Files.copy(Packaged.JAR, folder.resolve("aitta.jar"));
+    launcher = Files.copy(Packaged.LAUNCHER, folder.resolve("aitta"));
+  }
+
   private int run(Map<String, String> environment, String... args)
       throws IOException, InterruptedException {
     return run(List.of(), environment, args);
@@ -209,7 +215,7 @@ class CommandLineIT {
   private Process start(List<String> options, Map<String, String> environment, String... args)
       throws IOException {
     String words = Stream.of(args).map(CommandLineIT::shellWord).collect(Collectors.joining(" "));
-    List<String> command = List.of("sh", "-c", "exec sh \"$0\" " + words, jar.toString());
+    List<String> command = List.of("sh", "-c", "exec sh \"$0\" " + words, launcher.toString());
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .directory(folder.toFile())

@@ -1,87 +1,135 @@
 package aitta.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests the launcher script that is prepended to the jar. The tests substitute {@code echo} for
- * {@code java} to capture the JVM arguments.
+ * Tests the launcher script and the build step that installs it. In place of {@code java}, the
+ * launcher runs a script that prints its arguments.
  */
 class LauncherTest {
-  @TempDir Path folder;
-  private String home;
+  private Path folder;
+  private Path jar;
+  private Path java;
+  private String javaHome;
 
   @BeforeEach
-  void setJavaHome() {
-    home = folder.toString();
+  void install(@TempDir Path temporary) throws IOException {
+    folder = Files.createDirectory(temporary.toRealPath().resolve("Anna's $HOME"));
+    javaHome = folder.toString();
+    java = Files.createDirectory(folder.resolve("bin")).resolve("java");
+    Files.writeString(java, "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
+    assertThat(java.toFile().setExecutable(true)).isTrue();
+    Files.copy(Path.of("src", "launcher", "aitta.sh"), folder.resolve("aitta"));
+    jar = Files.writeString(folder.resolve("aitta.jar"), "old");
+    // An archive must be newer than the jar, and file times may advance only in coarse steps.
+    Files.setLastModifiedTime(jar, FileTime.fromMillis(0));
   }
 
-  /** Runs the launcher and returns the arguments that it passes to {@code java}. */
-  private String javaArguments(String options, String subcommand) throws IOException {
-    Path bin = Files.createDirectories(folder.resolve("bin"));
-    if (!Files.exists(bin.resolve("java"))) {
-      Files.createSymbolicLink(bin.resolve("java"), Path.of("/bin/echo"));
-    }
-    String script = Files.readString(Path.of("src", "launcher", "aitta.sh"));
-    Path jar = folder.resolve("a jar");
-    if (!Files.exists(jar)) {
-      Files.writeString(jar, script + "echo ran the jar\n");
-      // An archive must be newer than the jar, and file times may advance only every few
-      // milliseconds.
-      Files.setLastModifiedTime(jar, FileTime.fromMillis(0));
-    }
-    ProcessBuilder shell =
-        new ProcessBuilder("sh", jar.toString(), subcommand).redirectErrorStream(true);
-    shell.environment().put("JAVA_HOME", home);
+  /** Runs the launcher and returns the arguments that it passes to {@code java}, or its errors. */
+  private List<String> launch(String options, String... arguments) throws IOException {
+    ProcessBuilder shell = new ProcessBuilder("sh", "aitta").directory(folder.toFile());
+    shell.command().addAll(List.of(arguments));
+    shell.environment().keySet().retainAll(List.of("PATH"));
+    shell.environment().put("JAVA_HOME", javaHome);
     shell.environment().put("JAVA_OPTS", options);
-    return new String(shell.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    return output(shell).lines().toList();
+  }
+
+  private static String output(ProcessBuilder process) throws IOException {
+    return new String(
+        process.redirectErrorStream(true).start().getInputStream().readAllBytes(), UTF_8);
   }
 
   @Test
   void garbageCollectorChosenInJavaOptsReplacesTheDefaultCollector() throws IOException {
-    assertThat(javaArguments("-Xmx1g", "get"))
-        .contains("-XX:+UseSerialGC", "-Xmx1g", "/a jar aitta.Main get");
-    assertThat(javaArguments("-Xmx1g -XX:+UseZGC", "get"))
-        .contains("ZGC")
-        .doesNotContain("SerialGC");
+    assertThat(launch("-Xmx1g", "get"))
+        .endsWith("-XX:+UseSerialGC", "-Xmx1g", "-cp", jar.toString(), "aitta.Main", "get");
+    assertThat(launch("-Xmx1g -XX:+UseZGC", "get"))
+        .contains("-XX:+UseZGC")
+        .doesNotContain("-XX:+UseSerialGC");
   }
 
   @Test
   void nodeWithASmallHeapUsesTheSerialCollectorUnlessAnotherIsChosen() throws IOException {
-    assertThat(javaArguments("-Xms512m -Xmx512m", "node")).contains("SerialGC", "NewRatio=1");
-    assertThat(javaArguments("-Xmx2048m", "node")).doesNotContain("SerialGC");
-    assertThat(javaArguments("-Xmx512m -XX:+UseG1GC", "node")).doesNotContain("SerialGC");
+    assertThat(launch("-Xms512m -Xmx512m", "node")).contains("-XX:+UseSerialGC", "-XX:NewRatio=1");
+    assertThat(launch("-Xmx2048m", "node")).doesNotContain("-XX:+UseSerialGC");
+    assertThat(launch("-Xmx512m -XX:+UseG1GC", "node")).doesNotContain("-XX:+UseSerialGC");
   }
 
   @Test
   void nodeAndRestoreSubcommandsAreLaunchedWithJavaDashJar() throws IOException {
-    assertThat(javaArguments("", "node")).contains("-jar " + folder + "/a jar node");
-    assertThat(javaArguments("", "restore")).contains("-jar " + folder + "/a jar restore");
+    assertThat(launch("", "node")).endsWith("-jar", jar.toString(), "node");
+    assertThat(launch("", "restore")).endsWith("-jar", jar.toString(), "restore");
   }
 
   @Test
-  void shellNeverExecutesTheJarFileAppendedToTheLauncherScript() throws IOException {
-    assertThat(javaArguments("-Da=b|cat", "get")).doesNotContain("ran the jar");
+  void argumentsArePassedUnchanged() throws IOException {
+    assertThat(launch("", "put", "", "a b", "*")).endsWith("put", "", "a b", "*");
+  }
+
+  @Test
+  void javaOptsAreNeitherExpandedNorExecuted() throws IOException {
+    for (String quoted : List.of("", "'x'")) {
+      assertThat(launch("-Da=b|cat $(id) $PATH * " + quoted, "restore"))
+          .startsWith("-Da=b|cat", "$(id)", "$PATH", "*");
+    }
+  }
+
+  @Test
+  void quotesInJavaOptsProtectSpaces() throws IOException {
+    assertThat(launch("-Da=\"b c\" -Dd='Anna'\\''s farm'", "get"))
+        .containsSequence("-XX:+UseSerialGC", "-Da=b c", "-Dd=Anna's farm", "-cp");
+    assertThat(launch("-Da='b", "get")).last().asString().contains("each quote is closed");
+  }
+
+  @Test
+  void missingJarIsNamed() throws IOException {
+    Files.delete(jar);
+    assertThat(launch("", "get")).singleElement().asString().contains("cannot find " + jar);
   }
 
   @Test
   void classDataSharingArchiveIsUsedOnlyWithTheJvmThatCreatedIt() throws IOException {
-    javaArguments("", "get");
-    Files.writeString(folder.resolve("a jar.jsa"), "");
-    Files.writeString(folder.resolve("a jar.aot"), "");
-    assertThat(javaArguments("", "node")).doesNotContain("a jar.aot");
-    Files.createSymbolicLink(folder.resolve("a jar.jvm"), folder.resolve("bin").resolve("java"));
-    assertThat(javaArguments("", "node")).contains("-XX:AOTCache=" + folder + "/a jar.aot ");
-    home = "";
-    assertThat(javaArguments("", "get"))
-        .contains("-XX:SharedArchiveFile=" + folder + "/a jar.jsa ", "/a jar aitta.Main get");
+    String archive = "-XX:SharedArchiveFile=" + Files.createFile(folder.resolve("aitta.jsa"));
+    String cache = "-XX:AOTCache=" + Files.createFile(folder.resolve("aitta.aot"));
+    assertThat(launch("", "node")).doesNotContain(cache, archive);
+    Files.createSymbolicLink(folder.resolve("aitta.jvm"), java);
+    assertThat(launch("", "node")).contains(cache);
+    javaHome = "";
+    assertThat(launch("", "get")).contains(archive).endsWith("aitta.Main", "get");
+  }
+
+  @Test
+  void buildReplacesOnlyChangedJarsAndNeverRewritesAnOpenOne(@TempDir Path staging)
+      throws IOException {
+    Files.writeString(staging.resolve("aitta.jar"), "new");
+    Files.writeString(staging.resolve("aitta-client.jar"), "same");
+    Path client = Files.writeString(folder.resolve("aitta-client.jar"), "same");
+    Files.setLastModifiedTime(client, FileTime.fromMillis(0));
+    try (InputStream open = Files.newInputStream(jar)) {
+      String output =
+          output(
+              new ProcessBuilder(
+                  Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                  "-XX:TieredStopAtLevel=1",
+                  "src/launcher/Launcher.java",
+                  staging.toString(),
+                  folder.toString()));
+      assertThat(jar).as(output).hasContent("new");
+      assertThat(open).hasContent("old");
+    }
+    assertThat(Files.getLastModifiedTime(client).toMillis()).isZero();
+    assertThat(folder.resolve("aitta")).isExecutable().content().contains("ExitOnOutOfMemoryError");
   }
 }

@@ -3,6 +3,7 @@ package aitta.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import aitta.testing.Packaged;
 import aitta.testing.TestLimits;
 import java.io.File;
 import java.io.IOException;
@@ -40,8 +41,7 @@ class ClientJarIT {
       }
       """;
 
-  private final Path jar =
-      Path.of(System.getProperty("aitta.jar")).resolveSibling("aitta-client.jar").toAbsolutePath();
+  private final Path jar = Packaged.JAR.resolveSibling("aitta-client.jar").toAbsolutePath();
   private final TestCluster cluster;
   @TempDir private Path folder;
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.api.Json;
 import aitta.cli.CommandLineRun;
+import aitta.testing.Packaged;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +37,7 @@ class LoadIT {
     Path json = folder.resolve("result.json");
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-Xmx128m", "-jar", System.getProperty("aitta.jar"), "load"));
+    command.addAll(List.of("-Xmx128m", "-jar", Packaged.JAR.toString(), "load"));
     command.addAll(List.of("--url", urls, "--workload", "A", "--zipf", "--keys", "500"));
     command.addAll(List.of("--connections", "16", "--warmup", "1s", "--duration", "3s"));
     command.addAll(List.of("--value-size", "200", "--bucket", Paths.fresh("load")));

@@ -7,6 +7,7 @@ import aitta.api.ClusterReport;
 import aitta.cli.CommandLineRun;
 import aitta.client.AittaClient;
 import aitta.core.model.Key;
+import aitta.testing.Packaged;
 import aitta.testing.TestClients;
 import aitta.testing.TestLimits;
 import java.nio.file.Files;
@@ -34,7 +35,7 @@ class LocalRegionsIT {
             .formatted(http, FreeTestPorts.freeConsecutive(2), folder);
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-jar", System.getProperty("aitta.jar")));
+    command.addAll(List.of("-jar", Packaged.JAR.toString()));
     command.addAll(List.of(line.split(" ")));
     ProcessBuilder builder =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());

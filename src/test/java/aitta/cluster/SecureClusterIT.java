@@ -13,6 +13,7 @@ import aitta.client.error.RefusedException;
 import aitta.core.model.Key;
 import aitta.server.frontend.redis.RespClient;
 import aitta.server.support.security.TestAuthority;
+import aitta.testing.Packaged;
 import aitta.testing.TestLimits;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
@@ -367,7 +368,7 @@ class SecureClusterIT {
             .formatted(http, peers, folder.resolve("local"));
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-jar", System.getProperty("aitta.jar")));
+    command.addAll(List.of("-jar", Packaged.JAR.toString()));
     command.addAll(List.of(line.split(" ")));
     ProcessBuilder builder =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(said.toFile());

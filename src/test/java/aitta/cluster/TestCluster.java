@@ -4,6 +4,7 @@ import static aitta.cluster.Faults.SHORT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import aitta.testing.Packaged;
 import aitta.testing.TestLimits;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
@@ -59,8 +60,7 @@ final class TestCluster implements AutoCloseable {
   private final int size;
   private final Map<String, String> settings = new TreeMap<>();
   private final List<TestNode> nodes = new ArrayList<>();
-  private Path program =
-      Path.of(System.getProperty("aitta.jar", "target/aitta.jar")).toAbsolutePath();
+  private Path program = Packaged.LAUNCHER;
   private String heap = "384m";
   private List<String> arguments;
   private String limits = TestLimits.NODE_CONFIG;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.api.Json;
+import aitta.testing.Packaged;
 import aitta.testing.TestClients;
 import aitta.testing.TestLimits;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -170,7 +171,7 @@ class TransferUnderFaultsIT {
 
   /** Starts a subcommand in a separate process whose heap is too small to hold all keys. */
   private Process startCommand(Path log, String... words) throws IOException {
-    List<String> command = new ArrayList<>(List.of("sh", System.getProperty("aitta.jar")));
+    List<String> command = new ArrayList<>(List.of("sh", Packaged.LAUNCHER.toString()));
     command.addAll(List.of(words));
     command.addAll(TestClients.OPTIONS);
     command.add("--url");
