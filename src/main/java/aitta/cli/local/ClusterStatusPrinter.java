@@ -184,10 +184,15 @@ final class ClusterStatusPrinter {
     }
   }
 
+  /** Names the signal n if the exit code is 128 + n. Signals have numbers from 1 to 64. */
+  static String describeExit(int code) {
+    int signal = code - 128;
+    return "code " + code + (signal >= 1 && signal <= 64 ? " (signal " + signal + ")" : "");
+  }
+
   private void printUnexpectedExit(ChildNode child) {
-    int code = child.exitCode();
-    String how = code > 128 ? " (signal " + (code - 128) + ")" : "";
-    print(child.plan().id() + " has exited with code " + code + how + "; its last log lines:");
+    String exit = describeExit(child.exitCode());
+    print(child.plan().id() + " has exited with " + exit + "; its last log lines:");
     lastLines(child).forEach(line -> print("    " + line));
     print("  more in " + child.plan().logFile());
   }
