@@ -71,8 +71,11 @@
     <error-prone.version>2.42.0</error-prone.version>
     <nullaway.version>0.14.4</nullaway.version>
     <google-java-format.version>1.28.0</google-java-format.version>
-    <!-- Pekko and RocksDB need access to these JDK packages. The jar's manifest opens the same ones. -->
-    <jvm.opens>--add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.base/java.nio=ALL-UNNAMED</jvm.opens>
+    <!-- Pekko and RocksDB need these JDK packages, which the jar's manifest opens too, and native code and sun.misc.Unsafe. -->
+    <jvm.opens>--add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.base/java.nio=ALL-UNNAMED --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow</jvm.opens>
+    <!-- The seconds that a test JVM has for stopping its shared clusters after the last test. -->
+    <surefire.exitTimeout>300</surefire.exitTimeout>
+    <failsafe.exitTimeout>300</failsafe.exitTimeout>
     <!-- Three tags select the tier of a test. The profiles with the same names change these conditions. -->
     <tests.tier>!extended &amp; !external</tests.tier>
     <tests.endurance>!endurance</tests.endurance>
@@ -389,6 +392,7 @@
           <!-- Tests run in two JVMs, because many of them mostly wait and none share files or ports. -->
           <forkCount>2</forkCount>
           <argLine>${jvm.opens} ${test.jvm} -Daitta.fork=${surefire.forkNumber}</argLine>
+          <excludedEnvironmentVariables>${tests.hidden-variables}</excludedEnvironmentVariables>
           <trimStackTrace>false</trimStackTrace>
           <groups>(${tests.tier}) &amp; ${tests.endurance}</groups>
         </configuration>
@@ -405,6 +409,7 @@
           <!-- Tests share clusters, so their order is fixed. It starts with the longest class, WholeClusterIT. -->
           <runOrder>reversealphabetical</runOrder>
           <argLine>${jvm.opens} -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Daitta.fork=${surefire.forkNumber}</argLine>
+          <excludedEnvironmentVariables>${tests.hidden-variables}</excludedEnvironmentVariables>
           <trimStackTrace>false</trimStackTrace>
           <groups>(${tests.tier}) &amp; ${tests.endurance}</groups>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
@@ -707,6 +712,32 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
+      <build>
+        <plugins>
+          <!-- Lists the user's settings for Aitta and AWS, which tests must not see. Surefire hides variables only by name. -->
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <version>3.1.0</version>
+            <executions>
+              <execution>
+                <id>hidden-variables</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <exportAntProperties>true</exportAntProperties>
+                  <target>
+                    <exec executable="awk" outputproperty="tests.hidden-variables" failonerror="true">
+                      <arg value='BEGIN { for (name in ENVIRON) if (name ~ /^(AITTA|AWS)_/) printf "%s,", name; print "JAVA_OPTS" }'/>
+                    </exec>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- Runs the tests that need nothing but a JDK, and are too slow for the default tier. -->
