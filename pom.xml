@@ -479,12 +479,14 @@
                 </filter>
                 <filter>
                   <!--
-                    Omit the SDK's build inputs, and some thirty copies of the Apache licence. The module with its copy of Jackson
-                    has further licences, which stay.
+                    Omit the SDK's build inputs, some thirty copies of the Apache licence, and the licences that the SDK's copy of
+                    Jackson shares with jackson-core.
                   -->
                   <artifact>software.amazon.awssdk:*</artifact>
                   <excludes>
                     <exclude>META-INF/LICENSE.txt</exclude>
+                    <exclude>META-INF/FastDoubleParser-*LICENSE</exclude>
+                    <exclude>META-INF/Schubfach-LICENSE</exclude>
                     <exclude>META-INF/native-image/**</exclude>
                     <exclude>VersionInfo.java</exclude>
                     <exclude>codegen-resources/**</exclude>
