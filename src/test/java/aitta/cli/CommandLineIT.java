@@ -237,7 +237,9 @@ class CommandLineIT {
     return "\"$(printf '" + octal + "')\"";
   }
 
+  /** Returns Aitta's output, without the line in which the JVM repeats JAVA_TOOL_OPTIONS. */
   private String output(String where) throws IOException {
-    return Files.readString(folder.resolve(where));
+    String output = Files.readString(folder.resolve(where));
+    return output.replaceAll("(?m)^(NOTE: )?Picked up \\w+_OPTIONS: .*\n", "");
   }
 }
