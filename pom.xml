@@ -393,6 +393,9 @@
           <forkCount>2</forkCount>
           <argLine>${jvm.opens} ${test.jvm} -Daitta.fork=${surefire.forkNumber}</argLine>
           <excludedEnvironmentVariables>${tests.hidden-variables}</excludedEnvironmentVariables>
+          <environmentVariables>
+            <LC_CTYPE>${tests.encoding}</LC_CTYPE>
+          </environmentVariables>
           <trimStackTrace>false</trimStackTrace>
           <groups>(${tests.tier}) &amp; ${tests.endurance}</groups>
         </configuration>
@@ -410,6 +413,9 @@
           <runOrder>reversealphabetical</runOrder>
           <argLine>${jvm.opens} -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Daitta.fork=${surefire.forkNumber}</argLine>
           <excludedEnvironmentVariables>${tests.hidden-variables}</excludedEnvironmentVariables>
+          <environmentVariables>
+            <LC_CTYPE>${tests.encoding}</LC_CTYPE>
+          </environmentVariables>
           <trimStackTrace>false</trimStackTrace>
           <groups>(${tests.tier}) &amp; ${tests.endurance}</groups>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
@@ -716,7 +722,10 @@
       </dependencies>
       <build>
         <plugins>
-          <!-- Lists the user's settings for Aitta and AWS, which tests must not see. Surefire hides variables only by name. -->
+          <!--
+            Lists the variables that tests must not see, because Surefire hides them only by name: the user's settings for Aitta
+            and AWS, and the locale. Test JVMs run nodes without the launcher, which also keeps only the character encoding.
+          -->
           <plugin>
             <artifactId>maven-antrun-plugin</artifactId>
             <version>3.1.0</version>
@@ -731,7 +740,11 @@
                   <exportAntProperties>true</exportAntProperties>
                   <target>
                     <exec executable="awk" outputproperty="tests.hidden-variables" failonerror="true">
-                      <arg value='BEGIN { for (name in ENVIRON) if (name ~ /^(AITTA|AWS)_/) printf "%s,", name; print "JAVA_OPTS" }'/>
+                      <arg value='BEGIN { for (name in ENVIRON) if (name ~ /^(AITTA_|AWS_|LC_)/) if (name != "LC_CTYPE") printf "%s,", name; print "LANG,JAVA_OPTS" }'/>
+                    </exec>
+                    <exec executable="sh" outputproperty="tests.encoding" logError="true" failonerror="true">
+                      <arg value="-c"/>
+                      <arg value="set -- $LC_ALL $LC_CTYPE $LANG C; echo $1"/>
                     </exec>
                   </target>
                 </configuration>

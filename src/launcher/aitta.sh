@@ -13,8 +13,17 @@ maker=$(readlink "$base.jvm")
 java=${JAVA_HOME:+$JAVA_HOME/bin/java}
 [ -n "$java" ] || if [ -x "$maker" ]; then java=$maker; else java=java; fi
 
-# Each step below puts its arguments in front of the others. If an option is repeated, the JVM uses the last one.
 subcommand=$1
+
+# Keep only the character encoding of the user's locale. The JVM passes the locale to native code, where a decimal comma makes
+# RocksDB read 0.25 as 0, and translated errors hide a full disk or a missing file. `watch` runs the user's own commands.
+if [ "$subcommand" != watch ]; then
+  export LC_CTYPE="${LC_ALL:-${LC_CTYPE:-${LANG:-C}}}"
+  unset LANG LC_ALL LC_ADDRESS LC_COLLATE LC_IDENTIFICATION LC_MEASUREMENT LC_MESSAGES LC_MONETARY LC_NAME LC_NUMERIC \
+    LC_PAPER LC_TELEPHONE LC_TIME
+fi
+
+# Each step below puts its arguments in front of the others. If an option is repeated, the JVM uses the last one.
 case $subcommand in
   # Client subcommands do not need the manifest, and -jar would read the jar's directory of 35,000 entries twice.
   get | put | delete | add | touch | list | status) set -- -cp "$base.jar" aitta.Main "$@" ;;

@@ -10,8 +10,10 @@ import aitta.server.support.config.Settings;
 import aitta.server.support.security.Credentials;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -63,9 +65,29 @@ final class NodeCommand implements Callable<Integer> {
       }
       request.printWhenReady(authorities, System.out);
     }
+    if (hasUnsafeLocale(System.getenv())) {
+      System.err.println(
+          "aitta: warning: in this locale, the node may fail to free disk space or to recognize disk"
+              + " errors; start it with the script `aitta`, or set LC_ALL=C.UTF-8");
+    }
     settings.log().systemProperties().forEach(System::setProperty);
     try (Credentials credentials = Credentials.open(settings.security())) {
       return NodeProcess.run(settings, Parts.all(credentials));
     }
+  }
+
+  /**
+   * Returns whether native code may use a decimal comma or translate errors. The launcher rules
+   * that out, but {@code java -jar} does not, and Java cannot change the locale of its process.
+   */
+  static boolean hasUnsafeLocale(Map<String, String> environment) {
+    return Stream.of("LC_NUMERIC", "LC_MESSAGES")
+        .flatMap(
+            category ->
+                Stream.of("LC_ALL", category, "LANG")
+                    .map(name -> environment.getOrDefault(name, ""))
+                    .filter(locale -> !locale.isEmpty())
+                    .limit(1))
+        .anyMatch(locale -> !locale.matches("(C|POSIX|en_US)(\\..*)?"));
   }
 }

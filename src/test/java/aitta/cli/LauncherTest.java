@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ class LauncherTest {
   private Path jar;
   private Path java;
   private String javaHome;
+  private Map<String, String> locale = Map.of();
 
   @BeforeEach
   void install(@TempDir Path temporary) throws IOException {
@@ -41,6 +43,7 @@ class LauncherTest {
     ProcessBuilder shell = new ProcessBuilder("sh", "aitta").directory(folder.toFile());
     shell.command().addAll(List.of(arguments));
     shell.environment().keySet().retainAll(List.of("PATH"));
+    shell.environment().putAll(locale);
     shell.environment().put("JAVA_HOME", javaHome);
     shell.environment().put("JAVA_OPTS", options);
     return output(shell).lines().toList();
@@ -91,6 +94,24 @@ class LauncherTest {
     assertThat(launch("-Da=\"b c\" -Dd='Anna'\\''s farm'", "get"))
         .containsSequence("-XX:+UseSerialGC", "-Da=b c", "-Dd=Anna's farm", "-cp");
     assertThat(launch("-Da='b", "get")).last().asString().contains("each quote is closed");
+  }
+
+  @Test
+  void nodeGetsOnlyTheCharacterEncodingOfTheLocale() throws IOException {
+    Files.writeString(java, "#!/bin/sh\nenv\n");
+    locale = Map.of("LC_ALL", "tr_TR.UTF-8", "LC_NUMERIC", "fi_FI", "LANG", "de_DE");
+    assertThat(launch("", "node"))
+        .filteredOn(line -> line.matches("(LC_|LANG).*"))
+        .containsExactly("LC_CTYPE=tr_TR.UTF-8");
+    assertThat(launch("", "watch")).contains("LC_ALL=tr_TR.UTF-8");
+  }
+
+  @Test
+  void nodeWithoutTheLauncherNoticesAnUnsafeLocale() {
+    assertThat(NodeCommand.hasUnsafeLocale(Map.of("LANG", "tr_TR.UTF-8", "LC_ALL", ""))).isTrue();
+    assertThat(NodeCommand.hasUnsafeLocale(Map.of("LANG", "C", "LC_NUMERIC", "fi_FI"))).isTrue();
+    assertThat(NodeCommand.hasUnsafeLocale(Map.of("LANG", "fi_FI", "LC_ALL", "C.UTF-8"))).isFalse();
+    assertThat(NodeCommand.hasUnsafeLocale(Map.of("LC_CTYPE", "tr_TR.UTF-8"))).isFalse();
   }
 
   @Test
