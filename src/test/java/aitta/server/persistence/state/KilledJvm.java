@@ -39,7 +39,9 @@ final class KilledJvm implements AutoCloseable {
 
   /** Returns the next line, or null at the end of the output. */
   String line() throws IOException {
-    return output.readLine();
+    String line = output.readLine();
+    // The JVM repeats variables such as JAVA_TOOL_OPTIONS.
+    return line != null && line.contains("Picked up ") ? line() : line;
   }
 
   int exitCode() throws InterruptedException {
