@@ -37,19 +37,8 @@ class ContractTouchIT {
 
   @Test
   void extendsTheTtlWithoutResendingTheValue() {
-    Reply touched =
-        await("a touch before the object has expired")
-            .until(
-                () -> {
-                  client
-                      .put(path + "?ttl=2s", "session", "Content-Type", "text/x-session")
-                      .expect(204);
-                  return cluster.client(1).post(path + "/touch?ttl=1h", "");
-                },
-                reply -> reply.status() == 204);
-    String observer = Paths.key(Paths.fresh("touch"), "witness");
-    client.put(observer + "?ttl=2s", "x").expect(204);
-    await().until(() -> client.get(observer).status() == 404);
+    client.put(path + "?ttl=30m", "session", "Content-Type", "text/x-session").expect(204);
+    Reply touched = cluster.client(1).post(path + "/touch?ttl=1h", "").expect(204);
     for (TestNode node : cluster.nodes()) {
       Reply now = node.client().get(path).expect(200);
       assertThat(now.text()).isEqualTo("session");
@@ -57,6 +46,8 @@ class ContractTouchIT {
       assertThat(now.etag()).isEqualTo(touched.etag());
       assertThat(expiry(node.client())).isAfter(Instant.now().plus(Duration.ofMinutes(55)));
     }
+    cluster.client(2).post(path + "/touch?ttl=1s", "").expect(204);
+    await("the object to expire").until(() -> client.get(path).status() == 404);
   }
 
   @Test

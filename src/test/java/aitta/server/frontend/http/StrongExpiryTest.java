@@ -65,6 +65,16 @@ class StrongExpiryTest {
     assertThat(http.send("GET " + DOOR).status()).isEqualTo(404);
   }
 
+  @Test
+  void touchedKeyOutlivesItsFirstTtl() throws Exception {
+    lock();
+    assertThat(http.send("POST " + DOOR + "/touch?ttl=1h").status()).isEqualTo(204);
+    rows.passTo(logMillis + 3_599_000);
+    assertThat(http.send("GET " + DOOR).text()).isEqualTo("mine");
+    rows.passTo(logMillis + 3_600_000);
+    assertThat(http.send("GET " + DOOR).status()).isEqualTo(404);
+  }
+
   @ParameterizedTest
   @ValueSource(longs = {2_000_000_000_000_000L, Long.MAX_VALUE})
   void expiryAfterTheYear9999IsReportedAsTheEndOfThatYear(long millis) throws Exception {
