@@ -76,6 +76,8 @@
     <!-- The seconds that a test JVM has for stopping its shared clusters after the last test. -->
     <surefire.exitTimeout>300</surefire.exitTimeout>
     <failsafe.exitTimeout>300</failsafe.exitTimeout>
+    <!-- Hides the user's files in ~/.aws from tests. -->
+    <tests.no-aws>-Daws.configFile=/dev/null -Daws.sharedCredentialsFile=/dev/null</tests.no-aws>
     <!-- Three tags select the tier of a test. The profiles with the same names change these conditions. -->
     <tests.tier>!extended &amp; !external</tests.tier>
     <tests.endurance>!endurance</tests.endurance>
@@ -391,7 +393,7 @@
         <configuration>
           <!-- Tests run in two JVMs, because many of them mostly wait and none share files or ports. -->
           <forkCount>2</forkCount>
-          <argLine>${jvm.opens} ${test.jvm} -Daitta.fork=${surefire.forkNumber}</argLine>
+          <argLine>${jvm.opens} ${test.jvm} ${tests.no-aws} -Daitta.fork=${surefire.forkNumber}</argLine>
           <excludedEnvironmentVariables>${tests.hidden-variables}</excludedEnvironmentVariables>
           <environmentVariables>
             <LC_CTYPE>${tests.encoding}</LC_CTYPE>
@@ -411,7 +413,7 @@
           <forkCount>2</forkCount>
           <!-- Tests share clusters, so their order is fixed. It starts with the longest class, WholeClusterIT. -->
           <runOrder>reversealphabetical</runOrder>
-          <argLine>${jvm.opens} -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Daitta.fork=${surefire.forkNumber}</argLine>
+          <argLine>${jvm.opens} -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${tests.no-aws} -Daitta.fork=${surefire.forkNumber}</argLine>
           <excludedEnvironmentVariables>${tests.hidden-variables}</excludedEnvironmentVariables>
           <environmentVariables>
             <LC_CTYPE>${tests.encoding}</LC_CTYPE>
