@@ -9,8 +9,8 @@ import java.util.Optional;
 /**
  * Builds the command that runs a node in a child JVM.
  *
- * <p>The launcher script next to the jar supplies the JVM options of a node. If the jar was copied
- * without the script, the node runs with {@code java -jar}, as this process then does.
+ * <p>The launcher script next to the jar supplies the JVM options of a node. If the jar was renamed
+ * or copied without the script, the node runs with {@code java -jar}, as this process then does.
  *
  * @param java the home directory of the Java installation
  * @param jar the Aitta jar
@@ -36,7 +36,7 @@ public record ChildJvm(Path java, Path jar, String options, Heap heap) {
     List<String> all = new ArrayList<>(heap.flags());
     String errorFile = node.data().resolve("hs_err_%p.log").toString();
     Path launcher = jar.resolveSibling("aitta");
-    if (!Files.isRegularFile(launcher)) {
+    if (!jar.endsWith("aitta.jar") || !Files.isRegularFile(launcher)) {
       all.add(0, java.resolve("bin").resolve("java").toString());
       all.addAll(List.of("-XX:ErrorFile=" + errorFile, "-jar", jar.toString(), "node"));
       return all;
