@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -56,6 +57,7 @@ class Book {
   }
 
   public static void main(String[] args) throws IOException {
+    Locale.setDefault(Locale.ROOT); // In Turkish, the anchor of a heading would get a dotless i.
     String console = args.length < 2 ? "" : "<a href=\"" + args[1] + "\">Console</a>\n";
     new Book(Path.of(args[0]), console).write();
   }
