@@ -102,8 +102,13 @@ class CommandLineIT {
     try (MemoryCluster cluster = new MemoryCluster(1)) {
       Map<String, String> url = Map.of("AITTA_URL", cluster.node(0).url());
       assertThat(run(List.of("-verbose:class"), url, "put", "b", "k", "v")).isZero();
+      // Some JVMs archive only their own classes if the URL of the jar has an escape, such as %20.
+      // Neither of these classes is in the JVM's default archive.
+      boolean isEscaped = Packaged.JAR.toUri().toString().contains("%");
+      String archived = isEscaped ? "java.net.http.HttpClient" : "aitta.client.AittaClient";
       assertThat(output("out"))
-          .contains(" aitta.client.AittaClient source: shared objects file")
+          .contains(
+              " aitta.client.AittaClient source: ", " " + archived + " source: shared objects file")
           .doesNotContain(" org.apache.pekko.", " org.rocksdb.", " scala.", " aitta.node.");
       assertThat(run(url, "get", "b", "k")).isZero();
       assertThat(output("out")).isEqualTo("v");
@@ -237,9 +242,7 @@ class CommandLineIT {
     return "\"$(printf '" + octal + "')\"";
   }
 
-  /** Returns Aitta's output, without the line in which the JVM repeats JAVA_TOOL_OPTIONS. */
   private String output(String where) throws IOException {
-    String output = Files.readString(folder.resolve(where));
-    return output.replaceAll("(?m)^(NOTE: )?Picked up \\w+_OPTIONS: .*\n", "");
+    return Packaged.readOutput(folder.resolve(where));
   }
 }

@@ -94,6 +94,6 @@ class ClientJarIT {
                 .redirectOutput(output.toFile()));
 
     await().until(() -> !program.isAlive());
-    assertThat(output).content().isEqualToIgnoringNewLines("twelve sacks");
+    assertThat(Packaged.readOutput(output)).isEqualToIgnoringNewLines("twelve sacks");
   }
 }

@@ -176,7 +176,7 @@ final class TestNode {
 
   /** Waits until the node is ready to serve requests. Fails immediately if the process exits. */
   void awaitReady() {
-    awaitReady(TestLimits.WAIT);
+    awaitReady(TestLimits.NODE_START);
   }
 
   /** Like {@link #awaitReady()}, with another time limit. */

@@ -1,5 +1,7 @@
 package aitta.testing;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The files that the build has packaged, which integration tests run. */
@@ -11,4 +13,9 @@ public final class Packaged {
   public static final Path LAUNCHER = JAR.resolveSibling("aitta");
 
   private Packaged() {}
+
+  /** Reads a program's output, without the line in which the JVM repeats JAVA_TOOL_OPTIONS. */
+  public static String readOutput(Path file) throws IOException {
+    return Files.readString(file).replaceAll("(?m)^(NOTE: )?Picked up \\w+_OPTIONS: .*\n", "");
+  }
 }

@@ -20,6 +20,9 @@ public final class TestLimits {
   /** {@link #WAIT} for APIs that take milliseconds. */
   public static final int WAIT_MILLIS = (int) WAIT.toMillis();
 
+  /** How long a test waits for a node to start, while several JVMs may share part of one core. */
+  public static final Duration NODE_START = Duration.ofMinutes(10);
+
   /** The timeout of a request, which is the largest that the API allows. */
   public static final Duration REQUEST = Duration.ofSeconds(60);
 
