@@ -17,19 +17,25 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Sends expensive Redis commands to nodes with the smallest heap and the default timeout. Each one
- * must end in its result or in a refusal that names the exceeded limit, while the other two nodes
- * forward a second client's commands to the same database.
+ * Sends expensive Redis commands to nodes with the smallest heap. Each one must end in its result
+ * or in a refusal that names the exceeded limit, while the other two nodes forward a second
+ * client's commands to the same database.
  */
 @Tag("extended")
 class LongRequestsIT {
+  /**
+   * Four times the default limits. The timeout must stay below the limit on execution, to show that
+   * commands keep waiting behind a long one.
+   */
+  private static final String LIMITS = "aitta.request { timeout = 8s, time-factor = 4 }";
+
   private static final String REFUSAL =
-      "-ERR the (request|script) (needs more than \\d+ MiB|has run for more than 5000 ms);"
+      "-ERR the (request|script) (needs more than \\d+ MiB|has run for more than 20000 ms);"
           + " nothing was done";
 
   /** The time limit is real time, so a busy machine may refuse a request that normally fits. */
   private static final String TOO_SLOW =
-      "-ERR the (request|script) has run for more than 5000 ms; nothing was done";
+      "-ERR the (request|script) has run for more than 20000 ms; nothing was done";
 
   private static final AtomicInteger DATABASES = new AtomicInteger();
 
@@ -41,7 +47,7 @@ class LongRequestsIT {
     cluster =
         TestCluster.of("long-requests", 3)
             .heap("180m")
-            .config(SharedCluster.LENIENT_FAILURE_DETECTOR, FaultyCluster.PRODUCTION_LIMITS);
+            .config(SharedCluster.LENIENT_FAILURE_DETECTOR, LIMITS);
     cluster.start();
     cluster.awaitHealthy();
   }
@@ -55,7 +61,7 @@ class LongRequestsIT {
   void connect() {
     String database = String.valueOf(DATABASES.getAndIncrement());
     for (TestNode node : cluster.nodes()) {
-      // The first election of the database's leader may outlast the default timeout.
+      // The first election of the database's leader may outlast the timeout.
       node.client().put(Paths.key("redis-" + database, "served") + "?timeout=60s", "0").expect(204);
       RespClient client = node.redis();
       clients.add(client);
