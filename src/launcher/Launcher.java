@@ -68,7 +68,7 @@ class Launcher {
   }
 
   private static void createClassArchive(Path target) throws IOException, InterruptedException {
-    System.out.println("Building a class archive for faster starts. This can take a minute or two.");
+    System.out.println("Building a class archive for faster starts. This can take a few minutes.");
     ProcessBuilder archive =
         new ProcessBuilder(target.resolve("aitta").toString(), "class-archive")
             .redirectOutput(Redirect.DISCARD)
