@@ -22,20 +22,22 @@ tests:
         exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
   - interval: 1m
     input_series:
-      - { series: 'aitta_membership_unreachable{instance="bad"}', values: 1x60 }
-      - { series: 'aitta_membership_unreachable{instance="good"}', values: 1 1 0x58 }
+      - { series: 'aitta_alerts{instance="bad",node_id="bad",kind="disk-full",severity="critical"}', values: 1x60 }
+      - { series: 'aitta_alerts{instance="good",node_id="bad",kind="disk-full",severity="critical"}', values: 1x60 }
+      - { series: 'aitta_alerts{instance="good",node_id="good",kind="disk-full",severity="critical"}', values: _x60 1 }
     promql_expr_test:
-      - expr: count by (instance) (ALERTS{alertname="AittaNodeUnreachable",alertstate="firing"})
+      - expr: count by (node_id) (ALERTS{alertname="AittaCritical",alertstate="firing"})
         eval_time: 60m
-        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
+        exp_samples: [{ labels: '{node_id="bad"}', value: 1 }]
   - interval: 1m
     input_series:
-      - { series: 'aitta_storage_disk_full{instance="bad"}', values: 1x60 }
-      - { series: 'aitta_storage_disk_full{instance="good"}', values: 0x60 }
+      - { series: 'aitta_alerts{instance="bad",node_id="bad",kind="catching-up",severity="warning"}', values: 1x60 }
+      - { series: 'aitta_alerts{instance="good",node_id="bad",kind="catching-up",severity="warning"}', values: 1x60 }
+      - { series: 'aitta_alerts{instance="good",node_id="good",kind="catching-up",severity="warning"}', values: _x50 1x10 }
     promql_expr_test:
-      - expr: count by (instance) (ALERTS{alertname="AittaDiskFull",alertstate="firing"})
+      - expr: count by (node_id) (ALERTS{alertname="AittaWarning",alertstate="firing"})
         eval_time: 60m
-        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
+        exp_samples: [{ labels: '{node_id="bad"}', value: 1 }]
   - interval: 1m
     input_series:
       - { series: 'aitta_storage_disk_free_bytes{instance="bad"}', values: 10000-10x60 }
@@ -130,14 +132,6 @@ tests:
         exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
   - interval: 1m
     input_series:
-      - { series: 'aitta_replica_ranges_catching_up{instance="bad"}', values: 4x60 }
-      - { series: 'aitta_replica_ranges_catching_up{instance="good"}', values: 0x50 4x9 }
-    promql_expr_test:
-      - expr: count by (instance) (ALERTS{alertname="AittaRangesCatchingUp",alertstate="firing"})
-        eval_time: 60m
-        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
-  - interval: 1m
-    input_series:
       - { series: 'aitta_journal_fsync_seconds_bucket{instance="bad",le="0.01"}', values: 0+90x60 }
       - { series: 'aitta_journal_fsync_seconds_bucket{instance="good",le="0.01"}', values: 0+100x60 }
       - { series: 'aitta_journal_fsync_seconds_bucket{instance="bad",le="1"}', values: 0+100x60 }
@@ -166,34 +160,10 @@ tests:
         exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
   - interval: 1m
     input_series:
-      - { series: 'aitta_security_stale_files{instance="bad"}', values: 1x60 }
-      - { series: 'aitta_security_stale_files{instance="good"}', values: 0x59 1 }
-    promql_expr_test:
-      - expr: count by (instance) (ALERTS{alertname="AittaCredentialsNotTakenIn",alertstate="firing"})
-        eval_time: 60m
-        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
-  - interval: 1m
-    input_series:
-      - { series: 'aitta_security_certificate_expiry_seconds{instance="bad"}', values: 86400-60x60 }
-      - { series: 'aitta_security_certificate_expiry_seconds{instance="good"}', values: 2592000-60x60 }
-    promql_expr_test:
-      - expr: count by (instance) (ALERTS{alertname="AittaCertificateExpires",alertstate="firing"})
-        eval_time: 60m
-        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
-  - interval: 1m
-    input_series:
       - { series: 'aitta_http_requests_seconds_count{instance="bad",status="401"}', values: 0+600x60 }
       - { series: 'aitta_http_requests_seconds_count{instance="good",status="401"}', values: 0+6x60 }
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="AittaRefusedAttempts",alertstate="firing"})
-        eval_time: 60m
-        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
-  - interval: 1m
-    input_series:
-      - { series: 'aitta_clock_ahead_seconds{instance="bad"}', values: 60x60 }
-      - { series: 'aitta_clock_ahead_seconds{instance="good"}', values: 1x60 }
-    promql_expr_test:
-      - expr: count by (instance) (ALERTS{alertname="AittaClockWrong",alertstate="firing"})
         eval_time: 60m
         exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
   - interval: 1m
@@ -230,13 +200,5 @@ tests:
       - { series: 'aitta_coordinator_hottest_key_share{instance="good"}', values: 0x57 0.5x2 }
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="AittaKeyHot",alertstate="firing"})
-        eval_time: 60m
-        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
-  - interval: 1m
-    input_series:
-      - { series: 'aitta_backup_age_seconds{instance="bad"}', values: 0+60x60 }
-      - { series: 'aitta_backup_age_seconds{instance="good"}', values: 60x60 }
-    promql_expr_test:
-      - expr: count by (instance) (ALERTS{alertname="AittaBackupOld",alertstate="firing"})
         eval_time: 60m
         exp_samples: [{ labels: '{instance="bad"}', value: 1 }]

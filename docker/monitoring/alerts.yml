@@ -19,20 +19,22 @@ groups:
           summary: "{{ $labels.instance }} is running but not ready"
           description: "The node is not serving requests. GET /health/ready on the node returns the reason."
 
-      - alert: AittaNodeUnreachable
-        expr: aitta_membership_unreachable > 0
-        for: 2m
-        labels: { severity: warning }
-        annotations:
-          summary: "{{ $labels.instance }} cannot reach {{ $value }} nodes"
-          description: "Run 'aitta status' to see which nodes are unreachable. If they are running, the network is partitioned: check connectivity on the peer ports."
-
-      - alert: AittaDiskFull
-        expr: aitta_storage_disk_full == 1
+      # These two rules forward the list that 'aitta status' shows. The other rules watch rates and trends.
+      - alert: AittaCritical
+        expr: max without (instance, pod) (aitta_alerts{severity="critical"})
+        for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "The disk of {{ $labels.instance }} is full"
-          description: "The node is refusing new data. Free some space (troubleshooting.md lists what is safe to delete) or enlarge the disk. No restart is needed."
+          summary: "The cluster reports: {{ $labels.kind }} {{ $labels.node_id }}"
+          description: "Run 'aitta status' or open the web console. Both describe the problem and say what to do."
+
+      - alert: AittaWarning
+        expr: max without (instance, pod) (aitta_alerts{severity="warning"})
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The cluster reports: {{ $labels.kind }} {{ $labels.node_id }}"
+          description: "Run 'aitta status' or open the web console. Both describe the problem and say what to do."
 
       - alert: AittaDiskFillsUp
         expr: predict_linear(aitta_storage_disk_free_bytes[6h], 24 * 3600) < aitta_storage_disk_reserve_bytes
@@ -116,14 +118,6 @@ groups:
           summary: "{{ $labels.instance }} has no space for hints"
           description: "Writes for unreachable nodes are being stored with fewer copies than intended. Bring those nodes back, free disk space, or raise aitta.hint.max-size."
 
-      - alert: AittaRangesCatchingUp
-        expr: aitta_replica_ranges_catching_up > 0
-        for: 15m
-        labels: { severity: warning }
-        annotations:
-          summary: "{{ $value }} ranges on {{ $labels.instance }} have not caught up"
-          description: "These replicas do not count towards strict reads until they have synchronized with the other owners of their ranges. Check that those owners are running."
-
       - alert: AittaFsyncSlow
         expr: histogram_quantile(0.99, sum by (instance, le) (rate(aitta_journal_fsync_seconds_bucket[5m]))) > 0.05
         for: 5m
@@ -147,22 +141,6 @@ groups:
           summary: "Writes on {{ $labels.instance }} are blocked by compaction"
           description: "RocksDB compaction cannot keep up with the write load. Reduce the load, add nodes, or use a faster disk."
 
-      - alert: AittaCredentialsNotTakenIn
-        expr: aitta_security_stale_files > 0
-        for: 1m
-        labels: { severity: critical }
-        annotations:
-          summary: "{{ $labels.instance }} could not reload its credentials"
-          description: "A credential file has changed but is invalid, so the node still uses the previous credentials. The log gives the reason. Fix the file; no restart is needed."
-
-      - alert: AittaCertificateExpires
-        expr: aitta_security_certificate_expiry_seconds < 7 * 24 * 3600
-        for: 5m
-        labels: { severity: critical }
-        annotations:
-          summary: "The certificate of {{ $labels.instance }} expires within a week"
-          description: "Replace the files at AITTA_TLS_CERT and AITTA_TLS_KEY. The node reloads them within seconds. After the certificate expires, new connections that use it fail."
-
       - alert: AittaRefusedAttempts
         expr: sum by (instance) (rate(aitta_http_requests_seconds_count{status=~"401|403"}[5m])) > 1
         for: 5m
@@ -170,14 +148,6 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is refusing unauthorized requests"
           description: "Clients are sending requests without a valid token or the required role. The file audit-refused.log in the node's data directory records their addresses and requests."
-
-      - alert: AittaClockWrong
-        expr: aitta_clock_ahead_seconds > 10 or increase(aitta_clock_not_adopted_total[5m]) > 0
-        for: 1m
-        labels: { severity: warning }
-        annotations:
-          summary: "The clock of {{ $labels.instance }} is behind, or another node's clock is ahead"
-          description: "If this alert fires for one node, that node's clock is behind. If it fires for all nodes but one, the clock of that one node is ahead. Check time synchronization (chrony or NTP). Only TTLs and last-write-wins buckets are affected."
 
       - alert: AittaHandoffStuck
         expr: aitta_handoff_ranges > 0 and changes(aitta_handoff_ranges[15m]) == 0 and changes(aitta_handoff_bytes_left[15m]) == 0
@@ -210,11 +180,3 @@ groups:
         annotations:
           summary: "One key receives {{ $value | humanizePercentage }} of the requests to {{ $labels.instance }}"
           description: "Run 'aitta top' to find the key and its clients. Adding nodes does not help, because the same replicas serve it. Cache the value or split it across several keys."
-
-      - alert: AittaBackupOld
-        expr: aitta_backup_age_seconds > 900
-        for: 1m
-        labels: { severity: warning }
-        annotations:
-          summary: "{{ $labels.instance }} has not written a backup for {{ $value | humanizeDuration }}"
-          description: "The node is still serving requests. Its log and 'aitta backup' show the reason, such as a full or unmounted backup directory. The threshold of this alert must be longer than the backup interval (--every)."

@@ -142,6 +142,19 @@ final class ConsoleMockResponses {
    * Requests for the list of backups fail.
    */
   static void overdueBackup(Page page) {
+    page.route(
+        "**/v1/cluster",
+        route -> {
+          ObjectNode cluster = fetched(route);
+          cluster
+              .putArray("alerts")
+              .addObject()
+              .put("kind", "backup-overdue")
+              .put("severity", "critical")
+              .put("node", "n2")
+              .put("message", "The continuous backup is overdue on n2.");
+          respond(route, 200, cluster);
+        });
     ObjectNode settings =
         Reply.JSON.createObjectNode().put("backup.schedule", "shop every 1m keep 7d");
     page.route("**/v1/cluster/settings", route -> respond(route, 200, settings));

@@ -361,9 +361,11 @@ class WebConsoleIT {
     backUp("{'name':'shop','every':'1s'}");
 
     open("", Viewport.PHONE_DARK);
-    Locator alarm = page.locator(".findings .bad a");
+    Locator alarm = page.locator(".findings .bad a:has-text('is failing')");
     assertThat(alarm).containsText("The continuous backup is failing on n2.");
     assertThat(page.locator("#backup-alarm")).isVisible();
+    assertThat(cluster.client(0).get("/metrics").text())
+        .contains("aitta_alerts{kind=\"backup-failing\",node_id=\"n2\",severity=\"critical\"} 1");
     browser.check(page, "backup-alarm");
     alarm.press("Enter");
     assertThat(row("n2").first()).containsText(Pattern.compile("failing.*shop/n2"));
@@ -392,8 +394,8 @@ class WebConsoleIT {
     backUp("{'name':'shop','stop':true}");
     page.reload();
     assertThat(row("shop")).containsText("stopped");
-    assertThat(page.locator(".findings .bad"))
-        .hasText("The latest one-time backup, tuesday, has failed.");
+    assertThat(page.locator(".findings .bad:has-text('one-time')"))
+        .hasText("The latest one-time backup, tuesday, is incomplete. Take another one.");
     backUp("{'name':'wednesday'}");
     awaitCompletion("wednesday");
   }
@@ -424,7 +426,7 @@ class WebConsoleIT {
 
   @Order(8)
   @Test
-  void backupIsOverdueByTheNodesClockEvenIfBackupsCannotBeListed() {
+  void overdueBackupIsShownEvenIfBackupsCannotBeListed() {
     page = browser.open(base, Viewport.DESKTOP_LIGHT);
     ConsoleMockResponses.overdueBackup(page);
     page.navigate(base + "/#/backups");

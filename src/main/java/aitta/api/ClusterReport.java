@@ -16,6 +16,7 @@ import java.util.TreeMap;
  * @param ringVersion increases with every change of the ring
  * @param heldUpBy the nodes that are blocking ranges from moving to their new owners
  * @param plan the replication plan, such as {@code eu=3,us=3}; null if the node runs release 1.0.0
+ * @param alerts whatever needs an operator, critical alerts first; empty before release 2.0.0
  */
 public record ClusterReport(
     String node,
@@ -25,12 +26,14 @@ public record ClusterReport(
     List<Node> nodes,
     List<Transfer> transfers,
     List<HeldUpBy> heldUpBy,
-    String plan) {
+    String plan,
+    List<Alert> alerts) {
 
   public ClusterReport {
     nodes = List.copyOf(nodes);
     transfers = List.copyOf(transfers);
     heldUpBy = List.copyOf(heldUpBy);
+    alerts = alerts == null ? List.of() : List.copyOf(alerts);
   }
 
   /** The membership status of a node. */

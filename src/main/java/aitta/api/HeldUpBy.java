@@ -42,6 +42,12 @@ public record HeldUpBy(String node, Reason reason, int ranges) {
         : Optional.empty();
   }
 
+  /** Returns a sentence which says that the node blocks range transfers. */
+  public String describeMoves() {
+    return "%d range%s can't move to other nodes yet: waiting for %s."
+        .formatted(ranges, ranges == 1 ? "" : "s", this);
+  }
+
   /** Returns a human-readable description, such as {@code n3 (unreachable)}. */
   @Override
   public String toString() {

@@ -132,7 +132,7 @@ abstract class ClientSubcommand extends Subcommand {
    * Formats a notice that a node is unreachable. The notice includes the node's restart command if
    * the cluster reports one.
    */
-  static String unreachableNotice(ClusterReport.Node node) {
+  private static String unreachableNotice(ClusterReport.Node node) {
     String start = node.start() == null ? "" : "; restart it with: " + node.start();
     return "Node " + node.id() + " can't be reached" + start;
   }

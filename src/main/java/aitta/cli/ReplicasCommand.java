@@ -148,9 +148,7 @@ final class ReplicasCommand extends ClientSubcommand {
         latest.nodes().stream().map(node -> rowOf(node, forPeople)).toList(),
         latest);
     if (forPeople) {
-      latest
-          .heldUpBy()
-          .forEach(node -> console().out().printf("%n%s%n", StatusCommand.blockedRanges(node)));
+      latest.heldUpBy().forEach(node -> console().out().printf("%n%s%n", node.describeMoves()));
     }
   }
 

@@ -3,7 +3,6 @@ package aitta.cli;
 import static aitta.cli.output.Report.row;
 
 import aitta.api.ClusterReport;
-import aitta.api.HeldUpBy;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.output.Amounts;
 import aitta.cli.output.OutputFormat;
@@ -16,8 +15,8 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
-/** {@code aitta status}: shows the nodes and the transfers between them. */
-@Command(name = "status", description = "Show the nodes and the data transfers between them.")
+/** {@code aitta status}: shows the nodes, the transfers between them, and the alerts. */
+@Command(name = "status", description = "Show the nodes, data transfers and problems.")
 final class StatusCommand extends ClientSubcommand {
   @Override
   int run(AittaClient client) {
@@ -41,35 +40,16 @@ final class StatusCommand extends ClientSubcommand {
       printer.print(transfers(report));
     }
     if (format == OutputFormat.TABLE) {
-      report.nodes().stream()
-          .filter(node -> node.start() != null)
-          .forEach(node -> console().out().printf("%n%s.%n", unreachableNotice(node)));
-      report.heldUpBy().forEach(node -> console().out().printf("%n%s%n", blockedRanges(node)));
-      HeldUpBy.advice(report.heldUpBy()).ifPresent(console().out()::println);
+      report
+          .alerts()
+          .forEach(one -> console().out().printf("%n%s: %s%n", one.severity(), one.message()));
       report.nodes().stream().filter(node -> node.setAside() > 0).forEach(this::printOrphanedData);
-      report.nodes().stream()
-          .filter(node -> report.plan() != null && node.region() == null)
-          .forEach(this::printMissingRegion);
     }
     return ExitCodes.OK;
   }
 
   private static String regions(ClusterReport report) {
     return report.plan() != null && report.plan().contains("=") ? " (" + report.plan() + ")" : "";
-  }
-
-  private void printMissingRegion(ClusterReport.Node node) {
-    console()
-        .out()
-        .printf(
-            "%nNode %s gets no ranges, because no region of the plan matches its zone %s.%n",
-            node.id(), node.zone());
-  }
-
-  static String blockedRanges(HeldUpBy node) {
-    return String.format(
-        "%d range%s can't move to other nodes yet: waiting for %s.",
-        node.ranges(), node.ranges() == 1 ? "" : "s", node);
   }
 
   private void printOrphanedData(ClusterReport.Node node) {

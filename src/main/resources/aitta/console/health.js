@@ -1,30 +1,17 @@
-// Derives the health messages at the top of the cluster page from the node's status reports. Each
-// message is {level: bad | warn | well, text}, and the most severe ones come first.
+// The messages at the top of the cluster page: the alerts that the node reports, and the work in progress. Each
+// message is {level: bad | warn | well, text}.
 
 import { count, list, many } from './format.js';
 
-export function findings(cluster, ring, repair) {
-  const found = [];
+/** Returns a message for each of the cluster's alerts whose kind starts with `prefix`. */
+export function alerts(cluster, prefix = '') {
+  return (cluster?.alerts ?? []).filter(({ kind }) => kind.startsWith(prefix)).map(({ kind, severity, message }) =>
+    ({ level: severity === 'critical' ? 'bad' : 'warn', text: message, href: kind.startsWith('backup-') ? '#/backups' : null }));
+}
+
+export function findings(cluster, repair) {
+  const found = alerts(cluster);
   const ids = (nodes) => list(nodes.map((node) => node.id));
-  const away = cluster.nodes.filter((node) => node.status === 'unreachable');
-  if (away.length > 0) {
-    found.push(bad(`${ids(away)} cannot be reached. Other nodes store ${away.length === 1 ? 'its' : 'their'} writes as hints.`));
-  }
-  for (const node of away.filter((one) => one.start)) {
-    found.push(bad(`To restart ${node.id}, run this in a terminal: '${node.start}'`));
-  }
-  if (ring) {
-    found.push(...quorums(cluster, ring));
-  }
-  const full = cluster.nodes.filter((node) => node.diskFull);
-  if (full.length > 0) {
-    found.push(bad(`The disk is full on ${ids(full)}. Writes to a full disk are refused until you free some space.`));
-  }
-  const catchingUp = cluster.nodes.filter((node) => node.catchingUp > 0 && node.status !== 'unreachable');
-  if (catchingUp.length > 0) {
-    const each = catchingUp.map((node) => `${node.id} (${many(node.catchingUp, 'range')})`);
-    found.push(warn(`These nodes have replicas that are catching up and do not count towards strict reads yet: ${list(each)}.`));
-  }
   const moving = cluster.nodes.filter((node) => ['joining', 'leaving', 'removed'].includes(node.status));
   if (moving.length > 0) {
     found.push(warn(`${list(moving.map((node) => `${node.id} is ${node.status}`))}.`));
@@ -54,11 +41,6 @@ export function findings(cluster, ring, repair) {
   return found;
 }
 
-/** Sorts messages so that the most severe ones come first. */
-export function bySeverity(messages) {
-  return ['bad', 'warn', 'well'].flatMap((level) => messages.filter((one) => one.level === level));
-}
-
 /**
  * Returns the repair status of a range: 'in sync', 'waiting' (for owners that may lack versions),
  * 'never' (not compared yet) or 'different'.
@@ -68,29 +50,6 @@ export function repairOf({ inSync, waitingFor, lastRun }) {
     return 'in sync';
   }
   return waitingFor?.length > 0 ? 'waiting' : lastRun === null ? 'never' : 'different';
-}
-
-/** Returns messages about ranges that have too few reachable owners. */
-function quorums(cluster, ring) {
-  const here = new Set(cluster.nodes.filter((node) => !['unreachable', 'removed'].includes(node.status)).map((node) => node.id));
-  let without = 0;
-  let few = 0;
-  for (const range of ring.ranges) {
-    const reachable = range.owners.filter((owner) => here.has(owner)).length;
-    if (range.owners.length > 0 && reachable === 0) {
-      without++;
-    } else if (reachable < Math.floor(range.owners.length / 2) + 1) {
-      few++;
-    }
-  }
-  const found = [];
-  if (without > 0) {
-    found.push(bad(`${many(without, 'range')} ${without === 1 ? 'has' : 'have'} no reachable owner. Reads of the affected keys fail with status 503.`));
-  }
-  if (few > 0) {
-    found.push(bad(`${many(few, 'range')} ${few === 1 ? 'has' : 'have'} no reachable majority of owners. Strict quorums and strong buckets fail with status 503 for the affected keys.`));
-  }
-  return found;
 }
 
 /** Returns the number of hints in the cluster for each target node. */
@@ -112,10 +71,6 @@ export function oneZone(cluster, ring) {
   }
   return ring.ranges.filter((range) =>
     range.owners.length > 1 && new Set(range.owners.map((owner) => zone.get(owner))).size === 1).length;
-}
-
-function bad(text) {
-  return { level: 'bad', text };
 }
 
 function warn(text) {

@@ -2,9 +2,9 @@
 // appears while the node is not responding.
 
 import { explain, keepToken, refused, token, whenRefused } from './api.js';
-import { backupProblems } from './backups.js';
 import { announce, empty, h, put, say, set } from './dom.js';
 import { clock, span } from './format.js';
+import { alerts } from './health.js';
 import { signIn } from './sign-in.js';
 import { refresh, silence, start, state, subscribe } from './store.js';
 import { KINDS } from './fields.js';
@@ -99,7 +99,7 @@ function frame() {
   const where = document.getElementById('where');
   say(where, cluster ? cluster.node : '');
   document.getElementById('sign-out').hidden = !token() || asking;
-  document.getElementById('backup-alarm').hidden = !backupProblems(state).some((one) => one.level === 'bad');
+  document.getElementById('backup-alarm').hidden = !alerts(cluster, 'backup-').some((one) => one.level === 'bad');
   const silent = silence();
   const stale = document.getElementById('stale');
   stale.hidden = silent === 0;

@@ -1,10 +1,10 @@
 // The Backups page. It shows the continuous backup on each node, and the other backups that the nodes have.
 
 import { explain } from './api.js';
-import { backupProblems, commonSpan, conditionOf, isContinuous, outcomeOf } from './backups.js';
+import { commonSpan, conditionOf, isContinuous, outcomeOf } from './backups.js';
 import { button, dialog, empty, h, keyed, loading, put, say, table } from './dom.js';
 import { ago, bytes, list, many, moment } from './format.js';
-import { bySeverity } from './health.js';
+import { alerts } from './health.js';
 import { refresh, state, subscribe } from './store.js';
 
 const REFRESH_MILLIS = 10_000;
@@ -29,7 +29,7 @@ export function view(root) {
     const listed = state.backups?.backups;
     const running = listed?.find((one) => one.name === name);
     const rest = listed?.filter((one) => one !== running);
-    continuous.show('continuous', [state.continuous, running], () => ofContinuous(state.continuous, running));
+    continuous.show('continuous', [state.continuous, running, state.cluster?.alerts], () => ofContinuous(state.continuous, running));
     others.show('backups', [rest, state.backups?.unlisted], () => ofOthers(rest, state.backups.unlisted));
     const now = state.continuous ? state.continuous.now + Date.now() - state.at.continuous : Date.now();
     content.querySelectorAll('time').forEach((time) => say(time, ago(time.dateTime, Math.max(now, Date.parse(time.dateTime)))));
@@ -49,14 +49,14 @@ export function view(root) {
 /** Returns the messages at the top of the page. */
 function summary() {
   const { continuous, error } = state;
-  const found = backupProblems(state);
+  const found = alerts(state.cluster, 'backup-');
   if (continuous && !continuous.schedule) {
     found.push({ level: 'warn', text: 'Continuous backup is off, so you cannot restore the data to a point in time.' });
   } else if (continuous && !error.continuous
-    && continuous.report.nodes.every((node) => conditionOf(node, continuous.schedule, continuous.now).level === 'well')) {
+    && continuous.report.nodes.every((node) => conditionOf(node, state.cluster).level === 'well')) {
     found.push({ level: 'well', text: 'The continuous backup is up to date on all nodes.' });
   }
-  return bySeverity(found);
+  return found;
 }
 
 /** Creates a card that shows the result of one poll. If the poll fails, the last result stays below the error. */
@@ -84,7 +84,7 @@ function card(id, title) {
 }
 
 /** @param listed the backup's entry in the list of backups, which says what can be restored; undefined until loaded */
-function ofContinuous({ schedule, report, now }, listed) {
+function ofContinuous({ schedule, report }, listed) {
   if (!schedule) {
     return empty('No continuous backup is running. To start one, run this command:',
       h('code', {}, 'aitta backup NAME --every 1m --keep 7d'));
@@ -99,7 +99,7 @@ function ofContinuous({ schedule, report, now }, listed) {
     table('The continuous backup on each node', 'backups', ['Node', 'State', 'Last backup', 'Last size', 'Restorable from', 'Directory'],
       report.nodes.map((node) => [
         h('strong', {}, node.node),
-        [status(conditionOf(node, schedule, now)), reason(node.detail)],
+        [status(conditionOf(node, state.cluster)), reason(node.detail)],
         node.saved ? age(node.saved) : '–',
         !node.saved ? '–' : node.bytes > 0 ? bytes(node.bytes) : 'no changes',
         spanOf(node.node) ? when(spanOf(node.node).from) : '–',
@@ -123,7 +123,8 @@ function restorable({ nodes }) {
 
 function ofOthers(backups, unlisted) {
   const gap = unlisted.length === 0 ? null
-    : h('p', { class: 'mark warn' }, `The backups on ${list(unlisted.map((node) => node.node))} could not be listed.`);
+    : h('p', { class: 'mark warn' }, `The backups on ${list(unlisted.map((node) => node.node))} could not be listed.`,
+      unlisted.map((node) => reason(node.detail)));
   if (backups.length === 0) {
     return [gap, empty('The nodes have no one-time backups. To take one, run this command:', h('code', {}, 'aitta backup NAME'))];
   }

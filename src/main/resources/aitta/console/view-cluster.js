@@ -1,10 +1,9 @@
 // The Cluster page, which is the console's start page. It shows health messages, the nodes, the replication plan, the leaders and the ring.
 
 import { explain } from './api.js';
-import { backupProblems } from './backups.js';
 import { empty, h, keyed, loading, put, s, say, set } from './dom.js';
 import { count, many } from './format.js';
-import { bySeverity, findings, oneZone } from './health.js';
+import { findings, oneZone } from './health.js';
 import { leaders } from './leaders.js';
 import { NodeTable } from './nodes.js';
 import * as palette from './palette.js';
@@ -106,8 +105,7 @@ class ClusterPage {
 
   #update() {
     const { cluster, ring } = state;
-    const ofBackups = backupProblems(state).map((one) => ({ ...one, href: '#/backups' }));
-    keyed(this.findings, bySeverity([...findings(cluster, ring, state.repair), ...ofBackups]), (one) => one.level + one.text,
+    keyed(this.findings, findings(cluster, state.repair), (one) => one.level + one.text,
       (one) => h('li', { class: one.level }, one.href ? h('a', { href: one.href }, one.text) : one.text));
     this.#drawRing(cluster, ring);
     this.range.show(state, this.#look.range);

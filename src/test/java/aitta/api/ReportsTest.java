@@ -49,7 +49,8 @@ class ReportsTest {
                     "a")),
             List.of(new ClusterReport.Transfer(5, "n1", "n2", 1, 2, 3, null)),
             List.of(new HeldUpBy("n3", HeldUpBy.Reason.DISK_FULL, 4)),
-            "a=3");
+            "a=3",
+            List.of(Alert.warning("clock", "n1", "Late.")));
     assertThat(json(report))
         .isEqualTo(
             "{\"node\":\"n1\",\"replicas\":3,\"ranges\":128,\"ringVersion\":7,\"nodes\":[{"
@@ -62,7 +63,9 @@ class ReportsTest {
                 + "],\"transfers\":[{\"range\":5,"
                 + "\"from\":\"n1\",\"to\":\"n2\",\"bytesDone\":1,\"bytesTotal\":2,"
                 + "\"bytesPerSecond\":3,\"etaSeconds\":null}],\"heldUpBy\":[{\"node\":\"n3\","
-                + "\"reason\":\"disk-full\",\"ranges\":4}],\"plan\":\"a=3\"}");
+                + "\"reason\":\"disk-full\",\"ranges\":4}],\"plan\":\"a=3\","
+                + "\"alerts\":[{\"kind\":\"clock\",\"severity\":\"warning\",\"node\":\"n1\","
+                + "\"message\":\"Late.\"}]}");
     assertThat(Json.MAPPER.readValue(json(report), ClusterReport.class)).isEqualTo(report);
   }
 

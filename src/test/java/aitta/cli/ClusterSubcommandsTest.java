@@ -285,16 +285,15 @@ class ClusterSubcommandsTest {
     assertThat(aitta.run("repair --wait 1ms")).isEqualTo(6);
     assertThat(aitta.err()).contains("it continues; waiting for n3 (unreachable)");
     assertThat(aitta.run("status")).isZero();
-    assertThat(aitta.out())
-        .contains("n2    removed")
-        .contains("7 ranges can't move to other nodes yet: waiting for n3 (unreachable).");
+    assertThat(aitta.out()).contains("n2    removed");
   }
 
   @Test
   void unreachableNodeIsReportedWithItsRestartCommand() {
     String clusterReport =
         "{\"nodes\":[{\"id\":\"n3\",\"status\":\"unreachable\",\"hintsFor\":{},\"start\":\"start-n3\"}],"
-            + "\"transfers\":[],\"heldUpBy\":[{\"node\":\"n1\",\"reason\":\"catching-up\",\"ranges\":1}]}";
+            + "\"transfers\":[],\"heldUpBy\":[],"
+            + "\"alerts\":[{\"severity\":\"critical\",\"message\":\"Start n3.\"}]}";
     cluster.intercept(
         request ->
             request.line().equals("GET /v1/cluster")
@@ -304,9 +303,7 @@ class ClusterSubcommandsTest {
     assertThat(aitta.run("put b k v --deadline 60s")).isEqualTo(6);
     assertThat(aitta.err()).contains(notice);
     assertThat(aitta.run("status")).isZero();
-    assertThat(aitta.out())
-        .contains(notice, "1 range can't move to other nodes yet: waiting for n1 (catching up).")
-        .contains("aitta repair --accept-loss --dry-run");
+    assertThat(aitta.out()).contains("critical: Start n3.");
   }
 
   @Test

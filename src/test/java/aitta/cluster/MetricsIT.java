@@ -30,8 +30,9 @@ class MetricsIT {
     Set<String> exported = names(NAME, answer.text());
     Set<String> documented = names(ROW, Files.readString(Path.of("src/site/markdown/metrics.md")));
     documented.removeAll(exported);
-    // These series are absent until the node has stored a hint.
-    assertThat(documented).isSubsetOf("aitta_hint_held", "aitta_hint_delivered_total");
+    // These series are absent until the node has stored a hint or raised an alert.
+    assertThat(documented)
+        .isSubsetOf("aitta_alerts", "aitta_hint_held", "aitta_hint_delivered_total");
     assertThat(number(answer.text(), "aitta_node_ready")).isEqualTo(1);
     assertThat(number(answer.text(), "aitta_journal_fsync_seconds_count")).isPositive();
     String up = "aitta_membership_nodes\\{status=\"up\"\\}";

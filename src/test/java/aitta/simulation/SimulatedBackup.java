@@ -11,6 +11,7 @@ import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.store.backup.continuous.ContinuousBackup;
+import aitta.server.store.backup.format.BackupHistory;
 import aitta.server.store.backup.format.ClusterSecrets;
 import aitta.server.store.backup.format.NodeIdentity;
 import aitta.server.store.backup.restore.SavedCluster;
@@ -64,6 +65,7 @@ final class SimulatedBackup implements AutoCloseable {
   private final List<Key> keys;
   private final SplittableRandom random;
   private final Path folder;
+  private int starts;
   private final long lastFailureNanos;
   // The continuous backup of each node's latest process.
   private final Map<SimulatedNode, Saving> savings = new HashMap<>();
@@ -304,10 +306,16 @@ final class SimulatedBackup implements AutoCloseable {
   private final class Data implements ContinuousBackup.Source {
     private final SimulatedNode node;
     private final OpenDisk disk;
+    private final BackupHistory history = new BackupHistory(folder.resolve("history-" + ++starts));
 
     Data(SimulatedNode node) {
       this.node = node;
       this.disk = node.process().state().disk();
+    }
+
+    @Override
+    public BackupHistory history() {
+      return history;
     }
 
     @Override

@@ -168,7 +168,8 @@ final class SimulatedListings {
             "",
             0,
             0,
-            0);
+            0,
+            List.of());
     for (NodeId other : node.view().peers().keySet()) {
       if (node.view().isReachable(other)) {
         shared.peers().ask(other, report, 0);

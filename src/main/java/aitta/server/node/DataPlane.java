@@ -2,6 +2,7 @@ package aitta.server.node;
 
 import static aitta.server.support.concurrent.Supervision.every;
 
+import aitta.api.Alert;
 import aitta.api.MetricsReport;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.handoff.Decommission;
@@ -18,7 +19,10 @@ import aitta.server.store.admin.ClusterAdministration;
 import aitta.server.store.admin.NodeReports;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.config.Settings;
+import aitta.server.support.security.Credentials;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -47,7 +51,11 @@ public final class DataPlane implements Part {
    */
   private static final Duration EVENT_CLEANUP_INTERVAL = Duration.ofSeconds(10);
 
+  /** A clock that is further behind than this raises an alert. */
+  private static final Duration MAX_CLOCK_LAG = Duration.ofSeconds(10);
+
   private final Settings settings;
+  private final Credentials credentials;
   private final NodeStorage storage;
   private final NodeClock clock;
   private final Activity activity;
@@ -65,7 +73,12 @@ public final class DataPlane implements Part {
    *
    * @param metrics supplies this node's most recent metric samples when other nodes request them
    */
-  public DataPlane(Settings settings, DataDirectory directory, IntFunction<MetricsReport> metrics) {
+  public DataPlane(
+      Settings settings,
+      DataDirectory directory,
+      Credentials credentials,
+      IntFunction<MetricsReport> metrics) {
+    this.credentials = credentials;
     this.settings = settings;
     this.metrics = metrics;
     this.activity = Activity.of(settings.node().id().value(), settings.log().slowRequest());
@@ -112,11 +125,10 @@ public final class DataPlane implements Part {
             every(system, POSITIONS_INTERVAL, storage::savePeerPositions),
             every(system, POSITIONS_INTERVAL, started.lostLogs()::persistIfChanged),
             every(system, EVENT_CLEANUP_INTERVAL, () -> storage.dropped().deleteEvents(journal)),
-            every(system, NodeReports.INTERVAL, () -> started.report(context.view().get())));
-    started.report(
-        // Send the first status report now, so that peers learn that this node has restarted before
-        // they receive a request from it.
-        context.view().get());
+            every(system, NodeReports.INTERVAL, () -> report(context)));
+    // Send the first status report now, so that peers learn that this node has restarted before
+    // they receive a request from it.
+    report(context);
     return storage
         .whenReady(system, context, started.replay()::isDone)
         .thenApply(
@@ -125,6 +137,18 @@ public final class DataPlane implements Part {
               started.backups().start();
               return done;
             });
+  }
+
+  /** Sends this node's status report, with the alerts that only this node can raise. */
+  private void report(NodeContext context) {
+    String self = settings.node().id().value();
+    List<Alert> alerts = new ArrayList<>(actors.backups().alerts());
+    alerts.addAll(credentials.alerts(self, Instant.now()));
+    if (clock.aheadMillis() > MAX_CLOCK_LAG.toMillis()) {
+      String text = "The clock of %s is %d s behind another node's. Synchronize all clocks.";
+      alerts.add(Alert.warning("clock", self, text.formatted(self, clock.aheadMillis() / 1000)));
+    }
+    actors.report(context.view().get(), alerts);
   }
 
   /** On a full disk, the journal must leave the reserve to flushes and compactions. */

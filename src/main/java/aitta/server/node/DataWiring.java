@@ -2,6 +2,7 @@ package aitta.server.node;
 
 import static aitta.server.support.concurrent.Supervision.restarting;
 
+import aitta.api.Alert;
 import aitta.api.MetricsReport;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
@@ -55,6 +56,7 @@ import aitta.server.store.admin.RepairReports;
 import aitta.server.store.admin.ReplicaReports;
 import aitta.server.store.backup.BackupSource;
 import aitta.server.store.backup.Backups;
+import aitta.server.store.backup.format.BackupHistory;
 import aitta.server.store.backup.format.NodeIdentity;
 import aitta.server.store.backup.restore.RestoreIntake;
 import aitta.server.store.backup.storage.BackupStorage;
@@ -84,6 +86,7 @@ import aitta.server.support.throttle.HeapPressure;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -338,7 +341,12 @@ final class DataWiring {
             shared.self().value(),
             ring.ranges(),
             ring.initialReplicas()),
-        new BackupSource(storage.store(), node.directory(), node.view(), replay::check),
+        new BackupSource(
+            storage.store(),
+            node.directory(),
+            node.view(),
+            replay::check,
+            new BackupHistory(node.directory().path().resolve("backup-history"))),
         new SettingsClient(
             node.runtimeSettings(),
             node.settingsKeeper(),
@@ -416,7 +424,7 @@ final class DataWiring {
    * Sends this node's status report to all reachable nodes, and schedules anti-entropy with owners
    * that are reachable again.
    */
-  void report(ClusterView view) {
+  void report(ClusterView view, List<Alert> alerts) {
     repairWiring.compareReturned(reports.hintCounts(view).keySet());
     NodeReport report =
         local.report(
@@ -426,7 +434,8 @@ final class DataWiring {
             logs,
             logSizes,
             storage.usedBytes(JournalMonitor.get(system)),
-            storage.disk().usableBytes());
+            storage.disk().usableBytes(),
+            alerts);
     for (NodeId node : view.peers().keySet()) {
       if (view.isReachable(node)) {
         shared.peers().ask(node, report, 0);

@@ -2,6 +2,7 @@ package aitta.server.node;
 
 import static aitta.server.support.concurrent.Supervision.STORAGE;
 
+import aitta.api.Alert;
 import aitta.api.Build;
 import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
@@ -198,7 +199,8 @@ public final class EventualWiring {
       RaftRouter logs,
       RaftSizes logSizes,
       long usedBytes,
-      long freeBytes) {
+      long freeBytes,
+      List<Alert> alerts) {
     Map<NodeId, Long> counted = hintStatistics.counts();
     ReplicaStatistics statistics = router.statistics();
     BucketSize strong = logSizes.measure(logs.running().keySet());
@@ -221,7 +223,8 @@ public final class EventualWiring {
         Build.CURRENT.commit(),
         shared.peers().clusterClock().ownMillis(),
         usedBytes,
-        freeBytes);
+        freeBytes,
+        alerts);
   }
 
   /** Returns a new map with the size of the live values of each replica and of the hint store. */

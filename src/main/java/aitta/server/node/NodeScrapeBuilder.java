@@ -29,6 +29,7 @@ import aitta.server.strong.replica.RaftStatistics;
 import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Accounts;
 import aitta.server.support.metrics.ScrapeBuilder;
+import io.prometheus.metrics.model.snapshots.Labels;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -71,6 +72,14 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
         data.clock().notAdopted());
     if (data.actors() != null) {
       actors(data.actors(), data.actors().reports().of(view.self()));
+      flags(
+          "aitta_alerts",
+          "1 for each condition in the cluster that needs an operator",
+          Reports.cluster(node.view().get(), data.actors().reports(), Map.of()).alerts().stream()
+              .map(
+                  one ->
+                      Labels.of(
+                          "kind", one.kind(), "severity", one.severity(), "node_id", one.node())));
     }
   }
 
@@ -98,11 +107,18 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
             (long) orphaned.left(),
             "done",
             (long) orphaned.done()));
-    Duration saved = data.backups().continuous().age();
     gauge(
         "aitta_backup_age_seconds",
         "Time since the continuous backup last saved all of this node's data",
-        saved == null ? Double.NaN : saved.toMillis() / 1000.0);
+        seconds(data.backups().continuous().age()));
+    gauge(
+        "aitta_backup_one_time_age_seconds",
+        "Time since the start of the last complete one-time backup",
+        seconds(data.backups().oneTime().age()));
+  }
+
+  private static double seconds(Duration age) {
+    return age == null ? Double.NaN : age.toMillis() / 1000.0;
   }
 
   private void accounts(Accounts accounts) {

@@ -42,7 +42,7 @@ public record Parts(
         },
         (settings, directory) -> {
           DataPlane dataPlane =
-              new DataPlane(settings, directory, last -> kept.get().history(last));
+              new DataPlane(settings, directory, credentials, last -> kept.get().history(last));
           made.set(dataPlane);
           return dataPlane;
         },

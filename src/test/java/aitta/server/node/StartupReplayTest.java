@@ -20,6 +20,7 @@ import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.support.config.Settings;
+import aitta.server.support.security.Credentials;
 import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -221,7 +222,7 @@ class StartupReplayTest {
   }
 
   private Part dataPlane(Settings settings, DataDirectory directory) {
-    DataPlane real = new DataPlane(settings, directory, count -> null);
+    DataPlane real = new DataPlane(settings, directory, Credentials.NONE, count -> null);
     data = real;
     return new Part() {
       @Override

@@ -50,6 +50,7 @@ public final class Reports {
         reportedNodes(ring).stream()
             .map(id -> node(id, view.peers().get(id), ring, reports.of(id), starts))
             .toList();
+    List<HeldUpBy> heldUpBy = heldUpBy(view, ring, reports);
     return new ClusterReport(
         view.self().value(),
         ring.replicas(),
@@ -57,8 +58,9 @@ public final class Reports {
         ring.version(),
         nodes,
         transfers(view, reports),
-        heldUpBy(view, ring, reports),
-        ring.plan().toString());
+        heldUpBy,
+        ring.plan().toString(),
+        Alerts.of(view, reports, nodes, heldUpBy));
   }
 
   static List<HeldUpBy> heldUpBy(ClusterView view, Ring ring, NodeReports reports) {

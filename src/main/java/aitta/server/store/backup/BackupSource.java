@@ -11,6 +11,7 @@ import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.store.backup.continuous.ContinuousBackup;
+import aitta.server.store.backup.format.BackupHistory;
 import aitta.server.store.backup.format.ClusterSecrets;
 import aitta.server.store.backup.full.NodeBackup;
 import java.io.IOException;
@@ -28,7 +29,11 @@ import java.util.function.Supplier;
  *     because a backup would then miss acknowledged writes
  */
 public record BackupSource(
-    StateStore store, DataDirectory directory, Supplier<ClusterView> views, Runnable checkReplayed)
+    StateStore store,
+    DataDirectory directory,
+    Supplier<ClusterView> views,
+    Runnable checkReplayed,
+    BackupHistory history)
     implements ContinuousBackup.Source, NodeBackup.Source {
   @Override
   public Path checkpoint() {

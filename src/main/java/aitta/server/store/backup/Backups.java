@@ -1,5 +1,6 @@
 package aitta.server.store.backup;
 
+import aitta.api.Alert;
 import aitta.api.BackupList;
 import aitta.api.BackupReport;
 import aitta.api.BackupSchedule;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
@@ -158,6 +160,15 @@ public final class Backups {
    */
   public boolean needsTombstones(RangeMessage.ApproveCollection approve) {
     return backup.isRunning() || !continuous.mayCollect(approve.range(), approve.number());
+  }
+
+  /** Returns the problems of this node's backups. Never blocks. */
+  public List<Alert> alerts() {
+    return Stream.concat(continuous.alert().stream(), backup.alert().stream()).toList();
+  }
+
+  public NodeBackup oneTime() {
+    return backup;
   }
 
   public ContinuousBackup continuous() {

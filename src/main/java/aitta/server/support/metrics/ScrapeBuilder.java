@@ -11,6 +11,7 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Base class that builds a snapshot of metric values for one Prometheus scrape. */
 public class ScrapeBuilder {
@@ -52,6 +53,13 @@ public class ScrapeBuilder {
         (of, value) ->
             gauges.dataPoint(
                 new GaugeDataPointSnapshot(value, Labels.of(label, of.toString()), null)));
+    all.metricSnapshot(gauges.build());
+  }
+
+  /** Adds a gauge with the value 1 for each distinct set of labels. */
+  protected final void flags(String name, String help, Stream<Labels> series) {
+    GaugeSnapshot.Builder gauges = GaugeSnapshot.builder().name(name).help(help);
+    series.distinct().forEach(of -> gauges.dataPoint(new GaugeDataPointSnapshot(1, of, null)));
     all.metricSnapshot(gauges.build());
   }
 

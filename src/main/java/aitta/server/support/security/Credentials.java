@@ -1,5 +1,6 @@
 package aitta.server.support.security;
 
+import aitta.api.Alert;
 import aitta.server.support.concurrent.Daemons;
 import aitta.server.support.config.InvalidSettingException;
 import aitta.server.support.config.SecuritySettings;
@@ -181,6 +182,21 @@ public final class Credentials implements AutoCloseable {
     return identity == null
         ? Double.NaN
         : Duration.between(Instant.now(), identity.current().expires()).toSeconds();
+  }
+
+  /** Returns alerts for files that cannot be reloaded and for a certificate's last week. */
+  public List<Alert> alerts(String node, Instant now) {
+    List<Alert> alerts = new ArrayList<>();
+    if (staleFiles() > 0) {
+      String text = "Node %s cannot reload its changed credentials. Its log names the file to fix.";
+      alerts.add(Alert.critical("credentials", node, text.formatted(node)));
+    }
+    Instant end = identity == null ? Instant.MAX : identity.current().expires();
+    if (end.isBefore(now.plus(WEEK))) {
+      String text = "The certificate of %s is valid only until %s. Replace it and its key.";
+      alerts.add(Alert.critical("certificate", node, text.formatted(node, end)));
+    }
+    return alerts;
   }
 
   private Stream<WatchedFiles<?>> watched() {

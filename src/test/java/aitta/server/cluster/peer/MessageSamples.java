@@ -101,7 +101,8 @@ final class MessageSamples {
             "0123456789ab",
             0,
             0,
-            0));
+            0,
+            List.of()));
     writes()
         .forEach(
             (name, write) ->

@@ -87,7 +87,8 @@ public final class FakeAdministration implements Administration {
             null,
             null,
             "*");
-    return given(new ClusterReport("n1", 3, 128, 7, List.of(node), List.of(), List.of(), "3"));
+    return given(
+        new ClusterReport("n1", 3, 128, 7, List.of(node), List.of(), List.of(), "3", List.of()));
   }
 
   @Override

@@ -2,6 +2,7 @@ package aitta.server.store.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.api.Alert;
 import aitta.api.ClusterReport;
 import aitta.api.ClusterReport.Status;
 import aitta.api.HeldUpBy;
@@ -116,11 +117,13 @@ class ClusterReportTest {
     reports.put(
         id(1),
         new NodeReport(
-            0, 0, 0, Map.of(), Map.of(), 0, false, 0, List.of(), 0, "1.0.0", "a", 0, 0, 0));
+            0, 0, 0, Map.of(), Map.of(), 0, false, 0, List.of(), 0, "1.0.0", "a", 0, 0, 0,
+            List.of()));
     reports.put(
         id(2),
         new NodeReport(
-            0, 0, 0, Map.of(), Map.of(), 0, false, 0, List.of(), 0, "1.1.0", "b", 0, 0, 0));
+            0, 0, 0, Map.of(), Map.of(), 0, false, 0, List.of(), 0, "1.1.0", "b", 0, 0, 0,
+            List.of()));
     assertThat(Reports.cluster(view(FOUR, 1, 2, 3), reports, Map.of()).nodes())
         .extracting(node -> node.version() + " " + node.commit())
         .containsExactly("1.0.0 a", "1.1.0 b", "null null", "null null");
@@ -131,7 +134,8 @@ class ClusterReportTest {
     NodeReports reports = new NodeReports(() -> 0);
     reports.put(
         id(2),
-        new NodeReport(0, 0, 0, Map.of(), Map.of(), 7, false, 0, List.of(), 0, "", "", 0, 0, 0));
+        new NodeReport(
+            0, 0, 0, Map.of(), Map.of(), 7, false, 0, List.of(), 0, "", "", 0, 0, 0, List.of()));
     assertThat(Reports.cluster(view(FOUR, 1, 2), reports, Map.of()).heldUpBy()).isEmpty();
 
     Ring removed = FOUR.withoutMember(id(4));
@@ -148,16 +152,42 @@ class ClusterReportTest {
         .isEqualTo(HeldUpBy.Reason.TOO_FEW_OTHERS);
   }
 
+  private static List<String> alerts(ClusterView view, NodeReports reports) {
+    return Reports.cluster(view, reports, Map.of()).alerts().stream()
+        .map(one -> (one.kind() + " " + one.node()).strip())
+        .toList();
+  }
+
+  @Test
+  void alertsCombineTheViewOfTheClusterWithWhatReachableNodesReport() {
+    NodeReports reports = new NodeReports(() -> 0);
+    assertThat(alerts(view(FOUR, 1, 2, 3, 4), reports)).isEmpty();
+
+    List<Alert> own = List.of(Alert.critical("backup-failing", "n2", "It fails."));
+    reports.put(
+        id(2),
+        new NodeReport(
+            0, 0, 0, Map.of(), Map.of(), 7, true, 0, List.of(), 0, "", "", 0, 0, 0, own));
+    assertThat(alerts(view(FOUR, 1, 2, 3, 4), reports))
+        .containsExactly("disk-full n2", "backup-failing n2", "catching-up n2");
+    assertThat(alerts(view(FOUR, 1, 3, 4), reports)).containsExactly("unreachable n2");
+    assertThat(alerts(view(FOUR.withoutMember(id(4)), 1, 3), reports))
+        .containsExactly("unreachable n2", "no-majority", "handoff-blocked n2");
+  }
+
   @Test
   void rangeTransfersAreTakenFromTheReportsOfTheReceivingNodes() {
     NodeReports reports = new NodeReports(() -> 0);
     List<RangeTransfer> toTwo = List.of(new RangeTransfer(3, id(1), 10, 100, 5, 18));
     List<RangeTransfer> toThree = List.of(new RangeTransfer(4, null, 0, 7, 0, -1));
     reports.put(
-        id(2), new NodeReport(0, 0, 0, Map.of(), Map.of(), 0, false, 3, toTwo, 0, "", "", 0, 0, 0));
+        id(2),
+        new NodeReport(
+            0, 0, 0, Map.of(), Map.of(), 0, false, 3, toTwo, 0, "", "", 0, 0, 0, List.of()));
     reports.put(
         id(3),
-        new NodeReport(0, 0, 0, Map.of(), Map.of(), 0, false, 0, toThree, 0, "", "", 0, 0, 0));
+        new NodeReport(
+            0, 0, 0, Map.of(), Map.of(), 0, false, 0, toThree, 0, "", "", 0, 0, 0, List.of()));
     assertThat(Reports.cluster(view(FOUR, 1, 2, 3, 4), reports, Map.of()).transfers())
         .containsExactly(
             new ClusterReport.Transfer(3, "n1", "n2", 10, 100, 5, 18L),
@@ -177,6 +207,9 @@ class ClusterReportTest {
     assertThat(Reports.cluster(view(FOUR, 1, 2), new NodeReports(() -> 0), starts).nodes())
         .extracting(ClusterReport.Node::start)
         .containsExactly(null, null, null, folder.resolve("start-n4").toString());
+    assertThat(Reports.cluster(view(FOUR, 1, 2, 3), new NodeReports(() -> 0), starts).alerts())
+        .extracting(Alert::message)
+        .containsExactly("Node n4 cannot be reached; restart it with: " + starts.get("n4"));
     assertThat(StartScripts.nextTo(folder.resolve("n3"))).isEmpty();
   }
 

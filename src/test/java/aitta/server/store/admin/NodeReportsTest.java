@@ -41,7 +41,8 @@ class NodeReportsTest {
   private void report(NodeId from, Map<NodeId, Long> hints, Map<NodeId, Long> toCompare) {
     reports.put(
         from,
-        new NodeReport(0, 0, 0, hints, toCompare, 0, false, 0, List.of(), 0, "", "", 0, 0, 0));
+        new NodeReport(
+            0, 0, 0, hints, toCompare, 0, false, 0, List.of(), 0, "", "", 0, 0, 0, List.of()));
   }
 
   @Test

@@ -49,7 +49,8 @@ class ReplicationAdminTest {
       reports.put(
           id,
           new NodeReport(
-              0, 0, bytes, Map.of(), Map.of(), 0, false, 0, List.of(), 0, version, "", 0, 0, 0));
+              0, 0, bytes, Map.of(), Map.of(), 0, false, 0, List.of(), 0, version, "", 0, 0, 0,
+              List.of()));
     }
     FeatureLevel level = old.isEmpty() ? FeatureLevel.SECOND : FeatureLevel.FIRST;
     return new ReplicationAdmin(

@@ -17,6 +17,7 @@ import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.store.backup.continuous.ContinuousBackup;
+import aitta.server.store.backup.format.BackupHistory;
 import aitta.server.store.backup.format.ClusterSecrets;
 import aitta.server.store.backup.format.NodeIdentity;
 import aitta.server.store.backup.full.NodeBackup;
@@ -43,6 +44,7 @@ public final class SavedNode implements ContinuousBackup.Source, NodeBackup.Sour
   public final NodeBackup backup;
   private final StateStore store;
   private final String name;
+  private final BackupHistory history;
   public volatile boolean diskFull;
   public volatile FeatureLevel level = FeatureLevel.SECOND;
 
@@ -64,9 +66,15 @@ public final class SavedNode implements ContinuousBackup.Source, NodeBackup.Sour
 
   public SavedNode(Path home, BackupStorage backups, String name, Clock clock) {
     this.name = name;
+    history = new BackupHistory(home.resolve(name + ".history"));
     store = StateStore.open(home.resolve(name), StateSettings.defaults());
     NodeIdentity identity = new NodeIdentity("barn", "ring-1", name, RANGES, 3);
     backup = new NodeBackup(backups, identity, this, clock, TimeFactor.ONE);
+  }
+
+  @Override
+  public BackupHistory history() {
+    return history;
   }
 
   public StateStore store() {

@@ -3,6 +3,7 @@ package aitta.server.support.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import aitta.api.Alert;
 import aitta.server.support.config.InvalidSettingException;
 import aitta.server.support.config.SecuritySettings;
 import java.math.BigInteger;
@@ -77,6 +78,10 @@ class TlsFilesTest {
       assertThat(opened.peers().get().createServerSSLEngine("h", 1).getNeedClientAuth()).isTrue();
       double day = Duration.ofDays(1).toSeconds();
       assertThat(opened.certificateSeconds()).isBetween(89 * day, 90 * day);
+      assertThat(opened.alerts("n1", Instant.now().plus(Duration.ofDays(82)))).isEmpty();
+      assertThat(opened.alerts("n1", Instant.now().plus(Duration.ofDays(84))))
+          .extracting(Alert::kind)
+          .containsExactly("certificate");
     }
     assertThat(Credentials.NONE.certificateSeconds()).isNaN();
     assertThat(Credentials.NONE.https()).isNull();

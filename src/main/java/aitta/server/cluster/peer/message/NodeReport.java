@@ -1,5 +1,6 @@
 package aitta.server.cluster.peer.message;
 
+import aitta.api.Alert;
 import aitta.core.model.NodeId;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ import java.util.Map;
  * @param wallMillis the node's wall clock in epoch milliseconds; 0 from release 1.0.0
  * @param usedBytes the size of the node's RocksDB files and event journal; 0 from release 1.0.0
  * @param freeBytes the free space on the node's disk; valid only if {@code usedBytes} is not 0
+ * @param alerts the conditions that only the node itself can detect; empty before release 2.0.0
  */
 public record NodeReport(
     long id,
@@ -38,13 +40,15 @@ public record NodeReport(
     String commit,
     long wallMillis,
     long usedBytes,
-    long freeBytes)
+    long freeBytes,
+    List<Alert> alerts)
     implements PeerMessage.PeerRequest {
   static final int MAX_TRANSFERS = 64;
 
   public NodeReport {
     hintsFor = Map.copyOf(hintsFor);
     toCompare = Map.copyOf(toCompare);
+    alerts = List.copyOf(alerts);
     transfers = transfers.stream().limit(MAX_TRANSFERS).toList();
   }
 }

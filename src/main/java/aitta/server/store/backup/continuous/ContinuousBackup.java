@@ -1,5 +1,6 @@
 package aitta.server.store.backup.continuous;
 
+import aitta.api.Alert;
 import aitta.api.BackupReport;
 import aitta.api.BackupReport.State;
 import aitta.api.BackupSchedule;
@@ -9,6 +10,7 @@ import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.store.backup.format.BackupDamagedException;
+import aitta.server.store.backup.format.BackupHistory;
 import aitta.server.store.backup.format.NodeData;
 import aitta.server.store.backup.format.NodeIdentity;
 import aitta.server.store.backup.format.SavedRounds;
@@ -21,6 +23,8 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -109,6 +113,8 @@ public final class ContinuousBackup implements AutoCloseable {
    */
   private volatile String loss;
 
+  private volatile boolean isCompactionFailing;
+
   // Whether tombstone garbage collection has asked for a backup ahead of the schedule.
   private volatile boolean isAwaited;
 
@@ -175,6 +181,10 @@ public final class ContinuousBackup implements AutoCloseable {
   public void saveIfDue() {
     BackupSchedule schedule = schedules.get();
     Instant now = clock.instant();
+    String name = schedule == null ? null : schedule.name();
+    if (!Objects.equals(name, source.history().latest().continuous())) {
+      source.history().continuousSaved(name, now);
+    }
     if (schedule == null) {
       progress = null;
       return;
@@ -240,6 +250,7 @@ public final class ContinuousBackup implements AutoCloseable {
       saver.startNewBase();
     }
     saver.save();
+    source.history().continuousSaved(name, saver.savedUntil());
   }
 
   private IncrementFolder folder(String name) {
@@ -256,6 +267,7 @@ public final class ContinuousBackup implements AutoCloseable {
     if (now != null && !now.name().equals(compactedName)) {
       compactedName = now.name();
       compacted = 0;
+      isCompactionFailing = false;
     }
     boolean isWorthIt =
         now != null && now.number() >= compacted + IncrementCompaction.DEFAULT_WIDTH;
@@ -266,10 +278,12 @@ public final class ContinuousBackup implements AutoCloseable {
                 folder, identity.ranges(), schedule.keep(), IncrementCompaction.DEFAULT_WIDTH)
             .run(now.number());
         compacted = now.number();
+        isCompactionFailing = false;
       } catch (BackupDamagedException e) {
         damage.set(e);
         compacted = now.number() + 1;
       } catch (IOException | RuntimeException | LinkageError e) {
+        isCompactionFailing = true;
         LOG.error(
             "compaction of backup '{}' failed and will be retried: {}",
             now.name(),
@@ -325,8 +339,35 @@ public final class ContinuousBackup implements AutoCloseable {
    * is scheduled.
    */
   public Duration age() {
+    BackupHistory.Latest latest = source.history().latest();
+    return latest.continuous() == null
+        ? null
+        : Duration.ofMillis(clock.millis() - latest.savedMillis());
+  }
+
+  /** Returns the most serious problem of this node's continuous backup. Never blocks. */
+  public Optional<Alert> alert() {
+    BackupSchedule schedule = schedules.get();
     Progress now = progress;
-    return now == null ? null : Duration.between(now.unsavedFrom(), clock.instant());
+    Duration age = age();
+    if (schedule == null || now == null || age == null) {
+      return Optional.empty();
+    }
+    String node = identity.node();
+    String text =
+        "The continuous backup %s on " + node + ". See 'aitta backup' and the node's log.";
+    if (now.failure() != null) {
+      return Optional.of(Alert.critical("backup-failing", node, text.formatted("is failing")));
+    } else if (age.compareTo(schedule.every().multipliedBy(3).plusMinutes(1)) > 0) {
+      // The first backup writes all data, which may take hours.
+      String severity = now.savedUntil() == null ? "warning" : "critical";
+      return Optional.of(new Alert("backup-overdue", severity, node, text.formatted("is overdue")));
+    }
+    return Optional.ofNullable(
+            loss != null
+                ? "has lost earlier files"
+                : isCompactionFailing ? "cannot merge old files" : null)
+        .map(problem -> Alert.warning("backup-files", node, text.formatted(problem)));
   }
 
   /**

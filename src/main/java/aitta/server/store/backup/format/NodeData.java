@@ -17,4 +17,6 @@ public interface NodeData {
   FeatureLevel level();
 
   boolean isDiskFull();
+
+  BackupHistory history();
 }

@@ -1,5 +1,6 @@
 package aitta.server.store.backup.full;
 
+import aitta.api.Alert;
 import aitta.api.BackupReport;
 import aitta.api.BackupReport.State;
 import aitta.core.codec.FeatureLevel;
@@ -9,6 +10,7 @@ import aitta.server.persistence.state.TemporaryCheckpoints;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.store.backup.continuous.BaseFile;
 import aitta.server.store.backup.continuous.StoredShare;
+import aitta.server.store.backup.format.BackupHistory;
 import aitta.server.store.backup.format.Manifest;
 import aitta.server.store.backup.format.NodeData;
 import aitta.server.store.backup.format.NodeIdentity;
@@ -18,12 +20,14 @@ import aitta.server.support.config.TimeFactor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -132,6 +136,27 @@ public final class NodeBackup {
   }
 
   /**
+   * Returns the time since the start of the last backup in which all members took part and this
+   * node wrote its share, or null if there is none. Never blocks.
+   */
+  public Duration age() {
+    long millis = source.history().latest().completeMillis();
+    return millis == 0 ? null : Duration.ofMillis(clock.millis() - millis);
+  }
+
+  /** Returns an alert if the latest backup has ended without being complete. Never blocks. */
+  public synchronized Optional<Alert> alert() {
+    BackupHistory.Latest latest = source.history().latest();
+    if (latest.incomplete() == null || isRunning()) {
+      return Optional.empty();
+    }
+    String text =
+        "The latest one-time backup, " + latest.incomplete() + ", is incomplete. Take another one.";
+    String severity = latest.continuous() == null ? "critical" : "warning";
+    return Optional.of(new Alert("backup-incomplete", severity, "", text));
+  }
+
+  /**
    * Reserves this node for the named backup, and then checks that the storage does not have that
    * backup yet. The next steps need not wait for a slow check, because the last step repeats it.
    *
@@ -162,6 +187,7 @@ public final class NodeBackup {
       }
     } catch (IOException | RuntimeException e) {
       String why = ExplainedFailure.explain(e);
+      source.history().oneTimeStarted(name);
       markFailed(mine, why);
       throw new IOException(why, e);
     }
@@ -200,6 +226,7 @@ public final class NodeBackup {
     work(
         mine,
         () -> {
+          source.history().oneTimeStarted(name);
           mine.tables = Set.copyOf(source.tables());
           mine.hints = source.holdsHints();
           mine.checkpoints.add(source.checkpoint());
@@ -233,6 +260,9 @@ public final class NodeBackup {
                   levelIn(mine.folder));
           long bytes = write(mine, manifest);
           deleteCheckpoints(mine, 0);
+          if (missing.isEmpty()) {
+            source.history().oneTimeCompleted(mine.started);
+          }
           finish(mine, done(mine.folder, manifest, bytes));
         });
     LOG.info("backup '{}': this node's share is in {}", name, mine.folder);

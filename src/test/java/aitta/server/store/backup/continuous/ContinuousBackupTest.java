@@ -3,6 +3,7 @@ package aitta.server.store.backup.continuous;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import aitta.api.Alert;
 import aitta.api.BackupReport;
 import aitta.api.BackupReport.State;
 import aitta.api.BackupSchedule;
@@ -114,6 +115,29 @@ class ContinuousBackupTest {
     assertThat(backup.age()).isNull();
     assertThat(backup.report("shop")).isNull();
     assertThat(node.backup.report("shop").state()).isEqualTo(State.DONE);
+  }
+
+  @Test
+  void failingBackupRaisesAnAlertAndKeepsItsAgeAcrossARestart() {
+    schedule = BackupSchedule.parse("shop every 1m keep 7d");
+    passes(Duration.ZERO);
+    now = now.plus(Duration.ofMinutes(4));
+    assertThat(backup.alert()).isEmpty();
+    now = now.plus(Duration.ofMinutes(1));
+    assertThat(backup.alert().map(Alert::kind)).contains("backup-overdue");
+
+    close();
+    open();
+    assertThat(backup.age()).isEqualTo(Duration.ofMinutes(5));
+    node.diskFull = true;
+    passes(Duration.ofMinutes(1));
+    assertThat(backup.age()).isEqualTo(Duration.ofMinutes(6));
+    assertThat(backup.alert().map(Alert::kind)).contains("backup-failing");
+
+    node.diskFull = false;
+    passes(Duration.ofMinutes(1));
+    assertThat(backup.age()).isZero();
+    assertThat(backup.alert()).isEmpty();
   }
 
   @Test

@@ -2,6 +2,7 @@ package aitta.server.store.backup.full;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.api.Alert;
 import aitta.api.BackupReport;
 import aitta.api.BackupReport.State;
 import aitta.core.codec.FeatureLevel;
@@ -11,12 +12,14 @@ import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.store.backup.SavedNode;
+import aitta.server.store.backup.format.BackupHistory;
 import aitta.server.store.backup.format.ClusterSecrets;
 import aitta.server.store.backup.format.NodeIdentity;
 import aitta.server.store.backup.storage.DirectoryStorage;
 import aitta.server.support.config.TimeFactor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -52,6 +55,7 @@ class BackupCoordinatorTest {
   private static StateStore emptyStore;
 
   @TempDir Path backups;
+  @TempDir Path histories;
   private final Queue<Event> events =
       new PriorityQueue<>(Comparator.comparing(Event::at).thenComparing(Event::number));
   private final Map<NodeId, NodeBackup> running = new TreeMap<>();
@@ -103,7 +107,8 @@ class BackupCoordinatorTest {
   }
 
   /** A backup source without data. */
-  private record Source(Runnable duringCheckpoint) implements NodeBackup.Source {
+  private record Source(BackupHistory history, Runnable duringCheckpoint)
+      implements NodeBackup.Source {
     @Override
     public Path checkpoint() {
       duringCheckpoint.run();
@@ -154,7 +159,9 @@ class BackupCoordinatorTest {
   private void start(NodeId node) {
     Runnable reportProgress = () -> reportProgress(node);
     Source source =
-        new Source(() -> duringCheckpoint.getOrDefault(node, none -> {}).accept(reportProgress));
+        new Source(
+            new BackupHistory(histories.resolve(node.value())),
+            () -> duringCheckpoint.getOrDefault(node, none -> {}).accept(reportProgress));
     NodeIdentity identity = new NodeIdentity("barn", "ring-1", node.value(), SavedNode.RANGES, 3);
     running.put(
         node,
@@ -220,6 +227,53 @@ class BackupCoordinatorTest {
 
   private static List<State> states(BackupReport report) {
     return report.nodes().stream().map(BackupReport.Node::state).toList();
+  }
+
+  private List<String> alerts() {
+    return running.values().stream()
+        .flatMap(node -> node.alert().stream())
+        .map(Alert::message)
+        .distinct()
+        .toList();
+  }
+
+  private void backUp(String name) {
+    coordinator.begin(name);
+    passMinutes(60);
+  }
+
+  @Test
+  void incompleteBackupRaisesAnAlertAcrossRestartsUntilAnotherIsComplete() throws IOException {
+    assertThat(running.get(N1).age()).isNull();
+    backUp("monday");
+    backUp("monday"); // A name that is refused is not a failed backup.
+    assertThat(alerts()).isEmpty();
+
+    Files.createFile(backups.resolve("tuesday"));
+    backUp("tuesday");
+    startAll();
+    assertThat(alerts()).singleElement().asString().contains("tuesday");
+
+    cutOff.add(N3);
+    backUp("wednesday");
+    assertThat(running.get(N1).alert().orElseThrow().message()).contains("wednesday");
+    assertThat(running.get(N1).age()).isEqualTo(Duration.ofHours(4).minusMillis(1));
+
+    cutOff.clear();
+    backUp("thursday");
+    assertThat(alerts()).isEmpty();
+    assertThat(running.get(N1).age()).isLessThan(Duration.ofHours(1));
+  }
+
+  @Test
+  void crashDuringABackupRaisesAnAlert() throws IOException {
+    running.get(N1).prepare("monday");
+    running.get(N1).firstCheckpoint("monday");
+    assertThat(alerts()).isEmpty();
+    NodeBackup crashed = running.get(N1);
+    start(N1);
+    assertThat(alerts()).singleElement().asString().contains("monday");
+    crashed.close();
   }
 
   @Test

@@ -1,0 +1,80 @@
+package aitta.server.store.admin;
+
+import static aitta.api.Alert.critical;
+import static aitta.api.Alert.warning;
+
+import aitta.api.Alert;
+import aitta.api.ClusterReport;
+import aitta.api.HeldUpBy;
+import aitta.core.model.NodeId;
+import aitta.core.ring.ReplicaSet;
+import aitta.server.cluster.membership.view.ClusterView;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Builds the one list of conditions that need an operator. A condition that only the affected node
+ * can detect, such as a failing backup, arrives as an alert in that node's status report.
+ */
+final class Alerts {
+  private Alerts() {}
+
+  /** Returns the alerts, critical ones first. The reports of unreachable nodes are ignored. */
+  static List<Alert> of(
+      ClusterView view,
+      NodeReports reports,
+      List<ClusterReport.Node> nodes,
+      List<HeldUpBy> heldUpBy) {
+    List<Alert> all = new ArrayList<>();
+    for (ClusterReport.Node node : nodes) {
+      NodeId id = new NodeId(node.id());
+      if (node.status() == ClusterReport.Status.UNREACHABLE) {
+        String remedy =
+            node.start() == null
+                ? "start it or check the network."
+                : "restart it with: " + node.start();
+        all.add(critical("unreachable", node.id(), "Node " + id + " cannot be reached; " + remedy));
+      }
+      if (isServing(view, id)) {
+        addConditions(node, all);
+        all.addAll(reports.of(id).alerts());
+      }
+    }
+    long failing =
+        view.knownRing().replicaSets().stream().filter(set -> lacksMajority(view, set)).count();
+    if (failing > 0) {
+      String text =
+          "Strict quorums and strong buckets fail in %d of %d ranges, which have no reachable majority of owners.";
+      all.add(critical("no-majority", "", text.formatted(failing, view.knownRing().ranges())));
+    }
+    heldUpBy.forEach(one -> all.add(warning("handoff-blocked", one.node(), one.describeMoves())));
+    return all.stream().distinct().sorted(Comparator.comparing(Alert::severity)).toList();
+  }
+
+  private static void addConditions(ClusterReport.Node node, List<Alert> all) {
+    String id = node.id();
+    if (node.diskFull()) {
+      String text = "The disk of %s is full. The node refuses new data until you free some space.";
+      all.add(critical("disk-full", id, text.formatted(id)));
+    }
+    if (node.catchingUp() > 0) {
+      String text =
+          "Node %s is catching up in %d of its ranges. If that never ends although all owners are up, run: aitta repair --accept-loss --dry-run";
+      all.add(warning("catching-up", id, text.formatted(id, node.catchingUp())));
+    }
+    if (node.region() == null) {
+      String text = "Node %s gets no ranges, because no region of the plan matches its zone %s.";
+      all.add(warning("no-region", id, text.formatted(id, node.zone())));
+    }
+  }
+
+  private static boolean lacksMajority(ClusterView view, ReplicaSet set) {
+    return set.owners().stream().filter(id -> isServing(view, id)).count()
+        <= set.owners().size() / 2;
+  }
+
+  private static boolean isServing(ClusterView view, NodeId node) {
+    return view.isReachable(node) && !view.knownRing().isRemoved(node);
+  }
+}
