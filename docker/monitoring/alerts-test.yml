@@ -178,16 +178,6 @@ tests:
         exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
   - interval: 1m
     input_series:
-      - { series: 'aitta_orphaned_data_folders{instance="bad",state="waiting"}', values: 1x60 }
-      - { series: 'aitta_orphaned_data_folders{instance="good",state="waiting"}', values: 0x30 1x29 }
-      - { series: 'aitta_orphaned_data_folders{instance="bad",state="done"}', values: 0x60 }
-      - { series: 'aitta_orphaned_data_folders{instance="good",state="done"}', values: 1x60 }
-    promql_expr_test:
-      - expr: count by (instance) (ALERTS{alertname="AittaOrphanedData",alertstate="firing"})
-        eval_time: 60m
-        exp_samples: [{ labels: '{instance="bad"}', value: 1 }]
-  - interval: 1m
-    input_series:
       - { series: 'aitta_coordinator_siblings_max{instance="bad"}', values: 30x60 }
       - { series: 'aitta_coordinator_siblings_max{instance="good"}', values: 3x60 }
     promql_expr_test:

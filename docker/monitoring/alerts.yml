@@ -157,14 +157,6 @@ groups:
           summary: "The handoff of {{ $value }} ranges to {{ $labels.instance }} is not making progress"
           description: "Moving a range needs a majority of its owners. Start any owners that are down, and check the log of the sending node."
 
-      - alert: AittaOrphanedData
-        expr: aitta_orphaned_data_folders{state=~"waiting|left"} > 0
-        for: 1h
-        labels: { severity: warning }
-        annotations:
-          summary: "{{ $labels.instance }} has {{ $value }} directories of data from before it was removed from the cluster"
-          description: "The set-aside-* directories in the node's data directory may hold writes that no other node has. In the state 'waiting', start the nodes that the log names. In the state 'left', import the files in not-offered into a separate bucket, review them, and move the directory away."
-
       - alert: AittaSiblingsPileUp
         expr: aitta_coordinator_siblings_max > 20
         for: 5m

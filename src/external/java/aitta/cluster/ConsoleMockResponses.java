@@ -27,8 +27,8 @@ final class ConsoleMockResponses {
   }
 
   /**
-   * Mocks a cluster that node n4 is joining in a new zone. The node still has orphaned data from an
-   * earlier removal. Eight ranges are waiting to move to n4, and one transfer is in progress.
+   * Mocks a cluster that node n4 is joining in a new zone. Eight ranges are waiting to move to n4,
+   * and one transfer is in progress.
    */
   static void transfers(Page page) {
     POSTED.clear();
@@ -41,7 +41,6 @@ final class ConsoleMockResponses {
               .put("id", "n4")
               .put("zone", "attic")
               .put("status", "joining")
-              .put("setAside", 1)
               .put("bytes", 1 << 20);
           ((ArrayNode) cluster.path("nodes")).add(joining);
           ((ArrayNode) cluster.path("transfers"))

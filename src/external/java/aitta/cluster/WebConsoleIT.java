@@ -264,7 +264,6 @@ class WebConsoleIT {
     page.navigate(base + "/");
     awaitText("n4 is joining");
     awaitText("Range 3: n1 → n4");
-    awaitText("n4 has orphaned data");
     assertThat(page.locator("[data-pending=n4]")).hasCount(8);
     assertThat(page.locator(".moving")).hasCount(1);
     browser.check(page, "transfers");

@@ -43,22 +43,12 @@ final class StatusCommand extends ClientSubcommand {
       report
           .alerts()
           .forEach(one -> console().out().printf("%n%s: %s%n", one.severity(), one.message()));
-      report.nodes().stream().filter(node -> node.setAside() > 0).forEach(this::printOrphanedData);
     }
     return ExitCodes.OK;
   }
 
   private static String regions(ClusterReport report) {
     return report.plan() != null && report.plan().contains("=") ? " (" + report.plan() + ")" : "";
-  }
-
-  private void printOrphanedData(ClusterReport.Node node) {
-    console()
-        .out()
-        .printf(
-            "%nNode %s keeps %d folder%s set-aside-* in its data directory, with old data that"
-                + " other nodes may lack; its log says why.%n",
-            node.id(), node.setAside(), node.setAside() == 1 ? "" : "s");
   }
 
   /**

@@ -13,7 +13,7 @@ const TEXTS = {
   },
   remove: {
     title: (id) => `Remove ${id}?`,
-    what: 'The node is removed permanently, and the other nodes rebuild its replicas. If it returns, it joins as a new node.',
+    what: 'The node is removed permanently, and the other nodes rebuild its replicas. If it returns, it stops and keeps its data.',
     confirm: (id) => `Remove ${id} permanently`,
   },
 };

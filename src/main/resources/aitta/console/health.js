@@ -21,10 +21,6 @@ export function findings(cluster, repair) {
     const each = [...hints].map(([target, amount]) => `${count(amount)} for ${target}`);
     found.push(warn(`Hints are waiting to be delivered: ${list(each)}.`));
   }
-  const aside = cluster.nodes.filter((node) => node.setAside > 0);
-  if (aside.length > 0) {
-    found.push(warn(`${ids(aside)} ${aside.length === 1 ? 'has' : 'have'} orphaned data that other nodes may lack. See ${aside.length === 1 ? 'its log' : 'their logs'} for details.`));
-  }
   const differing = (repair?.ranges ?? []).filter((range) => repairOf(range) === 'different');
   if (differing.length > 0) {
     found.push(warn(`Replicas of ${many(differing.length, 'range')} differed at the last comparison.`));

@@ -158,25 +158,6 @@ class ClusterSubcommandsTest {
   }
 
   @Test
-  void statusWarnsOfLeftoverDataDirectories() {
-    String node =
-        "{\"id\":\"%s\",\"zone\":\"z\",\"weight\":1,\"status\":\"up\",\"hintsFor\":{},\"setAside\":%d}";
-    cluster.intercept(
-        request ->
-            ScriptedResponse.json(
-                200,
-                "{\"node\":\"n1\",\"replicas\":3,\"ranges\":16,\"ringVersion\":2,\"nodes\":["
-                    + node.formatted("n1", 0)
-                    + ","
-                    + node.formatted("n2", 2)
-                    + "],\"transfers\":[],\"heldUpBy\":[]}"));
-    aitta.run("status");
-    assertThat(aitta.out())
-        .contains("Node n2 keeps 2 folders set-aside-*")
-        .doesNotContain("Node n1 keeps");
-  }
-
-  @Test
   void ringLocateAndExplainSubcommandsShowWhichNodesHoldTheReplicas() {
     assertThat(aitta.run("ring")).isZero();
     assertThat(aitta.out().lines()).hasSize(17);

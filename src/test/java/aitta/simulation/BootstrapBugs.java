@@ -1,8 +1,9 @@
 package aitta.simulation;
 
 import aitta.server.cluster.membership.Membership;
+import aitta.server.cluster.membership.view.ExitReason;
 
-/** Planted bugs that let a second cluster form or keep serving. */
+/** Planted bugs that let a second cluster form or keep serving, or a removed node return. */
 final class BootstrapBugs {
   private BootstrapBugs() {}
 
@@ -20,6 +21,15 @@ final class BootstrapBugs {
       @Override
       int initialNodes(int configured, int seeds) {
         return seeds;
+      }
+    };
+  }
+
+  static BugHooks removalForgotten() {
+    return new BugHooks() {
+      @Override
+      ExitReason exitReason(ExitReason reason) {
+        return new ExitReason.Exit(0, reason.reason());
       }
     };
   }

@@ -6,6 +6,7 @@ import aitta.core.quorum.ListOutcome;
 import aitta.core.quorum.Request;
 import aitta.core.raft.Members;
 import aitta.core.strong.request.RequestExecutor;
+import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.antientropy.LocalReplicas;
 import aitta.server.eventual.coordinator.VersionAssigner;
@@ -230,5 +231,10 @@ class BugHooks {
   /** Rewrites the deadline of a peer request, on the clock of the receiving node. */
   long deadline(PeerMessage.PeerRequest request, long deadlineNanos) {
     return deadlineNanos;
+  }
+
+  /** Returns the reason that a whole node records when its process exits. */
+  ExitReason exitReason(ExitReason reason) {
+    return reason;
   }
 }

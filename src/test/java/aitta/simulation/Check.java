@@ -127,6 +127,8 @@ enum Check {
   ONE_CLUSTER(Guarantee.EXPLICIT_MEMBERSHIP),
   /** Seeds that have created a second ring stop serving once a member of the first reaches them. */
   SECOND_CLUSTER_STOPS(Guarantee.EXPLICIT_MEMBERSHIP),
+  /** A removed node stops once it reaches its remover, and never runs on the same disk again. */
+  REMOVED_STAYS_OUT(Guarantee.EXPLICIT_MEMBERSHIP),
   /** At rest, every node has each acknowledged change of a bucket's properties. */
   SETTING_KEPT(Guarantee.DURABILITY),
   /** A node that is behind catches up while writes continue, if its links are faster than they. */

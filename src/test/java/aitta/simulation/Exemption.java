@@ -17,11 +17,6 @@ enum Exemption {
    */
   OVERWRITE_AFTER_LOST_COPY,
   /**
-   * A version was acknowledged by a node that an operator had already removed by force. Production
-   * would re-import that node's data, but the simulation does not.
-   */
-  REMOVED_NODE,
-  /**
    * A missing copy of a version was on a former owner of the range, which has since handed its
    * replica over to a new owner.
    */

@@ -197,7 +197,7 @@ final class Operator {
     Ring ring = cluster.withoutUnused(asked.register().ring(), asked.id);
     DeparturePlan.Verdict verdict = DeparturePlan.evaluateRemoval(ring, node.id, reachable, force);
     if (verdict instanceof DeparturePlan.Granted granted) {
-      node.onRemovedByOperator();
+      node.writeOffDiskOfRemovedNode();
       granted.forced().stream()
           .filter(range -> ring.replicaSetOf(range).before().equals(List.of(node.id)))
           .forEach(strong::acceptLoss);

@@ -420,6 +420,8 @@ enum PlantedBug implements Supplier<BugHooks> {
   /** A probe does not say which member its sender expects at the probed address. */
   MISSING_MEMBER_NOT_NAMED(
       BootstrapBugs::missingMemberNotNamed, Check.SECOND_CLUSTER_STOPS, "second-cluster:1"),
+  /** A node does not record in its data directory that it was removed. */
+  REMOVAL_FORGOTTEN(BootstrapBugs::removalForgotten, Check.REMOVED_STAYS_OUT, "mutual-removal:1"),
   /** After N was lowered, a replica that lost its disk catches up without the dropped owner. */
   DROPPED_OWNER_NOT_ASKED(OwnerBugs::droppedOwnerNotAsked, Check.QUORUM_OVERLAP, "shrinking:9132"),
   /** After N was lowered, a Raft replica that lost its disk recovers without the dropped owner. */

@@ -173,7 +173,10 @@ enum Scenario {
   DEAD_REGION(RegionScenarios::deadRegion),
   /** Whole nodes in two regions store and gossip replication plans during faults. */
   GOSSIPED_PLANS(WholeNodeScenarios::gossipedPlans),
-  /** Two regions of whole nodes remove each other by force, and then meet again. */
+  /**
+   * Two regions of whole nodes remove each other by force, and then meet again. With an odd seed,
+   * only one removes the other.
+   */
   MUTUAL_REMOVAL(WholeNodeScenarios::mutualRemoval);
 
   /** Builds a plan. Changing the order of its random draws changes what the recorded seeds run. */

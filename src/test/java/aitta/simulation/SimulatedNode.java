@@ -52,7 +52,6 @@ final class SimulatedNode {
   private long frozenNanos; // when the node was last frozen
   private long missedNanos; // total time for which the monotonic clock was stopped
   private long highestAheadMillis = Long.MIN_VALUE; // of the wall clock over the simulated time
-  private long goneSince;
   private boolean absent;
   private boolean hasLostDisk;
 
@@ -171,25 +170,19 @@ final class SimulatedNode {
     absent = true;
   }
 
-  /** Records that an operator has removed the node, whether or not the node knows it. */
-  void onRemovedByOperator() {
-    goneSince = cluster.timeline().now();
-    writeOffDiskOfRemovedNode();
-  }
-
   /**
    * A removal costs the cluster every disk that the node uses until it learns of the removal. The
    * node may have come back with a new disk in the meantime.
    */
-  private void writeOffDiskOfRemovedNode() {
+  void writeOffDiskOfRemovedNode() {
     if (!absent && !cluster.lostDisks().contains(disk)) {
       writeOffDisk();
     }
   }
 
   /**
-   * Called when the node learns that it was removed. Marks its data as orphaned, and rejoins the
-   * cluster with an empty disk.
+   * Called when the node learns that it was removed. The node stops, and an operator adds it again
+   * with an empty disk.
    */
   void onRemovalLearned() {
     cluster
@@ -198,9 +191,6 @@ final class SimulatedNode {
             MILLI,
             () -> {
               cluster.log(() -> id + " learns that it was removed");
-              if (process != null) {
-                cluster.ledger().orphan(goneSince, key -> process.state().all(key));
-              }
               writeOffDiskOfRemovedNode();
               leave();
               cluster.detect();

@@ -63,6 +63,7 @@ final class WholeNode {
   private int moves;
   private int disksLost;
   private boolean joinsOnly;
+  private boolean hasDeparted; // with the current disk
   private DataDirectory directory; // null while the process is down
   private Lifecycle lifecycle;
   private Incarnation system; // null while no actor system runs
@@ -130,25 +131,19 @@ final class WholeNode {
           directory = DataDirectory.open(path, id, CLUSTER, random.split());
           JoinTimeouts times = JoinTimeouts.of(settings.cluster().joinTimeout());
           lifecycle = new Lifecycle(settings, directory, clock, random.split(), times);
-          String before = directory.id();
-          boolean mustExit = lifecycle.begin().isPresent();
-          setTablesAsideIfOrphaned(before);
-          if (mustExit) {
+          if (lifecycle.begin().isPresent()) {
             exit();
           } else {
+            run.audit()
+                .require(
+                    Check.REMOVED_STAYS_OUT,
+                    !hasDeparted,
+                    () -> id + " runs again after its removal");
             log("starts" + (joinsOnly ? " with AITTA_INITIAL_NODES=0" : ""));
             system = new Incarnation(PORT);
             system.start();
           }
         });
-  }
-
-  /** A removed node moves its data aside and gives its directory a new id. */
-  private void setTablesAsideIfOrphaned(String directoryId) {
-    if (!directory.id().equals(directoryId)) {
-      log("sets its data aside");
-      disk = new SimulatedDisk("");
-    }
   }
 
   void startAfter(long nanos) {
@@ -183,6 +178,7 @@ final class WholeNode {
     path = nextPath();
     disk = new SimulatedDisk("");
     disksLost++;
+    hasDeparted = false;
   }
 
   /** Sets {@code AITTA_INITIAL_NODES=0}, and gracefully restarts the process if it is running. */
@@ -223,9 +219,7 @@ final class WholeNode {
   private void afterTermination(ExitReason reason, int port) throws IOException {
     if (reason instanceof ExitReason.Restart restart) {
       DataDirectory open = directory;
-      String before = directory.id();
       int wanted = lifecycle.restart(restart, port).get(0);
-      setTablesAsideIfOrphaned(before);
       int next = wanted == 0 ? PORT + (int) run.nextUid() : wanted;
       run.timeline()
           .after(
@@ -240,7 +234,8 @@ final class WholeNode {
                 }
               });
     } else {
-      lifecycle.end(reason);
+      lifecycle.end(run.bug().exitReason(reason));
+      hasDeparted |= reason instanceof ExitReason.Departed;
       exit();
       startAfter(SERVICE_MANAGER_NANOS);
     }

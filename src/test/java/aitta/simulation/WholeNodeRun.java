@@ -12,8 +12,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -45,6 +47,7 @@ final class WholeNodeRun {
   private final Audit audit = new Audit(this::log);
   private final WholeNodeClients clients = new WholeNodeClients(this);
   private final Set<String> servedRings = new LinkedHashSet<>(); // oldest first
+  private final Map<WholeNode, WholeNode> removers = new LinkedHashMap<>(); // by removed node
   private boolean haveAllSeedsLostTheRing;
   private long lastUid;
 
@@ -164,6 +167,9 @@ final class WholeNodeRun {
   private void expel(List<WholeNode> region) {
     for (WholeNode asked :
         nodes.stream().filter(node -> !region.contains(node)).limit(1).toList()) {
+      if (asked.isReady()) {
+        region.forEach(node -> removers.put(node, asked));
+      }
       region.forEach(node -> asked.change(new RingChange.Remove(node.id, true, Set.of())));
     }
   }
@@ -240,6 +246,7 @@ final class WholeNodeRun {
     nodes.forEach(WholeNode::start);
     if (plan.mayNeedOperator()) {
       checkThatNoReplicaIsDeleted();
+      checkThatRemovedNodesHaveStopped();
       return;
     }
     String unsettled = whatIsUnsettled();
@@ -276,6 +283,16 @@ final class WholeNodeRun {
       deleted.removeAll(disks.get(i).journal.keySet());
       audit.require(Check.NO_LOST_WRITE, deleted.isEmpty(), () -> node + " has deleted " + deleted);
     }
+  }
+
+  private void checkThatRemovedNodesHaveStopped() {
+    removers.forEach(
+        (removed, remover) ->
+            audit.require(
+                Check.REMOVED_STAYS_OUT,
+                !remover.isReady() || !removed.isReady() && remover.ring().isRemoved(removed.id),
+                () ->
+                    removed.id + " serves or is a member, although " + remover.id + " removed it"));
   }
 
   private void checkThatSecondClusterStops() {

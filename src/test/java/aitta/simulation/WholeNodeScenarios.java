@@ -172,9 +172,11 @@ final class WholeNodeScenarios {
     story.add(Kind.CUT_REGION, 0, 60_000);
     story.script.after(random.nextLong(8_000));
     story.add(Kind.SET_PLAN, 0, 0);
-    story.add(Kind.SET_PLAN, 2, 1);
     story.add(Kind.EXPEL_REGION, 2, 0);
-    story.add(Kind.EXPEL_REGION, 0, 0);
+    if (seed % 2 == 0) {
+      story.add(Kind.SET_PLAN, 2, 1);
+      story.add(Kind.EXPEL_REGION, 0, 0);
+    }
     story.requests(random.nextLong(15_000));
     return story.plan(seed, layout);
   }

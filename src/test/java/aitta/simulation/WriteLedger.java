@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -86,8 +85,6 @@ final class WriteLedger {
     final Set<Dot> collected = new HashSet<>();
     // Values that a replica has turned into tombstones.
     final Set<Dot> discarded = new HashSet<>();
-    // Versions that a node acknowledged after it was removed from the cluster.
-    final Set<Dot> orphaned = new HashSet<>();
     // The causal contexts that clients have sent with writes.
     final Set<ClientMemory.Session> sessions = new HashSet<>();
     final Set<Dot> prepared = new HashSet<>(); // assigned but not yet replicated
@@ -119,24 +116,6 @@ final class WriteLedger {
   /** Returns the size of a majority of the owners at the time when the version was acknowledged. */
   int quorumOf(Key key, Dot dot) {
     return of(key).acknowledged.get(dot).quorum();
-  }
-
-  /**
-   * Marks as orphaned the versions that a removed node holds and that were acknowledged after the
-   * node's removal. The simulation does not re-import such versions, so they may be lost. Versions
-   * acknowledged earlier must still be on other nodes.
-   *
-   * @param since the time of the removal, in simulated ns
-   */
-  void orphan(long since, Function<Key, Siblings> has) {
-    accounts.forEach(
-        (key, account) -> {
-          Context all = has.apply(key).context();
-
-          account.acknowledged.values().stream()
-              .filter(one -> one.at() >= since && all.covers(one.dot()))
-              .forEach(one -> account.orphaned.add(one.dot()));
-        });
   }
 
   // Events
@@ -410,11 +389,7 @@ final class WriteLedger {
     }
     Set<Dot> accounted = accounted(account, shown);
     for (Acknowledged one : promised) {
-      BooleanSupplier isExempt =
-          () ->
-              isLost(key, one)
-                  || audit.exempts(
-                      Exemption.REMOVED_NODE, isAtRest && account.orphaned.contains(one.dot()));
+      BooleanSupplier isExempt = () -> isLost(key, one);
       if (key.bucket().equals("latest")) {
         shown.versions().forEach(winner -> checkLatest(key, winner, one, isExempt, subject));
         continue;

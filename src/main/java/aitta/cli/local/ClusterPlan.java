@@ -2,10 +2,8 @@ package aitta.cli.local;
 
 import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicationPlan;
-import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.support.config.SecuritySettings;
 import aitta.server.support.config.Settings;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -112,11 +110,6 @@ public record ClusterPlan(
         .mapToObj(i -> data.resolve("n" + i))
         .filter(Files::isDirectory)
         .toList();
-  }
-
-  /** Lets a node join again even if it has left the cluster, because the user has asked for it. */
-  void allowRejoin(NodePlan node) throws IOException {
-    Files.deleteIfExists(node.data().resolve(DataDirectory.LEFT));
   }
 
   /**

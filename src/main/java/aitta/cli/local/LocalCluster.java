@@ -1,9 +1,12 @@
 package aitta.cli.local;
 
 import aitta.core.model.ExplainedFailure;
+import aitta.server.cluster.membership.directory.DataDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -96,11 +99,17 @@ public final class LocalCluster {
     }
     status.starting(node);
     try {
-      Files.createDirectories(node.data());
-      plan.allowRejoin(node);
       List<String> words = new ArrayList<>(command.apply(node));
       ProcessBuilder builder = new ProcessBuilder(words);
       builder.environment().putAll(plan.environment(node));
+      if (Files.exists(node.data().resolve(DataDirectory.LEFT))) {
+        // The user has asked for this node, so add it again as an operator would.
+        Path kept = Files.createTempDirectory(plan.data(), node.id() + "-removed-");
+        Files.move(node.data(), kept, StandardCopyOption.REPLACE_EXISTING);
+        status.line(node, "joins again with an empty directory; its old data is in " + kept);
+        builder.environment().put("AITTA_INITIAL_NODES", "0");
+      }
+      Files.createDirectories(node.data());
       StartScript.write(node, words, builder.environment());
       words.add("--die-with-parent");
       children.removeIf(child -> child.plan().equals(node)); // Forget the node's previous process.

@@ -13,8 +13,8 @@ import java.time.Duration;
  * cluster} process. The node then runs as a child of the cluster process again, and stops when that
  * process does.
  *
- * <p>The request is a marker file in the node's data directory. The cluster process renames the
- * file when it accepts the request, and deletes the file when the node is ready or has exited.
+ * <p>The request is a marker file next to the node's data directory. The cluster process renames
+ * the file when it accepts the request, and deletes the file when the node is ready or has exited.
  */
 public final class StartRequest {
   /**
@@ -32,8 +32,8 @@ public final class StartRequest {
 
   public StartRequest(NodePlan node) {
     this.node = node;
-    this.made = node.data().resolve("start-requested");
-    this.taken = node.data().resolve("start-taken");
+    this.made = node.data().resolveSibling(node.id() + ".start-requested");
+    this.taken = node.data().resolveSibling(node.id() + ".start-taken");
   }
 
   // The following methods run in the process of the restart script.

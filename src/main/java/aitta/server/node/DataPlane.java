@@ -210,7 +210,6 @@ public final class DataPlane implements Part {
     if (actors == null) {
       return CompletableFuture.completedFuture(Done.getInstance());
     }
-    actors.reimporter().stop();
     actors.backups().close();
     return actors.leadership().handOver();
   }

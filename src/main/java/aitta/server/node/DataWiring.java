@@ -28,7 +28,6 @@ import aitta.server.cluster.peer.message.ChannelMessage;
 import aitta.server.cluster.peer.message.NodeReport;
 import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.settings.BucketRegistry;
-import aitta.server.cluster.settings.RuntimeSetting;
 import aitta.server.cluster.settings.SettingsClient;
 import aitta.server.cluster.settings.TransferRates;
 import aitta.server.eventual.antientropy.TombstoneCollector;
@@ -39,7 +38,6 @@ import aitta.server.frontend.redis.execution.CombinedExecutor;
 import aitta.server.frontend.redis.execution.RedisCommandExecutor;
 import aitta.server.frontend.redis.script.LuaScripts;
 import aitta.server.persistence.journal.JournalMonitor;
-import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.store.ClusterStore;
 import aitta.server.store.Engines;
@@ -64,7 +62,6 @@ import aitta.server.store.feed.FeedService;
 import aitta.server.store.listing.ListingService;
 import aitta.server.store.listing.Listings;
 import aitta.server.store.listing.RowLister;
-import aitta.server.store.reimport.Reimporter;
 import aitta.server.store.sharding.DeletionDispatcher;
 import aitta.server.store.sharding.DeletionRunner;
 import aitta.server.store.sharding.Deletions;
@@ -136,7 +133,6 @@ final class DataWiring {
   private final ReplicaReports replicaReports;
   private final ActivityReports activityReports;
   private final Backups backups;
-  private final Reimporter reimporter;
 
   /**
    * Creates and connects the components.
@@ -226,7 +222,6 @@ final class DataWiring {
         new ActivityReports(control, activity, key -> routes.of(key).range(), blocking);
     deletions = startSharding(guardian, node);
     backups = createBackups(node, storage);
-    reimporter = Reimporter.start(shared, reimportSetup(system, node, storage.stateSettings()));
 
     detectStorageStalls();
     peerRequests.open(
@@ -405,21 +400,6 @@ final class DataWiring {
     return engines.submit(request, Caller.THIS_NODE);
   }
 
-  private Reimporter.Setup reimportSetup(
-      ActorSystem<?> system, NodeContext node, StateSettings state) {
-    // Subtract the maximum clock skew twice: once for the node that wrote a tombstone, and once for
-    // the node that garbage-collects it.
-    long retentionMillis =
-        settings.tombstone().grace().toMillis() - 2 * settings.clock().maxSkew().toMillis();
-    return new Reimporter.Setup(
-        node.directory().path(),
-        system,
-        state,
-        backups.intake(),
-        () -> node.runtimeSettings().bytesPerSecond(RuntimeSetting.HINT_RATE),
-        () -> shared.clock().millis() - retentionMillis);
-  }
-
   /**
    * Sends this node's status report to all reachable nodes, and schedules anti-entropy with owners
    * that are reachable again.
@@ -430,7 +410,6 @@ final class DataWiring {
         local.report(
             repairWiring.toCompare(),
             repairWiring.transfers(),
-            reimporter.count().kept(),
             logs,
             logSizes,
             storage.usedBytes(JournalMonitor.get(system)),
@@ -552,9 +531,5 @@ final class DataWiring {
 
   Backups backups() {
     return backups;
-  }
-
-  Reimporter reimporter() {
-    return reimporter;
   }
 }

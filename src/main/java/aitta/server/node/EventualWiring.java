@@ -188,14 +188,11 @@ public final class EventualWiring {
    *
    * @param toCompare for each owner that is new or reachable again, the number of ranges that still
    *     need an anti-entropy exchange with that owner
-   * @param orphanedFolders the number of directories that were set aside when this node was removed
-   *     from the ring, and whose data may exist nowhere else
    * @param usedBytes see {@link NodeReport#usedBytes}
    */
   NodeReport report(
       Map<NodeId, Long> toCompare,
       List<RangeTransfer> transfers,
-      int orphanedFolders,
       RaftRouter logs,
       RaftSizes logSizes,
       long usedBytes,
@@ -216,7 +213,7 @@ public final class EventualWiring {
             ownedRanges() - statistics.caughtUpRangesOf(shared.self()),
             logs.states().behind(shared.owners()::owns)),
         storage.isFull(),
-        orphanedFolders,
+        0,
         transfers,
         logs.running().size(),
         Build.CURRENT.version(),

@@ -15,8 +15,6 @@ import aitta.server.cluster.membership.view.RestartHistory;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.config.Settings;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -24,8 +22,6 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides what one process does before, between and after its actor systems, and assembles the
@@ -33,7 +29,6 @@ import org.slf4j.LoggerFactory;
  * Not thread-safe.
  */
 public final class Lifecycle {
-  private static final Logger LOG = LoggerFactory.getLogger(NodeLoop.class);
 
   private final Settings settings;
   private final DataDirectory directory;
@@ -62,13 +57,14 @@ public final class Lifecycle {
   }
 
   /**
-   * Checks and prepares the data directory for the first actor system.
+   * Checks the data directory before the first actor system.
    *
    * @return the reason why the node must not start, or empty if it may
    */
   public Optional<ExitReason.Exit> begin() throws IOException {
-    if (directory.hasLeft()) {
-      return Optional.of(alreadyLeft());
+    NodeId self = settings.node().id();
+    if (directory.hasLeft() || directory.ring().filter(ring -> ring.isRemoved(self)).isPresent()) {
+      return Optional.of(departed("it has left the cluster or was removed from it"));
     }
     Optional<String> secondCluster = directory.secondCluster();
     if (secondCluster.isPresent()) {
@@ -76,19 +72,17 @@ public final class Lifecycle {
     }
     requireReadableMetadata();
     requireMatchingRing();
-    orphanIfRemoved(false);
     return Optional.empty();
   }
 
   /**
-   * Prepares the data directory for another actor system.
+   * Prepares for another actor system.
    *
    * @param port the port of the previous actor system
    * @return the ports to try, in order, where 0 means any free port
    */
-  public List<Integer> restart(ExitReason.Restart restart, int port) throws IOException {
+  public List<Integer> restart(ExitReason.Restart restart, int port) {
     history = history.after(restart, clock.nanos() / 1_000_000);
-    orphanIfRemoved(restart.asNew());
     return restart.port() == ExitReason.Port.SAME
         ? List.of(port)
         : Ports.fallback(settings.cluster().port(), port, settings.cluster().fallbackPorts());
@@ -104,8 +98,8 @@ public final class Lifecycle {
       directory.markSecondCluster(reason.reason());
       return inSecondCluster(reason.reason());
     }
-    if (reason.equals(ExitReason.left())) {
-      directory.markLeft();
+    if (reason instanceof ExitReason.Departed) {
+      return departed(reason.reason());
     }
     return (ExitReason.Exit) reason;
   }
@@ -147,17 +141,20 @@ public final class Lifecycle {
   }
 
   /**
-   * Returns the result of starting a node that has left its cluster. Kubernetes restarts every
-   * container that exits, and systemd starts an enabled unit at each boot. Neither must undo the
-   * operator's decision. The exit code is 0, so that other supervisors do not retry.
+   * Records that the node is no longer a member, so that it stays out even if it next starts
+   * without a reachable peer. Kubernetes restarts every container that exits, and systemd starts an
+   * enabled unit at each boot. Neither must undo the operator's decision. The exit code is 0, so
+   * that other supervisors do not retry.
    */
-  private ExitReason.Exit alreadyLeft() {
+  private ExitReason.Exit departed(String how) throws IOException {
+    directory.markLeft();
     return new ExitReason.Exit(
         0,
-        "it has left the cluster and does not rejoin by itself. To add it as a new node, delete the"
-            + " file "
-            + directory.path().resolve(DataDirectory.LEFT)
-            + " and start it again");
+        how
+            + ", and does not rejoin by itself. Its data stays in "
+            + directory.path()
+            + ". To add this machine again, start it with an empty AITTA_DATA_DIR and"
+            + " AITTA_INITIAL_NODES=0");
   }
 
   /**
@@ -196,21 +193,6 @@ public final class Lifecycle {
                 + " was created with different settings: "
                 + String.join("; ", mismatches));
       }
-    }
-  }
-
-  /**
-   * If this node was removed from the ring, moves its data aside so that it rejoins as a new node.
-   * Its old replicas lack the writes that followed the removal.
-   */
-  private void orphanIfRemoved(boolean known) throws IOException {
-    NodeId self = settings.node().id();
-    if (known || directory.ring().filter(ring -> ring.isRemoved(self)).isPresent()) {
-      Path kept = directory.orphan(Instant.ofEpochMilli(clock.ownMillis()));
-      LOG.warn(
-          "Node {} was removed from its ring and rejoins as a new node; its old data is kept in {}",
-          self,
-          kept);
     }
   }
 

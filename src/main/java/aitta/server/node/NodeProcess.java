@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** Runs a node as the main task of a process, and handles signals and fatal errors. */
 public final class NodeProcess {
@@ -30,7 +31,7 @@ public final class NodeProcess {
   /**
    * Runs the node until it receives SIGTERM or SIGINT, or fails.
    *
-   * @return the exit code, which is 0 after a requested shutdown
+   * @return the exit code, which is 0 after a requested shutdown or a removal from the cluster
    */
   public static int run(Settings settings, Parts parts) {
     Thread.setDefaultUncaughtExceptionHandler(NodeProcess::onUncaught);
@@ -64,7 +65,8 @@ public final class NodeProcess {
       Signals.onHangUp(LogFiles::reopen);
       ExitReason.Exit exit = loop.run();
       if (exit.code() == 0) {
-        LOG.info("Node {} has stopped: {}", settings.node().id(), exit.reason());
+        LOG.atLevel(directory.hasLeft() ? Level.WARN : Level.INFO)
+            .log("Node {} has stopped: {}", settings.node().id(), exit.reason());
       } else {
         LOG.error("The node is exiting: {}", exit.reason());
       }

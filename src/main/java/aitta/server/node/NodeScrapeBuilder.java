@@ -3,7 +3,6 @@ package aitta.server.node;
 import aitta.api.ClusterReport;
 import aitta.core.ring.Ring;
 import aitta.server.cluster.NodeContext;
-import aitta.server.cluster.membership.directory.OrphanedFolders;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.NodeReport;
@@ -95,18 +94,6 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
     repair(data.repairs().own().join());
     rowCache(data.local().rowCache().statistics());
     transfers(data.repairWiring().transfers(), data.throttling().handoff().bytesPerSecond());
-    OrphanedFolders.Count orphaned = data.reimporter().count();
-    gauges(
-        "aitta_orphaned_data_folders",
-        "Folders with orphaned data in the data directory",
-        "state",
-        Map.of(
-            "waiting",
-            (long) orphaned.waiting(),
-            "left",
-            (long) orphaned.left(),
-            "done",
-            (long) orphaned.done()));
     gauge(
         "aitta_backup_age_seconds",
         "Time since the continuous backup last saved all of this node's data",

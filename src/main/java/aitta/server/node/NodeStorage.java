@@ -115,7 +115,7 @@ final class NodeStorage implements EngineDisk {
     }
   }
 
-  StateSettings stateSettings() {
+  private StateSettings stateSettings() {
     return new StateSettings(
         settings.memory().memtableBytes(),
         settings.memory().blockCacheBytes(),

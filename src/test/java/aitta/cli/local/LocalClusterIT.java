@@ -37,8 +37,12 @@ class LocalClusterIT {
 
   @Test
   void printsStartupProgressAndNodeAddresses() throws IOException {
+    Files.createFile(Files.createDirectory(folder.resolve("n3")).resolve("left"));
     start(3);
+    assertThat(folder.resolve("n3/left")).doesNotExist();
+    assertThat(folder).isDirectoryRecursivelyContaining("glob:**/n3-removed-*/left");
     assertThat(output())
+        .contains("n3 | joins again with an empty directory")
         .contains("starting n1 ...", "starting n2 ...", "starting n3 ...")
         .containsPattern("waiting for [n123, ]*: joining")
         .contains("n2 is ready: http://127.0.0.1:")

@@ -169,25 +169,36 @@ class RestartClusterTest {
    * an owner.
    */
   @Test
-  void nodeRemovedFromTheRingRejoinsWithAnEmptyDataDirectory() {
+  void removedNodeStaysOutUntilItGetsAnEmptyDataDirectory() {
     try (InProcessCluster cluster = new InProcessCluster(home, 3).start()) {
       cluster.awaitConnected();
       InProcessNode dead = cluster.node(3);
       NodeId id = dead.view().self();
       dead.crash();
       remove(cluster.node(1), id);
+      await().until(() -> ringOf(cluster.node(2)).isRemoved(id));
+      dead.start();
+      assertStaysOut(dead, "according to");
+
+      dead.wipe();
       dead.start();
       awaitEntry(cluster.node(2), id, 3);
       cluster.awaitConnected();
       assertThat(dead.view().directoryNew()).isTrue();
-      assertThat(home.resolve("data-n3")).isDirectoryContaining("glob:**/set-aside-*");
 
-      long start = startCountOf(dead);
       remove(cluster.node(2), id); // This time the node is removed while it is running.
-      awaitEntry(cluster.node(1), id, 5);
-      assertThat(startCountOf(dead)).isGreaterThan(start);
-      cluster.awaitConnected();
+      assertStaysOut(dead, "according to");
+      cluster.node(1).crash();
+      cluster.node(2).crash();
+      dead.start(); // No peer can remind the node of its removal.
+      assertStaysOut(dead, "was removed");
     }
+  }
+
+  private void assertStaysOut(InProcessNode node, String reason) {
+    assertThat(node.exit().code()).isZero();
+    assertThat(node.exit().reason()).contains(reason, "empty AITTA_DATA_DIR");
+    assertThat(home.resolve("data-n3").resolve("ring")).exists();
   }
 
   private static void remove(InProcessNode by, NodeId node) {

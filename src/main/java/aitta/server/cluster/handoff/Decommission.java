@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Performs the final steps of a node that leaves the ring. Once the node has handed off all data,
  * it marks itself as removed, notifies the other nodes, and exits. The ring records the departure,
- * so the process resumes after a restart. A node that was asked to forcibly remove itself rejoins
- * as a new node, like any removed node.
+ * so the process resumes after a restart. A node that was asked to forcibly remove itself exits as
+ * soon as another member can learn of the removal.
  */
 public final class Decommission {
   private static final Logger LOG = LoggerFactory.getLogger(Decommission.class);

@@ -200,7 +200,9 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
     this.replicator = new ReplicatorClient<>(context, distributedData, REPLICATOR_TIMEOUT);
     replicator.subscribe(RingRegistry.KEY, Gossiped::new);
     this.state = files.read().orElse(null);
-    if (state != null) {
+    if (state != null && state.ring().isRemoved(self)) {
+      membership.tell(new Membership.Terminate(ExitReason.removed("its own ring")));
+    } else if (state != null) {
       tellMembership();
       gossip();
     }
@@ -454,23 +456,20 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
       return false;
     }
     RingState joined = state.join(other);
-    if (joined.ring().members().isEmpty()) {
-      // With this ring, every node would set its data aside, and they would found an empty cluster.
-      membership.tell(new Membership.Terminate(ExitReason.failure(ExitReason.MUTUAL_REMOVAL)));
+    if (joined.ring().isRemoved(self)) {
+      // The node does not adopt this ring, so that it keeps its replicas. If it has removed itself,
+      // Decommission stops it once the other nodes know.
+      if (!state.ring().isRemoved(self)) {
+        membership.tell(new Membership.Terminate(ExitReason.removed("another member")));
+      }
       return false;
     }
     if (joined.equals(state) || !storeLevel(joined.level())) {
       return false;
     }
-    boolean removed = joined.ring().isRemoved(self) && !state.ring().isRemoved(self);
     state = joined;
     tellMembership();
     unsaved = true;
-    if (removed) {
-      onSave();
-      membership.tell(new Membership.Terminate(ExitReason.removed("another member")));
-      return true;
-    }
     if (!timers.isTimerActive(Save.INSTANCE)) {
       timers.startSingleTimer(Save.INSTANCE, Save.INSTANCE, COALESCE);
     }

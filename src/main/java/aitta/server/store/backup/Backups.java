@@ -175,7 +175,7 @@ public final class Backups {
     return continuous;
   }
 
-  /** Returns the component that writes restored and re-imported data into this cluster. */
+  /** Returns the component that writes restored data into this cluster. */
   public RestoreIntake intake() {
     return intake;
   }

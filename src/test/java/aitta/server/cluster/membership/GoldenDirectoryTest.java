@@ -15,7 +15,6 @@ import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.directory.DataDirectoryException;
 import aitta.server.cluster.membership.directory.DirectoryClaims;
 import aitta.server.cluster.membership.directory.KnownPeer;
-import aitta.server.cluster.membership.directory.OrphanedFolders;
 import aitta.server.cluster.membership.directory.RingVote;
 import aitta.server.cluster.membership.directory.RunMark;
 import java.io.IOException;
@@ -67,14 +66,6 @@ class GoldenDirectoryTest {
         .hasMessageContainingAll(home.toString(), "format 3", "the version that wrote it");
     assertThat(home.toFile().list()).containsExactly("identity");
     assertThat(Files.getPosixFilePermissions(home)).isEqualTo(mode);
-  }
-
-  @Test
-  void readingOrphanedDataFailsIfItHasAnUnknownFormat() throws IOException {
-    copyInFormat3("ring");
-    assertThatThrownBy(() -> OrphanedFolders.ring(home))
-        .isInstanceOf(DataDirectoryException.class)
-        .hasMessageContainingAll("format 3", "the version that wrote it");
   }
 
   /** Copies a sample, and changes its format byte and checksum as a later version would. */

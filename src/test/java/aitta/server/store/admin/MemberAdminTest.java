@@ -258,14 +258,12 @@ class MemberAdminTest {
         true); // the node that did not acknowledge is known to be unreachable
     keep();
     assertThat(ring.isRemoved(self)).isTrue();
-    ExitReason reason = awaitExit();
-    assertThat(reason).isInstanceOf(ExitReason.Exit.class);
-    assertThat(((ExitReason.Exit) reason).code()).isZero();
+    assertThat(awaitExit()).isEqualTo(ExitReason.left());
   }
 
   /** The node must notice its own removal, because no other node notifies it. */
   @Test
-  void nodeThatForcedItsOwnRemovalRejoinsAsANewNode() {
+  void nodeThatForcedItsOwnRemovalExits() {
     ring = ring.withoutMember(new NodeId("n1"));
     Decommission decommission = new Decommission(context(), kit.system(), () -> false);
     alone = true;
@@ -275,9 +273,7 @@ class MemberAdminTest {
     time.advance(Duration.ofSeconds(2));
     membership.expectNoMessage(Duration.ZERO);
     runChecks(decommission, 3);
-    ExitReason reason = awaitExit();
-    assertThat(reason).isInstanceOf(ExitReason.Restart.class);
-    assertThat(((ExitReason.Restart) reason).asNew()).isTrue();
+    assertThat(awaitExit()).isInstanceOf(ExitReason.Departed.class);
     membership.expectNoMessage(Duration.ZERO);
   }
 

@@ -11,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -42,8 +41,8 @@ public final class DataDirectory implements Closeable {
   public record KeptLostLogs(String directory, Set<Integer> ranges, long loss) {}
 
   /**
-   * The name of the empty file which records that the node has left its cluster. The node does not
-   * start while the file exists.
+   * The name of the empty file which records that the node has left its cluster or was removed. The
+   * node does not start while the file exists.
    */
   public static final String LEFT = "left";
 
@@ -56,10 +55,12 @@ public final class DataDirectory implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
   private static final String IDENTITY = "identity";
 
+  /** The file that remains if release 1.1.0 crashed while it moved a removed node's data aside. */
+  private static final String SETTING_ASIDE = "setting-aside";
+
   private final Path path;
   private final DirectoryLock lock;
   private final RandomGenerator random;
-  private final OrphanedDataMover orphaned;
   private final AtomicFile identityFile;
   private final AtomicFile ringFile;
   private final AtomicFile claimsFile;
@@ -80,7 +81,6 @@ public final class DataDirectory implements Closeable {
     this.path = path;
     this.lock = lock;
     this.random = random;
-    this.orphaned = new OrphanedDataMover(path);
     this.identityFile = new AtomicFile(path, IDENTITY);
     this.ringFile = new AtomicFile(path, "ring");
     this.claimsFile = new AtomicFile(path, "claims");
@@ -139,17 +139,13 @@ public final class DataDirectory implements Closeable {
   }
 
   private void identify(NodeId node, String cluster) throws IOException {
-    boolean interrupted = orphaned.resume();
     Optional<DirectoryIdentity> written = identityFile.read(DirectoryIdentity.class);
     DirectoryCheck check = new DirectoryCheck(path);
     if (written.isEmpty()) {
-      if (!interrupted) {
-        check.isUnused(identityFile, List.of(ringFile, secretsFile, voteFile, startFile));
-      }
+      check.isUnused(identityFile, List.of(ringFile, secretsFile, voteFile, startFile));
       createIdentity(node, cluster);
       return;
     }
-    orphaned.end();
     DirectoryFingerprint fingerprint = new DirectoryFingerprint(path);
     identity = written.get();
     check.belongsTo(node, cluster, identity);
@@ -172,20 +168,6 @@ public final class DataDirectory implements Closeable {
   private void createIdentity(NodeId node, String cluster) throws IOException {
     new DirectoryFingerprint(path).make();
     keepIdentity(new DirectoryIdentity(node, cluster, newId(), DirectoryIdentity.Trust.OWN, false));
-    orphaned.end();
-  }
-
-  /**
-   * Moves all data into a subdirectory and resets this directory to the state of a new node.
-   * Nothing else may use the directory during the call.
-   *
-   * @return the subdirectory that now holds the old data
-   */
-  public synchronized Path orphan(Instant now) throws IOException {
-    DirectoryIdentity old = identity;
-    Path folder = orphaned.begin(now);
-    createIdentity(old.node(), old.cluster());
-    return folder;
   }
 
   private String newId() {
@@ -452,14 +434,16 @@ public final class DataDirectory implements Closeable {
     levelFile.writeValue(level);
   }
 
-  /** Returns whether the node has left its cluster at an operator's request. */
+  /** Returns whether the node has left its cluster, or has learned of its removal. */
   public boolean hasLeft() {
-    return Files.exists(path.resolve(LEFT));
+    return Files.exists(path.resolve(LEFT)) || Files.exists(path.resolve(SETTING_ASIDE));
   }
 
   public void markLeft() throws IOException {
-    Folders.force(Files.write(path.resolve(LEFT), new byte[0]));
-    Folders.force(path);
+    if (!hasLeft()) {
+      Folders.force(Files.write(path.resolve(LEFT), new byte[0]));
+      Folders.force(path);
+    }
   }
 
   /** Returns the explanation that {@link #markSecondCluster} has stored, if there is one. */

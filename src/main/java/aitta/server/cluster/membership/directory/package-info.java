@@ -6,6 +6,6 @@
  * crash, each file has either its old or its new content ({@code AtomicFile}). A directory that was
  * wiped, copied or replaced is never assumed to hold all writes that its node acknowledged ({@code
  * DirectoryIdentity}, {@code DirectoryFingerprint}, {@code DirectoryClaims}). The data of a removed
- * node is moved aside, not deleted ({@code OrphanedDataMover}).
+ * node is neither moved nor deleted.
  */
 package aitta.server.cluster.membership.directory;

@@ -4,7 +4,6 @@ import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.membership.directory.ConfigCompatibility;
 import aitta.server.cluster.membership.directory.DirectoryClaims;
-import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.cluster.membership.view.Founders;
 import aitta.server.cluster.membership.view.LocalNode;
 import aitta.server.cluster.membership.view.NodeStatus;
@@ -14,7 +13,6 @@ import aitta.server.support.config.ClusterSettings;
 import aitta.server.support.config.HostPort;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -97,8 +95,8 @@ public record JoinPlan(
    */
   public record ChangePort(String reason) implements Step {}
 
-  /** The node was removed from its ring. It should move its data aside and join as a new node. */
-  public record StartOver(String reason) implements Step {}
+  /** The node was removed from its ring. It should exit for good. */
+  public record Removed(NodeId knownBy) implements Step {}
 
   /** The node should exit, because it can never join the cluster that it found. */
   public record End(String reason) implements Step {}
@@ -131,19 +129,6 @@ public record JoinPlan(
     return peer.ring().equals(ring) && peer.removed().getOrDefault(self, 0) >= Math.max(1, entry);
   }
 
-  /**
-   * Sets the data aside only if the ring lives on. A starting peer whose ring shares no member with
-   * this node's may be about to start over too, because this node has removed it.
-   */
-  private Step afterRemoval(List<NodeStatus> removers) {
-    for (NodeStatus peer : removers) {
-      if (peer.joined() || !Collections.disjoint(ringMembers, peer.ringMembers())) {
-        return new StartOver(ExitReason.removed(peer.node().value()).reason());
-      }
-    }
-    return new End(ExitReason.MUTUAL_REMOVAL);
-  }
-
   /** Decides what the joining node should do next. */
   public Step next(Progress progress) {
     List<NodeStatus> joined = progress.answers().stream().filter(NodeStatus::joined).toList();
@@ -160,11 +145,9 @@ public record JoinPlan(
       if (peer.ring().equals(ring) && claims.isOvertakenIn(peer.claims(), self, directory)) {
         return new End(DirectoryClaims.overtaken(self, ring));
       }
-    }
-    List<NodeStatus> removers =
-        progress.answers().stream().filter(this::hasRemovedThisNode).toList();
-    if (!removers.isEmpty()) {
-      return afterRemoval(removers);
+      if (hasRemovedThisNode(peer)) {
+        return new Removed(peer.node());
+      }
     }
     List<NodeStatus> suitable = joined.stream().filter(peer -> refusal(peer).isEmpty()).toList();
     if (!suitable.isEmpty()) {

@@ -48,8 +48,8 @@ public final class Joiner {
       abandonAttempt();
     } else if (step instanceof JoinPlan.ChangePort change) {
       return Optional.of(new ExitReason.Restart(ExitReason.Port.OTHER, false, change.reason()));
-    } else if (step instanceof JoinPlan.StartOver over) {
-      return Optional.of(ExitReason.Restart.asNew(over.reason()));
+    } else if (step instanceof JoinPlan.Removed removed) {
+      return Optional.of(ExitReason.removed(removed.knownBy().value()));
     } else if (step instanceof JoinPlan.End over) {
       return Optional.of(ExitReason.failure(over.reason()));
     }

@@ -8,11 +8,6 @@ import aitta.server.support.config.HostPort;
  * a new actor system.
  */
 public sealed interface ExitReason {
-  /** Why a node keeps its data and exits, although another node says that it was removed. */
-  String MUTUAL_REMOVAL =
-      "two groups of nodes seem to have removed each other; stop all nodes, start only the group"
-          + " whose data you want to keep, and add the others with an empty AITTA_DATA_DIR";
-
   /** Returns the explanation that is logged for the operator. */
   String reason();
 
@@ -30,22 +25,18 @@ public sealed interface ExitReason {
   record SecondCluster(String reason) implements ExitReason {}
 
   /**
+   * The process exits, because this node is no longer a member of its ring. The node never starts
+   * on the same data again, because its replicas lack the writes and deletes that follow.
+   */
+  record Departed(String reason) implements ExitReason {}
+
+  /**
    * The process starts a new actor system.
    *
    * @param port the port on which the new actor system listens for its peers
    * @param merging whether the purpose of the restart is to merge split clusters
-   * @param asNew whether the node was removed from its ring; if so, its data is moved aside and it
-   *     joins as a new node
    */
-  record Restart(Port port, boolean merging, boolean asNew, String reason) implements ExitReason {
-    public Restart(Port port, boolean merging, String reason) {
-      this(port, merging, false, reason);
-    }
-
-    public static Restart asNew(String reason) {
-      return new Restart(Port.SAME, false, true, reason);
-    }
-  }
+  record Restart(Port port, boolean merging, String reason) implements ExitReason {}
 
   /** Selects the port on which the restarted actor system listens. */
   enum Port {
@@ -56,20 +47,17 @@ public sealed interface ExitReason {
   }
 
   /**
-   * Returns the reason for restarting as a new node after a removal from the ring.
+   * Returns the reason for exiting after a removal from the ring.
    *
    * @param knownBy the node that reported the removal, for the log message
    */
   static ExitReason removed(String knownBy) {
-    return Restart.asNew(
-        "this node was removed from the ring, according to "
-            + knownBy
-            + "; it rejoins as a new node");
+    return new Departed("it was removed from the cluster, according to " + knownBy);
   }
 
   /** Returns the reason for exiting after {@code aitta leave} has completed. */
   static ExitReason left() {
-    return new Exit(0, "left the ring after handing off all its data");
+    return new Departed("it has left the ring after handing off all its data");
   }
 
   static ExitReason idInUse(NodeId node, HostPort elsewhere) {

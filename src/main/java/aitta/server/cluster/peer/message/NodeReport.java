@@ -15,7 +15,7 @@ import java.util.Map;
  *     one of the two nodes was unreachable
  * @param catchingUp the number of replicas that do not yet count towards strict reads
  * @param diskFull whether the node rejects new data
- * @param orphanedFolders the number of folders with orphaned data that may exist nowhere else
+ * @param orphanedFolders 0, except from a 1.x node; see {@code ClusterReport.Node#setAside}
  * @param transfers the ranges being transferred to the node, at most {@value #MAX_TRANSFERS}
  * @param logs the number of ranges for which the node has a Raft log
  * @param version the release of Aitta that the node runs

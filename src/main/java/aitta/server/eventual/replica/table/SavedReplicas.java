@@ -2,11 +2,8 @@ package aitta.server.eventual.replica.table;
 
 import aitta.core.feed.FeedPosition;
 import aitta.core.feed.KnownFeedPositions;
-import aitta.core.merkle.MerkleTree;
 import aitta.server.cluster.engine.ChangedRows;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
-import aitta.server.persistence.state.CheckpointReader;
-import aitta.server.persistence.state.TableScan;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
@@ -70,20 +67,5 @@ public final class SavedReplicas {
 
   private static KnownFeedPositions places(TableRows state, TableId table) {
     return KnownFeedPositions.decode(state.get(table, RowNames.PLACES));
-  }
-
-  /**
-   * Returns the leaf hashes of a replica's Merkle tree.
-   *
-   * @param ranges the number of ranges in the ring
-   */
-  public static long[] leaves(CheckpointReader state, TableId table, int ranges) {
-    long[] leaves = new long[MerkleTree.leavesFor(ranges)];
-    try (TableScan scan = state.scan(table, RowNames.leaves(), RowNames.endOf(RowNames.leaves()))) {
-      while (scan.next()) {
-        leaves[RowNames.leafOf(scan.row())] = RowNames.hash(scan.value());
-      }
-    }
-    return leaves;
   }
 }

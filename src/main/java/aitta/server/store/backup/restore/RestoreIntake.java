@@ -91,19 +91,6 @@ public record RestoreIntake(
   /** The JSON body of a {@link #SECRETS} request. */
   public record Secrets(List<byte[]> secrets) {}
 
-  /**
-   * Merges re-imported keys, which a former node of this cluster stored, into their current
-   * replicas. Keys of buckets that have since become strong are skipped, because only the Raft log
-   * may change a strong bucket.
-   */
-  public CompletionStage<Outcome> restoreOwn(List<RestoreBatch.Entry> entries) {
-    return all(
-        entries.stream()
-            .filter(entry -> !isStrong(entry))
-            .map(entry -> join(entry.key(), entry.siblings()))
-            .toList());
-  }
-
   private boolean isStrong(RestoreBatch.Entry entry) {
     return buckets.apply(entry.key().bucket()).strong();
   }

@@ -9,22 +9,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
-import aitta.server.cluster.membership.MembershipSamples;
 import aitta.server.support.config.HostPort;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class DataDirectoryTest {
   @TempDir Path home;
@@ -39,11 +34,6 @@ class DataDirectoryTest {
 
   private static Ring ring() {
     return Ring.create("r", List.of(new RingMember(id(1), "default", 1.0)), 16, 1);
-  }
-
-  private static void write(Path file, String content) throws IOException {
-    Files.createDirectories(file.getParent());
-    Files.writeString(file, content);
   }
 
   @Test
@@ -82,88 +72,12 @@ class DataDirectoryTest {
   }
 
   @Test
-  void directoryStartsEmptyWithANewIdAfterItsDataIsMovedToAnArchiveFolder() throws IOException {
-    String old;
-    Path kept;
+  void removalThatAnEarlierReleaseHadBegunToHandleIsRemembered() throws IOException {
     try (DataDirectory directory = open()) {
-      directory.keepRing(ring());
-      directory.keepSecrets(List.of(new byte[32]));
-      directory.keepClaims(DirectoryClaims.NONE);
-      directory.nextStart();
-      directory.keepPeers(
-          List.of(KnownPeer.of(MembershipSamples.roles(2, 1, ""), MembershipSamples.at(2))));
-      directory.markRangesMade();
-      write(directory.path().resolve("state").resolve("file"), "rows");
-      write(directory.path().resolve("state.damaged-1").resolve("file"), "older rows");
-      write(directory.path().resolve("backups").resolve("monday"), "a backup");
-      write(directory.path().resolve("lost+found").resolve("file"), "the disk's own");
-      write(directory.path().resolve("audit.log"), "who did what");
-      old = directory.id();
-      kept = directory.orphan(Instant.parse("2026-11-27T04:00:00Z"));
-      assertThat(kept).isEqualTo(directory.path().resolve("set-aside-20261127-040000-000"));
-      assertIsReset(directory, old);
+      assertThat(directory.hasLeft()).isFalse();
+      Files.createFile(directory.path().resolve("setting-aside"));
+      assertThat(directory.hasLeft()).isTrue();
     }
-    assertThat(kept.resolve("state").resolve("file")).hasContent("rows");
-    assertThat(kept.resolve("state.damaged-1").resolve("file")).exists();
-    assertThat(kept.resolve("ring")).exists();
-    Path path = kept.getParent();
-    assertThat(path.resolve("backups").resolve("monday")).exists();
-    assertThat(path.resolve("lost+found").resolve("file")).exists();
-    assertThat(path.resolve("audit.log")).exists();
-    try (DataDirectory directory = open()) {
-      assertIsReset(directory, old);
-      assertThat(directory.orphan(Instant.parse("2026-11-27T05:00:00Z"))).exists();
-      assertThat(kept.resolve("ring")).exists();
-    }
-  }
-
-  private static void assertIsReset(DataDirectory directory, String old) throws IOException {
-    assertThat(directory.id()).isNotEqualTo(old);
-    assertThat(directory.ring()).isEmpty();
-    assertThat(directory.secrets()).isEmpty();
-    assertThat(directory.hasMadeRanges()).isFalse();
-    assertThat(directory.path().resolve("state")).doesNotExist();
-    assertThat(directory.peers()).hasSize(1);
-    assertThat(directory.start()).isEqualTo(1);
-  }
-
-  /**
-   * Simulates a crash at each step of the move.
-   *
-   * @param moved the number of files that were moved before the crash
-   */
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2, 3, 4, 5})
-  void startupFinishesArchivingOldDataIfACrashInterruptedTheMove(int moved) throws IOException {
-    String old;
-    Path path;
-    try (DataDirectory directory = open()) {
-      directory.keepRing(ring());
-      directory.keepSecrets(List.of(new byte[32]));
-      directory.nextStart();
-      old = directory.id();
-      path = directory.path();
-    }
-    Path kept = Files.createDirectories(path.resolve("set-aside-x"));
-    new AtomicFile(path, "setting-aside").write("set-aside-x".getBytes(StandardCharsets.US_ASCII));
-    List<String> order = List.of("birthmark", "ring", "secrets", "identity");
-    for (String name : order.subList(0, Math.min(moved, order.size()))) {
-      Files.move(path.resolve(name), kept.resolve(name));
-    }
-    if (moved > order.size()) {
-      // The new identity was written before the crash.
-      new DirectoryFingerprint(path).make();
-      new AtomicFile(path, "identity")
-          .writeValue(
-              new DirectoryIdentity(id(1), "test", "new", DirectoryIdentity.Trust.OWN, false));
-    }
-    try (DataDirectory directory = open()) {
-      assertThat(directory.id()).isNotEqualTo(old);
-      assertThat(directory.ring()).isEmpty();
-      assertThat(directory.isCopied()).isFalse();
-    }
-    assertThat(kept.resolve("identity")).exists();
-    assertThat(path.resolve("setting-aside")).doesNotExist();
   }
 
   @Test

@@ -238,38 +238,15 @@ class JoinPlanTest {
   }
 
   @Test
-  void nodeRemovedFromTheRingRejoinsWithoutItsOldData() {
+  void nodeRemovedFromTheRingExits() {
     assertThat(withRing(3).next(after(0, knowingRemoved("r", 3, 2))))
-        .isInstanceOf(JoinPlan.StartOver.class);
+        .isInstanceOf(JoinPlan.Removed.class);
     assertThat(withRing(3).next(after(0, knowingRemoved("r", 2, 2))))
         .isEqualTo(JoinPlan.Wait.INSTANCE);
     assertThat(withRing(3).next(after(0, knowingRemoved("q", 3, 2))))
         .isEqualTo(JoinPlan.Wait.INSTANCE);
     assertThat(fresh(3).next(after(0, knowingRemoved("r", 3, 2))))
         .isEqualTo(JoinPlan.Wait.INSTANCE);
-  }
-
-  private static NodeStatus ofTheOtherSide(boolean hasJoined) {
-    NodeStatus peer = alone(9, "r");
-    return new NodeStatus(
-        peer.compat(),
-        peer.roles(),
-        peer.at(),
-        peer.uid(),
-        hasJoined,
-        "r",
-        new TreeSet<>(Set.of(id(9))),
-        new TreeMap<>(Map.of(id(3), 2)),
-        peer.claims(),
-        peer.members(),
-        FeatureLevel.FIRST);
-  }
-
-  @Test
-  void nodeKeepsItsDataIfItsRemoverMayStartOverToo() {
-    assertThat(withRing(3).next(after(0, ofTheOtherSide(false)))).isInstanceOf(JoinPlan.End.class);
-    assertThat(withRing(3).next(after(0, ofTheOtherSide(true))))
-        .isInstanceOf(JoinPlan.StartOver.class);
   }
 
   @Test
