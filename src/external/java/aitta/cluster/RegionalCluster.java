@@ -55,7 +55,6 @@ final class RegionalCluster implements AutoCloseable {
     }
     cluster.nodes().forEach(node -> node.awaitReady(TestLimits.WAIT.multipliedBy(2)));
     cluster.awaitAllUp();
-    cluster.awaitNewestFeatureLevel();
     cluster.node(0).run("replicas " + plan + " --wait 4m");
     awaitOwners(cluster.nodes());
     cluster.awaitHealthy();

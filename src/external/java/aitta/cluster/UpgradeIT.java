@@ -1,9 +1,14 @@
 package aitta.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import aitta.Installed;
+import aitta.api.ClusterReport;
+import aitta.api.Json;
+import aitta.core.codec.FeatureLevel;
 import aitta.testing.Packaged;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,22 +20,24 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests a rolling upgrade and a rolling downgrade, during which two versions run side by side. The
- * replication plan can change only after the upgrade.
+ * Tests a rolling upgrade and a rolling downgrade, during which two versions run side by side. A
+ * rollback is possible until an operator finalizes the upgrade.
  */
 @AcceptanceTest
 @Tag("endurance") // The test builds the older version from source.
 @Tag("external")
 class UpgradeIT {
-  /** The commit of release 1.0.0, which every later 1.x release must support. */
-  private static final String FIRST_RELEASE = "1604a8ab2e06aa29bd2620e4eb1c969b37554b68";
+  /** The commit of release 1.1.0. */
+  private static final String PREVIOUS_RELEASE = "b645ba52a147509a071e73430424476d3422eee7";
+
+  private static final String FINALIZE = "/v1/cluster/finalize-upgrade";
 
   @TempDir Path folder;
 
   @Test
   void rollingUpgradeAndDowngradeUnderLoadLoseNoWrites() throws Exception {
     Path newer = Packaged.LAUNCHER;
-    Path older = firstRelease();
+    Path older = previousRelease();
     select(older);
     try (TestCluster cluster =
         TestCluster.of("upgrade", 3)
@@ -40,29 +47,64 @@ class UpgradeIT {
             .start()) {
       cluster.awaitHealthy();
       TestNode first = cluster.node(0);
+      TestNode moved = cluster.node(1);
+      moveToFallbackPort(cluster, moved, cluster.node(2));
       String strong = first.client().createStrongBucket("strong");
       try (InsertWorkload load = new InsertWorkload(cluster.nodes(), "", "eventual", strong)) {
         load.awaitMore();
-        // A rollback is possible while one node still runs the old release.
-        for (Path next : List.of(newer, older, newer)) {
-          restart(cluster, first, next, load);
-          restart(cluster, cluster.node(1), next, load);
-        }
-        assertThat(first.client().putPlan("2").expect(409).text()).contains("1.1.0");
-        assertThat(first.client().get("/v1/cluster").json().path("replicas").asInt()).isEqualTo(3);
-
-        restart(cluster, cluster.node(2), newer, load);
-        cluster.awaitNewestFeatureLevel();
-        first.run("replicas 2 --wait 3m");
         restart(cluster, first, newer, load);
+        restart(cluster, cluster.node(2), newer, load);
+        restart(cluster, moved, newer, load);
+        assertThat(addressOf(moved)).isEqualTo(moved.peerAddress());
+        awaitUpgrade(first, 2);
+
+        // A rollback is possible although all nodes have run the new release.
+        restart(cluster, first, older, load);
+        awaitUpgrade(moved, 2, "n1");
+        moved.client().post(FINALIZE, "").expectProblem(409, "membership-conflict");
+        restart(cluster, first, newer, load);
+        awaitUpgrade(moved, 2);
+
+        moved.run("finalize");
+        cluster.nodes().forEach(node -> awaitUpgrade(node, FeatureLevel.NEWEST.number()));
+        assertThat(moved.dataDir().resolve("audit.log")).content().contains(FINALIZE);
+        assertThat(first.term()).isZero();
+        select(older);
+        first.start();
+        assertThat(first.awaitExit()).isNotZero();
+        assertThat(first.logSinceStart()).contains("start version " + FeatureLevel.NEWEST.build());
+        select(newer);
+        first.startAndAwaitReady();
+
         TestNode added = cluster.addNode("n4");
         added.startAndAwaitReady();
-        RingChecks.awaitAtTarget(added, Set.of("n1", "n2", "n3", "n4"), 2);
+        RingChecks.awaitAtTarget(added, Set.of("n1", "n2", "n3", "n4"));
         load.finish();
         cluster.awaitHealthy();
         load.expectReadable(added);
       }
     }
+  }
+
+  /** A node of release 1.1.0 takes another peer port if it restarts while a peer is dead. */
+  private static void moveToFallbackPort(TestCluster cluster, TestNode node, TestNode peer) {
+    peer.kill();
+    node.kill();
+    node.startAndAwaitReady();
+    peer.startAndAwaitReady();
+    cluster.awaitHealthy();
+    assertThat(addressOf(node)).isNotEqualTo(node.peerAddress());
+  }
+
+  private static String addressOf(TestNode node) {
+    return TestCluster.self(node).required("address").asText();
+  }
+
+  private static void awaitUpgrade(TestNode node, int level, String... behind) {
+    JsonNode expected =
+        Json.MAPPER.valueToTree(
+            new ClusterReport.Upgrade(level, FeatureLevel.NEWEST.number(), List.of(behind)));
+    await().until(() -> node.client().get("/v1/cluster").json().path("upgrade"), expected::equals);
   }
 
   private void restart(TestCluster cluster, TestNode node, Path with, InsertWorkload load)
@@ -78,8 +120,8 @@ class UpgradeIT {
     return folder.resolve("program");
   }
 
-  /** Returns the jar that {@code -Daitta.upgrade.from} names, or else builds release 1.0.0. */
-  private Path firstRelease() throws Exception {
+  /** Returns the jar that {@code -Daitta.upgrade.from} names, or else builds release 1.1.0. */
+  private Path previousRelease() throws Exception {
     String built = System.getProperty("aitta.upgrade.from");
     if (built != null) {
       return Path.of(built);
@@ -87,7 +129,8 @@ class UpgradeIT {
     Installed.requireProgram("git", "git");
     assertThat(isInHistory())
         .withFailMessage(
-            "This test builds commit %s. Run it in a full clone of the repository.", FIRST_RELEASE)
+            "This test builds commit %s. Run it in a full clone of the repository.",
+            PREVIOUS_RELEASE)
         .isTrue();
     return build(folder.resolve("older"));
   }
@@ -100,7 +143,7 @@ class UpgradeIT {
 
   private static boolean isInHistory() throws Exception {
     return Files.exists(Path.of(".git"))
-        && run(Path.of("."), "git", "cat-file", "-e", FIRST_RELEASE + "^{commit}") == 0;
+        && run(Path.of("."), "git", "cat-file", "-e", PREVIOUS_RELEASE + "^{commit}") == 0;
   }
 
   /** Builds the older version in a folder of its own. */
@@ -108,7 +151,7 @@ class UpgradeIT {
     Path here = Path.of(".").toAbsolutePath().normalize();
     assertThat(run(here, "git", "clone", "-q", "--no-checkout", here.toString(), "" + sources))
         .isZero();
-    assertThat(run(sources, "git", "checkout", "-q", FIRST_RELEASE)).isZero();
+    assertThat(run(sources, "git", "checkout", "-q", PREVIOUS_RELEASE)).isZero();
     assertThat(run(sources, "mvn", "-B", "-q", "-DskipTests", "package")).isZero();
     return sources.resolve("target/aitta.jar");
   }

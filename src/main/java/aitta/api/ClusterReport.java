@@ -17,6 +17,7 @@ import java.util.TreeMap;
  * @param heldUpBy the nodes that are blocking ranges from moving to their new owners
  * @param plan the replication plan, such as {@code eu=3,us=3}; null if the node runs release 1.0.0
  * @param alerts whatever needs an operator, critical alerts first; empty before release 2.0.0
+ * @param upgrade the feature level; null if the node runs a release before 2.0.0
  */
 public record ClusterReport(
     String node,
@@ -27,13 +28,29 @@ public record ClusterReport(
     List<Transfer> transfers,
     List<HeldUpBy> heldUpBy,
     String plan,
-    List<Alert> alerts) {
+    List<Alert> alerts,
+    Upgrade upgrade) {
 
   public ClusterReport {
     nodes = List.copyOf(nodes);
     transfers = List.copyOf(transfers);
     heldUpBy = List.copyOf(heldUpBy);
     alerts = alerts == null ? List.of() : List.copyOf(alerts);
+  }
+
+  /**
+   * The state of an upgrade. It can be finalized if {@code level} is below {@code newestLevel} and
+   * {@code waitingFor} is empty.
+   *
+   * @param level the cluster's feature level, which identifies the data formats in use
+   * @param newestLevel the newest level that the reporting node supports
+   * @param waitingFor the members that are unreachable or not known to support {@code newestLevel};
+   *     empty once the cluster has that level
+   */
+  public record Upgrade(int level, int newestLevel, List<String> waitingFor) {
+    public Upgrade {
+      waitingFor = List.copyOf(waitingFor);
+    }
   }
 
   /** The membership status of a node. */

@@ -100,7 +100,8 @@ public final class AittaCommand implements Runnable {
               RestoreCommand.class,
               ReplicasCommand.class,
               LeaveCommand.class,
-              RemoveCommand.class),
+              RemoveCommand.class,
+              FinalizeCommand.class),
           TaskGroup.of("Create credentials", SecretCommand.class, TokenCommand.class),
           TaskGroup.of(
               "Run and benchmark nodes",

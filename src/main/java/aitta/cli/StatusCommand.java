@@ -43,12 +43,28 @@ final class StatusCommand extends ClientSubcommand {
       report
           .alerts()
           .forEach(one -> console().out().printf("%n%s: %s%n", one.severity(), one.message()));
+      printUpgrade(report.upgrade());
     }
     return ExitCodes.OK;
   }
 
   private static String regions(ClusterReport report) {
     return report.plan() != null && report.plan().contains("=") ? " (" + report.plan() + ")" : "";
+  }
+
+  private void printUpgrade(ClusterReport.Upgrade upgrade) {
+    if (upgrade != null && upgrade.level() < upgrade.newestLevel()) {
+      console()
+          .out()
+          .printf(
+              "%nThe upgrade from feature level %d to %d can still be rolled back.%n%s.%n",
+              upgrade.level(),
+              upgrade.newestLevel(),
+              upgrade.waitingFor().isEmpty()
+                  ? "To make it permanent, run 'aitta finalize'"
+                  : "Before you can finalize it, start or upgrade "
+                      + String.join(", ", upgrade.waitingFor()));
+    }
   }
 
   /**

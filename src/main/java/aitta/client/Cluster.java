@@ -244,6 +244,19 @@ public final class Cluster {
     return dryRun(member(node, "remove").with("force", force ? "true" : null), MovePlan.class);
   }
 
+  /**
+   * Finalizes an upgrade by raising the feature level. The previous release cannot run afterwards.
+   * Repeating the call has no further effect.
+   *
+   * @throws aitta.client.error.RefusedException if a node is unreachable or runs an older release
+   */
+  public ClusterReport.Upgrade finalizeUpgrade() {
+    HttpCall call =
+        HttpCall.change("POST", "/v1/cluster/finalize-upgrade", RetrySafety.HARMLESS)
+            .withDefaultTimeout(CHANGE_TIMEOUT);
+    return sent(call, ClusterReport.Upgrade.class);
+  }
+
   /** Returns the replication plan, and how far the ranges are from following it. */
   public ReplicationReport replicas() {
     return report(TargetBuilder.at("/v1/cluster/replicas"), ReplicationReport.class);

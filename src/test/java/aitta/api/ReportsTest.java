@@ -50,7 +50,8 @@ class ReportsTest {
             List.of(new ClusterReport.Transfer(5, "n1", "n2", 1, 2, 3, null)),
             List.of(new HeldUpBy("n3", HeldUpBy.Reason.DISK_FULL, 4)),
             "a=3",
-            List.of(Alert.warning("clock", "n1", "Late.")));
+            List.of(Alert.warning("clock", "n1", "Late.")),
+            new ClusterReport.Upgrade(2, 3, List.of("n3")));
     assertThat(json(report))
         .isEqualTo(
             "{\"node\":\"n1\",\"replicas\":3,\"ranges\":128,\"ringVersion\":7,\"nodes\":[{"
@@ -65,7 +66,8 @@ class ReportsTest {
                 + "\"bytesPerSecond\":3,\"etaSeconds\":null}],\"heldUpBy\":[{\"node\":\"n3\","
                 + "\"reason\":\"disk-full\",\"ranges\":4}],\"plan\":\"a=3\","
                 + "\"alerts\":[{\"kind\":\"clock\",\"severity\":\"warning\",\"node\":\"n1\","
-                + "\"message\":\"Late.\"}]}");
+                + "\"message\":\"Late.\"}],"
+                + "\"upgrade\":{\"level\":2,\"newestLevel\":3,\"waitingFor\":[\"n3\"]}}");
     assertThat(Json.MAPPER.readValue(json(report), ClusterReport.class)).isEqualTo(report);
   }
 

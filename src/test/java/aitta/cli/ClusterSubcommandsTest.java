@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -138,6 +139,24 @@ class ClusterSubcommandsTest {
                     + "\"bytesTotal\":4096,\"bytesPerSecond\":512,\"etaSeconds\":95}],\"heldUpBy\":[]}"));
     aitta.run("status");
     assertThat(aitta.out()).contains("RANGE  FROM  TO", "1.0 KiB  4.0 KiB  512 B/s  1m35s");
+  }
+
+  @Test
+  void statusCommandSaysWhenAnUpgradeCanBeFinalized() {
+    assertThat(statusAtLevel(2, "n2", "n3"))
+        .contains("upgrade n2, n3")
+        .doesNotContain("aitta finalize");
+    assertThat(statusAtLevel(2)).contains("run 'aitta finalize'");
+    assertThat(statusAtLevel(3)).doesNotContain("upgrade");
+  }
+
+  private String statusAtLevel(int level, String... behind) {
+    ClusterReport.Upgrade upgrade = new ClusterReport.Upgrade(level, 3, List.of(behind));
+    ClusterReport report =
+        new ClusterReport("n1", 3, 16, 2, List.of(), List.of(), List.of(), "3", List.of(), upgrade);
+    cluster.intercept(request -> ScriptedResponse.json(200, Json.text(report)));
+    assertThat(aitta.run("status")).isZero();
+    return aitta.out();
   }
 
   @Test

@@ -110,6 +110,7 @@ class ClientAdminIT {
 
   @Test
   void callsRepairMembershipAndBackupOperations() {
+    assertThat(client.cluster().finalizeUpgrade()).isEqualTo(client.cluster().status().upgrade());
     client.cluster().repair(3);
     assertThat(client.cluster().lostRanges().ranges()).isEmpty();
     // No range has lost data, so there is no loss to accept.

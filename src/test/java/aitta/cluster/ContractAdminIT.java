@@ -3,6 +3,7 @@ package aitta.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import aitta.core.codec.FeatureLevel;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,6 +54,14 @@ class ContractAdminIT {
     }
     client.putJson("/v1/cluster/settings", "{\"repair.concurrency\":null}").expect(200);
     await().until(() -> client.get("/v1/cluster/settings").json().equals(before));
+  }
+
+  @Test
+  void newClusterHasTheNewestFeatureLevelSoFinalizingChangesNothing() {
+    JsonNode upgrade = client.get("/v1/cluster").json().path("upgrade");
+    assertThat(upgrade.path("level").asInt()).isEqualTo(FeatureLevel.NEWEST.number());
+    assertThat(client.post("/v1/cluster/finalize-upgrade", "").expect(200).json())
+        .isEqualTo(upgrade);
   }
 
   @Test

@@ -62,7 +62,6 @@ class LocalRegionsIT {
         TestCluster.of("add-region", 2).with("AITTA_REPLICAS", "2").start()) {
       TestNode first = cluster.node(0);
       String path = Paths.key("barn", "rye");
-      cluster.awaitNewestFeatureLevel();
       first.client().putWithoutSiblings(path, "x");
 
       first.run("replicas *=2,us=0 --wait 3m");

@@ -18,7 +18,6 @@ class ReplicationFactorIT {
     try (TestCluster cluster =
         TestCluster.of("replication-factor", 4).heap("256m").with("AITTA_REPLICAS", "3").start()) {
       cluster.awaitHealthy();
-      cluster.awaitNewestFeatureLevel();
       TestNode first = cluster.node(0);
       String strong = first.client().createStrongBucket("strong");
       try (InsertWorkload sloppy =

@@ -52,6 +52,12 @@ class SubcommandsIT {
   }
 
   @Test
+  void finalizeReportsTheFeatureLevel() {
+    assertThat(run("finalize")).as(aitta.err()).isZero();
+    assertThat(aitta.out()).contains("The cluster has feature level");
+  }
+
+  @Test
   void contextsReconcileSiblings() throws IOException {
     assertThat(run("put BUCKET k one --beside")).isZero();
     assertThat(run("put BUCKET k two --beside -o json")).isZero();

@@ -342,16 +342,6 @@ final class TestCluster implements AutoCloseable {
     }
   }
 
-  /** Waits until all nodes have learned that the cluster has the newest feature level. */
-  void awaitNewestFeatureLevel() {
-    await("the feature level to rise")
-        .until(
-            () ->
-                nodes.stream()
-                    .allMatch(
-                        node -> node.logSinceStart().contains("All nodes know feature level")));
-  }
-
   /** Returns the node's own entry in its {@code /v1/cluster} report. */
   static JsonNode self(TestNode node) {
     for (JsonNode one : node.client().get("/v1/cluster").expect(200).json().path("nodes")) {

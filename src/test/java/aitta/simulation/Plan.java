@@ -107,6 +107,10 @@ record Plan(
     CHANGE_SETTING(0),
     /** An operator restarts a node gracefully, with {@code AITTA_INITIAL_NODES=0}. */
     STOP_FOUNDING(0),
+    /** All nodes restart on directories that have the previous release's feature level. */
+    UPGRADE(0),
+    /** An operator finalizes the upgrade through a node. */
+    FINALIZE_UPGRADE(0),
     /** A node that is not a member joins the cluster. */
     JOIN(0),
     /** A member hands off its data and leaves. */

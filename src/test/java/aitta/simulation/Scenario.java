@@ -136,6 +136,10 @@ enum Scenario {
   FIRST_START(WholeNodeScenarios::firstStart),
   /** A member fails while a new node joins, possibly before it has told the others of that node. */
   INTERRUPTED_JOIN(WholeNodeScenarios::interruptedJoin),
+  /**
+   * The feature level rises on all nodes if an operator finalizes an upgrade, otherwise on none.
+   */
+  UPGRADE(WholeNodeScenarios::upgrade),
   /** Several nodes return with empty disks, while the nodes that have the ring are unreachable. */
   REPLACED_DISKS(WholeNodeScenarios::replacedDisks),
   /** All seeds lose their disks and create a second cluster, which the first one then finds. */

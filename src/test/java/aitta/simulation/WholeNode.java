@@ -1,5 +1,6 @@
 package aitta.simulation;
 
+import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Ring;
 import aitta.server.cluster.NodeContext;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -197,6 +199,25 @@ final class WholeNode {
     if (isReady()) {
       log("is asked for " + change);
       context().keeper().tell(new RingKeeper.Change(change, DirectRef.of(result -> {})));
+    }
+  }
+
+  /** Kills the process, and leaves its directory as a release with this level would have. */
+  void stopAtLevel(FeatureLevel level) {
+    crash();
+    unchecked(
+        () -> {
+          try (DataDirectory stopped = DataDirectory.open(path, id, CLUSTER, random.split())) {
+            stopped.keepLevel(level);
+          }
+        });
+  }
+
+  /** Asks the node to raise the feature level. Does nothing unless it is ready. */
+  void finalizeUpgrade(Consumer<FeatureLevel> onResponse) {
+    if (isReady()) {
+      log("is asked to finalize the upgrade");
+      context().keeper().tell(new RingKeeper.RaiseFeatureLevel(DirectRef.of(onResponse)));
     }
   }
 

@@ -1,5 +1,6 @@
 package aitta.simulation;
 
+import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Ring;
@@ -50,6 +51,7 @@ final class WholeNodeRun {
   private final Map<WholeNode, WholeNode> removers = new LinkedHashMap<>(); // by removed node
   private boolean haveAllSeedsLostTheRing;
   private long lastUid;
+  private FeatureLevel expectedLevel = FeatureLevel.NEWEST;
 
   private WholeNodeRun(
       World world, Plan plan, BugHooks bug, Path home, BiConsumer<NodeId, Envelope> onArrival) {
@@ -153,6 +155,12 @@ final class WholeNodeRun {
       }
       case LOSE_DISK -> loseDisk(node, lasts);
       case STOP_FOUNDING -> stopFounding(node);
+      case UPGRADE -> {
+        expectedLevel = FeatureLevel.SECOND;
+        nodes.forEach(one -> one.stopAtLevel(expectedLevel));
+        nodes.forEach(one -> one.startAfter(lasts));
+      }
+      case FINALIZE_UPGRADE -> node.finalizeUpgrade(stored -> expectedLevel = FeatureLevel.NEWEST);
       case WRITE -> clients.write(node);
       case SIZED_WRITE -> clients.writeStrong(node, (int) action.lastsMillis());
       case CHANGE_SETTING -> clients.changeSetting(node, random);
@@ -326,6 +334,9 @@ final class WholeNodeRun {
     for (WholeNode node : nodes) {
       if (node.data().hasLongRaftLog()) {
         return node.id + " has not compacted its Raft log";
+      }
+      if (!node.context().view().get().level().equals(expectedLevel)) {
+        return node.id + " does not have feature level " + expectedLevel.number();
       }
     }
     Ring ring = nodes.get(0).ring();

@@ -61,6 +61,23 @@ final class WholeNodeScenarios {
     return story.plan(seed);
   }
 
+  /** With an even seed, an operator finalizes the upgrade through a node that then fails. */
+  static Plan upgrade(long seed, SplittableRandom random) {
+    WholeNodeScenarios story = new WholeNodeScenarios(random, 3, 0);
+    story.startAll(100);
+    story.requests(12_000);
+    story.add(Kind.UPGRADE, 0, 1_000);
+    story.requests(random.nextLong(5_000, 12_000));
+    int asked = random.nextInt(story.nodes);
+    if (seed % 2 == 0) {
+      story.add(Kind.FINALIZE_UPGRADE, asked, 0);
+    }
+    story.script.after(random.nextLong(1, 500));
+    story.add(random.nextBoolean() ? Kind.CRASH : Kind.ISOLATE, asked, random.nextLong(20, 8_000));
+    story.requests(5_000);
+    return story.plan(seed);
+  }
+
   static Plan replacedDisks(long seed, SplittableRandom random) {
     WholeNodeScenarios story = new WholeNodeScenarios(random, 3, random.nextInt(3));
     story.startAll(500);

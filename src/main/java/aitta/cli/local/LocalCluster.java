@@ -83,7 +83,7 @@ public final class LocalCluster {
         return exitCode();
       }
       if (plan.regions() != null) {
-        status.regions(new RegionSetup(plan).run());
+        status.regions(RegionSetup.run(plan));
       }
       status.allReady(running());
       watch();

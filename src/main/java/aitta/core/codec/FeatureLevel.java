@@ -1,14 +1,14 @@
 package aitta.core.codec;
 
-import java.util.Collection;
 import java.util.List;
 
 /**
  * A numbered set of data formats that every node of a cluster can read.
  *
- * <p>Each build supports all levels up to its newest one. The level of a cluster rises once every
- * member of the ring supports the next level, and it never falls. After the level has risen, nodes
- * write data that older builds cannot read, so the cluster refuses nodes that run those builds.
+ * <p>Each build supports all levels up to its newest one. A new cluster starts at the newest level.
+ * The level of an existing cluster rises only when an operator finalizes an upgrade, and it never
+ * falls. After the level has risen, nodes write data that older builds cannot read, so the cluster
+ * refuses nodes that run those builds.
  *
  * @param number the level, starting at 1
  * @param build the first version of Aitta that supports the level
@@ -23,7 +23,8 @@ public record FeatureLevel(int number, String build, String what) {
       List.of(
           new FeatureLevel(1, "1.0.0", "the formats of the first release"),
           new FeatureLevel(
-              2, "1.1.0", "the formats for large data, diagnosis and replication plans"));
+              2, "1.1.0", "the formats for large data, diagnosis and replication plans"),
+          new FeatureLevel(3, "2.0.0", "the formats of release 2.0.0"));
 
   public static final FeatureLevel FIRST = KNOWN.get(0);
 
@@ -32,22 +33,6 @@ public record FeatureLevel(int number, String build, String what) {
 
   /** The newest feature level that this build supports. */
   public static final FeatureLevel NEWEST = KNOWN.get(KNOWN.size() - 1);
-
-  /**
-   * Returns the highest feature level that all members of a ring support.
-   *
-   * @param known the levels to choose from, in ascending order
-   * @param members the number of the newest level that each member supports, or 0 for a member that
-   *     has not reported it yet
-   */
-  public static FeatureLevel highestSupportedByAll(
-      List<FeatureLevel> known, Collection<Integer> members) {
-    FeatureLevel all = known.get(0);
-    for (FeatureLevel level : known) {
-      all = members.stream().allMatch(newest -> newest >= level.number) ? level : all;
-    }
-    return all;
-  }
 
   /** Returns the higher of the two levels. */
   public FeatureLevel join(FeatureLevel other) {

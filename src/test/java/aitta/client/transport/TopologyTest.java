@@ -167,7 +167,8 @@ class TopologyTest {
     for (String id : List.of("eu1", "eu2", "eu3", "us1", "us2", "us3")) {
       nodes.add(node(id, id + ":1", Status.UP, id.startsWith("eu") ? regionOfEu : regionOfUs));
     }
-    return new ClusterReport(reporter, 4, 16, 7, nodes, List.of(), List.of(), null, List.of());
+    return new ClusterReport(
+        reporter, 4, 16, 7, nodes, List.of(), List.of(), null, List.of(), null);
   }
 
   private static Topology known() {
@@ -191,7 +192,8 @@ class TopologyTest {
   }
 
   private static ClusterReport report(ClusterReport.Node... nodes) {
-    return new ClusterReport("n1", 3, 16, 7, List.of(nodes), List.of(), List.of(), "3", List.of());
+    return new ClusterReport(
+        "n1", 3, 16, 7, List.of(nodes), List.of(), List.of(), "3", List.of(), null);
   }
 
   private static ClusterReport.Node node(String id, String http, Status status) {

@@ -2,22 +2,11 @@ package aitta.core.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class FeatureLevelTest {
   private static final FeatureLevel ONE = new FeatureLevel(1, "1.0.0", "first");
   private static final FeatureLevel TWO = new FeatureLevel(2, "1.1.0", "second");
-  private static final List<FeatureLevel> KNOWN = List.of(ONE, TWO);
-
-  @Test
-  void clusterFeatureLevelIsTheHighestThatAllMembersSupport() {
-    assertThat(FeatureLevel.highestSupportedByAll(KNOWN, List.of(2, 2, 3))).isEqualTo(TWO);
-    assertThat(FeatureLevel.highestSupportedByAll(KNOWN, List.of(2, 1, 2))).isEqualTo(ONE);
-    assertThat(FeatureLevel.highestSupportedByAll(KNOWN, List.of(2, 0)))
-        .as("one member has not reported its level")
-        .isEqualTo(ONE);
-  }
 
   @Test
   void mergingTwoLevelsYieldsTheHigherOne() {

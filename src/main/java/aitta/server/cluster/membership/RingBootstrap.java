@@ -1,5 +1,6 @@
 package aitta.server.cluster.membership;
 
+import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
@@ -339,7 +340,10 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
    * Stores and starts using the ring that this node proposed, once all members have voted for it.
    */
   private void adopt() {
-    adopt(new RingState(proposal.ring(), DirectoryClaims.NONE), proposal.secrets(), false);
+    adopt(
+        new RingState(proposal.ring(), DirectoryClaims.NONE, FeatureLevel.NEWEST),
+        proposal.secrets(),
+        false);
   }
 
   private void adopt(RingState given, List<byte[]> itsSecrets, boolean taken) {

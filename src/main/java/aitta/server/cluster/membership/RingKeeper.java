@@ -109,10 +109,12 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
   public record AddSecrets(List<byte[]> more, ActorRef<String> replyTo) implements Command {}
 
   /**
-   * Raises the cluster's feature level. It is sent once all members of the ring support {@code
-   * level}.
+   * Raises the cluster's feature level to the newest one. The sender must check that all members of
+   * the ring support it. A node without a ring does not respond.
+   *
+   * @param replyTo receives the level on this node's disk, which is unchanged if the write failed
    */
-  public record RaiseFeatureLevel(FeatureLevel level) implements Command {}
+  public record RaiseFeatureLevel(ActorRef<FeatureLevel> replyTo) implements Command {}
 
   /** Stores the known peer addresses for the next start of this node. */
   public record KeepPeers(List<KnownPeer> peers) implements Command {
@@ -414,10 +416,11 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
   }
 
   private Behavior<Command> onRaise(RaiseFeatureLevel message) {
-    if (state != null
-        && merge(
-            new RingState(state.ring(), state.claims(), state.level().join(message.level())))) {
-      gossip();
+    if (state != null) {
+      if (merge(new RingState(state.ring(), state.claims(), FeatureLevel.NEWEST))) {
+        gossip();
+      }
+      message.replyTo().tell(state.level());
     }
     return this;
   }
@@ -496,13 +499,13 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
     try {
       directory.keepLevel(level);
     } catch (IOException e) {
-      getContext().getLog().error("Cannot store the feature level; trying again", e);
+      getContext().getLog().error("Cannot store the feature level; check the disk", e);
       return false; // the next gossip round triggers a retry
     }
     getContext()
         .getLog()
         .info(
-            "All nodes know feature level {} ({}): versions before {} can no longer be started",
+            "The cluster now has feature level {} ({}): versions before {} can no longer be started",
             level.number(),
             level.what(),
             level.build());

@@ -1,6 +1,5 @@
 package aitta.server.cluster.membership;
 
-import aitta.core.codec.FeatureLevel;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.LocalNode;
@@ -66,28 +65,10 @@ final class ViewPublisher {
       Optional<RingState> state,
       List<byte[]> secrets,
       boolean ringExists) {
-    state.ifPresent(known -> raiseLevel(members, known));
     ClusterView view = knownPeers.view(self, members, state, secrets, data);
     board.publish(view);
     watchers.forEach(watcher -> watcher.tell(view));
     bootstrap.ifPresent(
         to -> to.tell(new RingBootstrap.MembershipUpdate(members, state, secrets, ringExists)));
-  }
-
-  /**
-   * Raises the cluster's feature level once every member of the ring has announced that it supports
-   * a higher level.
-   */
-  private void raiseLevel(MemberDirectory members, RingState known) {
-    FeatureLevel all =
-        FeatureLevel.highestSupportedByAll(
-            FeatureLevel.KNOWN,
-            known.ring().members().keySet().stream()
-                .map(id -> members.current().get(id))
-                .map(member -> member == null ? 0 : member.roles().level())
-                .toList());
-    if (all.number() > known.level().number()) {
-      keeper.ifPresent(to -> to.tell(new RingKeeper.RaiseFeatureLevel(all)));
-    }
   }
 }

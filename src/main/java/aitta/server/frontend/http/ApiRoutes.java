@@ -247,6 +247,7 @@ final class ApiRoutes extends ApiDirectives {
                 concat(
                     getOrHead(() -> withToken(CLUSTER, replication::read)),
                     put(() -> asAdmin(replication::update)))),
+        path("finalize", () -> post(() -> asAdmin(members::finalizeUpgrade))),
         pathPrefix(segment("nodes").slash(NAME), this::member),
         path(
             "backup",

@@ -79,6 +79,9 @@ public interface Administration {
    */
   CompletionStage<NodeReply<MemberOutcome>> remove(String node, boolean force, boolean dryRun);
 
+  /** Raises the feature level to the newest one, unless the result names nodes to wait for. */
+  CompletionStage<NodeReply<ClusterReport.Upgrade>> finalizeUpgrade();
+
   /** Reports the replication plan, and how far the ranges are from following it. */
   CompletionStage<NodeReply<ReplicationReport>> replication();
 

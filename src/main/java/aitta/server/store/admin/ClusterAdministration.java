@@ -87,7 +87,17 @@ public final class ClusterAdministration implements Administration {
 
   @Override
   public CompletionStage<NodeReply<ClusterReport>> cluster() {
-    return report(view -> Reports.cluster(view, services.get().reports(), startScripts));
+    return report(
+        view -> Reports.cluster(view, services.get().reports(), startScripts, upgrade(view)));
+  }
+
+  @Override
+  public CompletionStage<NodeReply<ClusterReport.Upgrade>> finalizeUpgrade() {
+    return whenReady(() -> members.finalizeUpgrade(upgrade(node.view().get())));
+  }
+
+  private ClusterReport.Upgrade upgrade(ClusterView view) {
+    return Reports.upgrade(view, services.get().peers()::supports);
   }
 
   @Override
@@ -163,7 +173,6 @@ public final class ClusterAdministration implements Administration {
     return new ReplicationAdmin(
         view,
         services.get().reports(),
-        services.get().peers()::supports,
         change -> members.change(change).thenApply(RingKeeper.ChangeResult::ring));
   }
 

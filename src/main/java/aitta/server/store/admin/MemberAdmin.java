@@ -1,6 +1,8 @@
 package aitta.server.store.admin;
 
+import aitta.api.ClusterReport;
 import aitta.api.MovePlan;
+import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.core.ring.DeparturePlan;
 import aitta.core.ring.Moves;
@@ -10,6 +12,7 @@ import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.support.config.TimeFactor;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -22,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes an operator's request to decommission or remove a node. Any node can execute these
- * requests.
+ * Executes an operator's request to decommission or remove a node, or to finalize an upgrade. Any
+ * node can execute these requests.
  */
 public record MemberAdmin(
     Supplier<ClusterView> views,
@@ -133,6 +136,26 @@ public record MemberAdmin(
             throw new IllegalStateException("cannot store the ring: " + answer.problem());
           }
           return answer;
+        });
+  }
+
+  /** Raises the feature level if {@code now} allows it, and returns the resulting state. */
+  CompletionStage<ClusterReport.Upgrade> finalizeUpgrade(ClusterReport.Upgrade now) {
+    if (!now.waitingFor().isEmpty()) {
+      return CompletableFuture.completedFuture(now);
+    }
+    CompletionStage<FeatureLevel> kept =
+        AskPattern.ask(
+            keeper,
+            RingKeeper.RaiseFeatureLevel::new,
+            timeFactor.dilate(RING_CHANGE_TIMEOUT),
+            system.scheduler());
+    return kept.thenApply(
+        level -> {
+          if (level.number() < now.newestLevel()) {
+            throw new IllegalStateException("cannot store the feature level; check the disk");
+          }
+          return new ClusterReport.Upgrade(level.number(), now.newestLevel(), List.of());
         });
   }
 

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,14 +23,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Serves one request to show or set the replication plan.
  *
- * @param supports tests whether a node is known to support a feature level
  * @param keeper applies a change, and returns the latest ring once other nodes have been notified
  */
 record ReplicationAdmin(
-    ClusterView view,
-    NodeReports reports,
-    BiPredicate<NodeId, FeatureLevel> supports,
-    Function<RingChange, CompletionStage<Ring>> keeper) {
+    ClusterView view, NodeReports reports, Function<RingChange, CompletionStage<Ring>> keeper) {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicationAdmin.class);
 
   ReplicationReport report() {
@@ -63,28 +58,11 @@ record ReplicationAdmin(
 
   /** Returns a refusal if the cluster may have a node that cannot read a ring with a plan. */
   private Optional<String> missingUpgrade() {
-    FeatureLevel needed = FeatureLevel.SECOND;
-    if (view.level().number() >= needed.number()) {
-      return Optional.empty();
-    }
-    List<String> behind = new ArrayList<>();
-    for (NodeId node : view.knownRing().members().keySet()) {
-      if (!view.isReachable(node)) {
-        behind.add(node + " (unreachable)");
-      } else if (!supports.test(node, needed)) {
-        String version = reports.of(node).version();
-        behind.add(node + (version.isEmpty() ? " (unknown release)" : " (runs " + version + ")"));
-      }
-    }
-    return Optional.of(
-        "a replication plan needs feature level "
-            + needed.number()
-            + ", which the cluster reaches once all nodes run release "
-            + needed.build()
-            + " or later. "
-            + (behind.isEmpty()
-                ? "They do now, so try again in a few seconds"
-                : "Start that release on these nodes first: " + String.join(", ", behind)));
+    return view.level().number() >= FeatureLevel.SECOND.number()
+        ? Optional.empty()
+        : Optional.of(
+            "a replication plan needs feature level 2; upgrade all nodes, and then run"
+                + " 'aitta finalize'");
   }
 
   /** Compares the owners in {@code ring} with those that its plan assigns. */

@@ -5,6 +5,7 @@ import aitta.api.ExplainReport;
 import aitta.api.HeldUpBy;
 import aitta.api.LocateReport;
 import aitta.api.RingReport;
+import aitta.core.codec.FeatureLevel;
 import aitta.core.model.Key;
 import aitta.core.model.KeyRange;
 import aitta.core.model.NodeId;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 
 /**
@@ -44,7 +46,10 @@ public final class Reports {
    * @param starts the path of the script that restarts each node of a local cluster, by node id
    */
   public static ClusterReport cluster(
-      ClusterView view, NodeReports reports, Map<String, String> starts) {
+      ClusterView view,
+      NodeReports reports,
+      Map<String, String> starts,
+      ClusterReport.Upgrade upgrade) {
     Ring ring = view.ring().orElseThrow();
     List<ClusterReport.Node> nodes =
         reportedNodes(ring).stream()
@@ -60,7 +65,27 @@ public final class Reports {
         transfers(view, reports),
         heldUpBy,
         ring.plan().toString(),
-        Alerts.of(view, reports, nodes, heldUpBy));
+        Alerts.of(view, reports, nodes, heldUpBy),
+        upgrade);
+  }
+
+  /**
+   * Reports whether an upgrade can be finalized. An unreachable member prevents that, whichever
+   * release it last ran, because it may have been rolled back since.
+   *
+   * @param supports tests whether a node is known to support a feature level
+   */
+  static ClusterReport.Upgrade upgrade(
+      ClusterView view, BiPredicate<NodeId, FeatureLevel> supports) {
+    int level = view.level().number();
+    FeatureLevel newest = FeatureLevel.NEWEST;
+    List<String> behind =
+        view.knownRing().members().keySet().stream()
+            .filter(node -> !view.isReachable(node) || !supports.test(node, newest))
+            .map(NodeId::value)
+            .toList();
+    return new ClusterReport.Upgrade(
+        level, newest.number(), level < newest.number() ? behind : List.of());
   }
 
   static List<HeldUpBy> heldUpBy(ClusterView view, Ring ring, NodeReports reports) {

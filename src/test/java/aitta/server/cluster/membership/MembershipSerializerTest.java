@@ -9,6 +9,7 @@ import static aitta.server.cluster.membership.MembershipSamples.up;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import aitta.core.codec.FeatureLevel;
 import aitta.core.codec.MalformedException;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
@@ -37,7 +38,9 @@ class MembershipSerializerTest {
 
   private static final RingState STATE =
       new RingState(
-          RING, DirectoryClaims.NONE.claimedBy(id(1), "dir1", 0).claimedBy(id(2), "dir2", 0));
+          RING,
+          DirectoryClaims.NONE.claimedBy(id(1), "dir1", 0).claimedBy(id(2), "dir2", 0),
+          FeatureLevel.FIRST);
 
   private final MembershipSerializer serializer = new MembershipSerializer();
 

@@ -88,7 +88,18 @@ public final class FakeAdministration implements Administration {
             null,
             "*");
     return given(
-        new ClusterReport("n1", 3, 128, 7, List.of(node), List.of(), List.of(), "3", List.of()));
+        new ClusterReport(
+            "n1", 3, 128, 7, List.of(node), List.of(), List.of(), "3", List.of(), upgrade()));
+  }
+
+  @Override
+  public CompletionStage<NodeReply<ClusterReport.Upgrade>> finalizeUpgrade() {
+    store.memberChanges.add("finalize");
+    return given(upgrade());
+  }
+
+  private static ClusterReport.Upgrade upgrade() {
+    return new ClusterReport.Upgrade(2, 3, List.of("n2", "n3"));
   }
 
   @Override

@@ -57,7 +57,7 @@ class ClusterReportTest {
   private static Map<String, Status> statuses(Ring ring, int... up) {
     Map<String, Status> statuses = new TreeMap<>();
     for (ClusterReport.Node node :
-        Reports.cluster(view(ring, up), new NodeReports(() -> 0), Map.of()).nodes()) {
+        Reports.cluster(view(ring, up), new NodeReports(() -> 0), Map.of(), null).nodes()) {
       statuses.put(node.id(), node.status());
     }
     assertThat(Reports.statuses(view(ring, up)))
@@ -76,6 +76,18 @@ class ClusterReportTest {
                         list.epoch() + 1,
                         list.owners().stream().filter(owner -> !owner.equals(node)).toList()))
             .toList());
+  }
+
+  @Test
+  void upgradeWaitsForMembersThatAreOldOrUnreachable() {
+    assertThat(Reports.upgrade(view(FOUR, 1, 2, 3), (node, level) -> !node.equals(id(2))))
+        .isEqualTo(new ClusterReport.Upgrade(1, FeatureLevel.NEWEST.number(), List.of("n2", "n4")));
+    assertThat(Reports.upgrade(view(FOUR, 1, 2, 3, 4), (node, level) -> true).waitingFor())
+        .isEmpty();
+    ClusterView finalized =
+        new ClusterView(
+            id(1), 1, Optional.of(FOUR), List.of(), Map.of(), false, FeatureLevel.NEWEST);
+    assertThat(Reports.upgrade(finalized, (node, level) -> false).waitingFor()).isEmpty();
   }
 
   @Test
@@ -104,7 +116,7 @@ class ClusterReportTest {
     Ring removed = FOUR.withoutMember(id(4));
     assertThat(statuses(removed, 1, 2, 3)).containsEntry("n4", Status.REMOVED);
     ClusterReport.Node node =
-        Reports.cluster(view(removed, 1), new NodeReports(() -> 0), Map.of()).nodes().get(3);
+        Reports.cluster(view(removed, 1), new NodeReports(() -> 0), Map.of(), null).nodes().get(3);
     assertThat(node.rangesOwned()).isEqualTo(removed.rangesOwnedBy(id(4)).size());
     assertThat(node.zone()).isEqualTo("z4");
     assertThat(node.address()).isNull();
@@ -124,7 +136,7 @@ class ClusterReportTest {
         new NodeReport(
             0, 0, 0, Map.of(), Map.of(), 0, false, 0, List.of(), 0, "1.1.0", "b", 0, 0, 0,
             List.of()));
-    assertThat(Reports.cluster(view(FOUR, 1, 2, 3), reports, Map.of()).nodes())
+    assertThat(Reports.cluster(view(FOUR, 1, 2, 3), reports, Map.of(), null).nodes())
         .extracting(node -> node.version() + " " + node.commit())
         .containsExactly("1.0.0 a", "1.1.0 b", "null null", "null null");
   }
@@ -136,15 +148,16 @@ class ClusterReportTest {
         id(2),
         new NodeReport(
             0, 0, 0, Map.of(), Map.of(), 7, false, 0, List.of(), 0, "", "", 0, 0, 0, List.of()));
-    assertThat(Reports.cluster(view(FOUR, 1, 2), reports, Map.of()).heldUpBy()).isEmpty();
+    assertThat(Reports.cluster(view(FOUR, 1, 2), reports, Map.of(), null).heldUpBy()).isEmpty();
 
     Ring removed = FOUR.withoutMember(id(4));
-    assertThat(Reports.cluster(view(removed, 1, 2), reports, Map.of()).heldUpBy())
+    assertThat(Reports.cluster(view(removed, 1, 2), reports, Map.of(), null).heldUpBy())
         .extracting(HeldUpBy::toString)
         .containsExactly("n2 (catching up)", "n3 (unreachable)");
 
     Ring twoLeave = FOUR.withLeaving(id(4)).withLeaving(id(1));
-    assertThat(Reports.cluster(view(twoLeave, 1, 2, 3, 4), new NodeReports(() -> 0), Map.of()))
+    assertThat(
+            Reports.cluster(view(twoLeave, 1, 2, 3, 4), new NodeReports(() -> 0), Map.of(), null))
         .extracting(ClusterReport::heldUpBy)
         .asInstanceOf(InstanceOfAssertFactories.list(HeldUpBy.class))
         .singleElement()
@@ -153,7 +166,7 @@ class ClusterReportTest {
   }
 
   private static List<String> alerts(ClusterView view, NodeReports reports) {
-    return Reports.cluster(view, reports, Map.of()).alerts().stream()
+    return Reports.cluster(view, reports, Map.of(), null).alerts().stream()
         .map(one -> (one.kind() + " " + one.node()).strip())
         .toList();
   }
@@ -188,12 +201,12 @@ class ClusterReportTest {
         id(3),
         new NodeReport(
             0, 0, 0, Map.of(), Map.of(), 0, false, 0, toThree, 0, "", "", 0, 0, 0, List.of()));
-    assertThat(Reports.cluster(view(FOUR, 1, 2, 3, 4), reports, Map.of()).transfers())
+    assertThat(Reports.cluster(view(FOUR, 1, 2, 3, 4), reports, Map.of(), null).transfers())
         .containsExactly(
             new ClusterReport.Transfer(3, "n1", "n2", 10, 100, 5, 18L),
             new ClusterReport.Transfer(4, null, "n3", 0, 7, 0, null));
-    assertThat(Reports.cluster(view(FOUR, 1, 2), reports, Map.of()).transfers()).hasSize(1);
-    assertThat(Reports.cluster(view(FOUR, 1, 2, 3, 4), reports, Map.of()).nodes())
+    assertThat(Reports.cluster(view(FOUR, 1, 2), reports, Map.of(), null).transfers()).hasSize(1);
+    assertThat(Reports.cluster(view(FOUR, 1, 2, 3, 4), reports, Map.of(), null).nodes())
         .extracting(ClusterReport.Node::setAside)
         .containsExactly(0, 3, 0, 0);
   }
@@ -204,10 +217,11 @@ class ClusterReportTest {
       Files.createFile(folder.resolve(script));
     }
     Map<String, String> starts = StartScripts.nextTo(folder.resolve("n1"));
-    assertThat(Reports.cluster(view(FOUR, 1, 2), new NodeReports(() -> 0), starts).nodes())
+    assertThat(Reports.cluster(view(FOUR, 1, 2), new NodeReports(() -> 0), starts, null).nodes())
         .extracting(ClusterReport.Node::start)
         .containsExactly(null, null, null, folder.resolve("start-n4").toString());
-    assertThat(Reports.cluster(view(FOUR, 1, 2, 3), new NodeReports(() -> 0), starts).alerts())
+    assertThat(
+            Reports.cluster(view(FOUR, 1, 2, 3), new NodeReports(() -> 0), starts, null).alerts())
         .extracting(Alert::message)
         .containsExactly("Node n4 cannot be reached; restart it with: " + starts.get("n4"));
     assertThat(StartScripts.nextTo(folder.resolve("n3"))).isEmpty();

@@ -1,9 +1,11 @@
 package aitta.server.store.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import aitta.VirtualTime;
+import aitta.api.ClusterReport;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
@@ -121,6 +123,28 @@ class MemberAdminTest {
 
   private static MemberOutcome of(CompletionStage<MemberOutcome> outcome) throws Exception {
     return outcome.toCompletableFuture().get(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  @Test
+  void upgradeIsFinalizedOnlyIfNoNodeIsBehindAndTheLevelIsStored() {
+    int newest = FeatureLevel.NEWEST.number();
+    ClusterReport.Upgrade blocked = new ClusterReport.Upgrade(2, newest, List.of("n4"));
+    assertThat(admin.finalizeUpgrade(blocked)).isCompletedWithValue(blocked);
+
+    ClusterReport.Upgrade possible = new ClusterReport.Upgrade(2, newest, List.of());
+    CompletionStage<ClusterReport.Upgrade> result = admin.finalizeUpgrade(possible);
+    keeper
+        .expectMessageClass(RingKeeper.RaiseFeatureLevel.class)
+        .replyTo()
+        .tell(FeatureLevel.SECOND);
+    assertThatThrownBy(result.toCompletableFuture()::join).hasMessageContaining("check the disk");
+
+    result = admin.finalizeUpgrade(possible);
+    keeper
+        .expectMessageClass(RingKeeper.RaiseFeatureLevel.class)
+        .replyTo()
+        .tell(FeatureLevel.NEWEST);
+    assertThat(result.toCompletableFuture().join().level()).isEqualTo(newest);
   }
 
   @Test

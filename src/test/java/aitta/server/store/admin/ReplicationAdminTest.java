@@ -35,7 +35,7 @@ class ReplicationAdminTest {
           16,
           3);
   private Ring ring = initial;
-  private Set<String> old = Set.of();
+  private FeatureLevel level = FeatureLevel.SECOND;
   private Set<String> down = Set.of();
   private UnaryOperator<Ring> concurrently = UnaryOperator.identity();
 
@@ -45,18 +45,15 @@ class ReplicationAdminTest {
     for (NodeId id : ring.members().keySet()) {
       peers.put(id, new Peer(id, null, null, Peer.PeerStatus.UP, 1, !down.contains(id.value())));
       long bytes = RANGE_BYTES * ring.rangesOwnedBy(id).size();
-      String version = old.contains(id.value()) ? "1.0.0" : "1.1.0";
       reports.put(
           id,
           new NodeReport(
-              0, 0, bytes, Map.of(), Map.of(), 0, false, 0, List.of(), 0, version, "", 0, 0, 0,
+              0, 0, bytes, Map.of(), Map.of(), 0, false, 0, List.of(), 0, "1.1.0", "", 0, 0, 0,
               List.of()));
     }
-    FeatureLevel level = old.isEmpty() ? FeatureLevel.SECOND : FeatureLevel.FIRST;
     return new ReplicationAdmin(
         new ClusterView(new NodeId("eu1"), 1, Optional.of(ring), List.of(), peers, false, level),
         reports,
-        (node, needed) -> !old.contains(node.value()),
         change -> {
           ring = concurrently.apply(change.applyTo(ring));
           return CompletableFuture.completedFuture(ring);
@@ -143,10 +140,9 @@ class ReplicationAdminTest {
   }
 
   @Test
-  void refusalBeforeAnUpgradeNamesTheNodesThatAreBehind() {
-    old = Set.of("eu2");
-    down = Set.of("us1");
-    assertThat(refusal("5")).endsWith(": eu2 (runs 1.0.0), us1 (unreachable)");
+  void planIsRefusedAtTheFirstFeatureLevel() {
+    level = FeatureLevel.FIRST;
+    assertThat(refusal("5")).contains("aitta finalize");
     assertThat(ring).isSameAs(initial);
   }
 

@@ -22,10 +22,6 @@ public record RingState(Ring ring, DirectoryClaims claims, FeatureLevel level) {
     Objects.requireNonNull(level, "level");
   }
 
-  public RingState(Ring ring, DirectoryClaims claims) {
-    this(ring, claims, FeatureLevel.FIRST);
-  }
-
   public RingState with(Ring changed) {
     return new RingState(changed, claims, level);
   }

@@ -1,5 +1,6 @@
 package aitta.server.frontend.http.cluster;
 
+import aitta.api.ClusterReport;
 import aitta.api.ProblemType;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.frontend.http.limit.StoreCall;
@@ -20,7 +21,8 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
  * Handles the membership changes {@code /v1/cluster/nodes/{id}/leave} and {@code
- * /v1/cluster/nodes/{id}/remove}, and the check {@code /v1/cluster/nodes/{id}/ok-to-stop}.
+ * /v1/cluster/nodes/{id}/remove}, the end of an upgrade, and the check {@code
+ * /v1/cluster/nodes/{id}/ok-to-stop}.
  */
 public record MemberHandlers(Administration admin, StoreCall storeCall) {
   private static final List<String> PARAMETERS = List.of("force", "dry-run");
@@ -56,6 +58,22 @@ public record MemberHandlers(Administration admin, StoreCall storeCall) {
                     report == null
                         ? Problems.response(ProblemType.NOT_FOUND, unknown)
                         : Responses.ok(report)));
+  }
+
+  /** Raises the feature level, if every member supports the newest one. */
+  public CompletionStage<HttpResponse> finalizeUpgrade(ApiCall call) throws Refusal {
+    call.query(List.of());
+    return storeCall.run(
+        TIMEOUT, admin::finalizeUpgrade, reply -> Responses.of(reply, MemberHandlers::finalized));
+  }
+
+  private static HttpResponse finalized(ClusterReport.Upgrade upgrade) {
+    return upgrade.waitingFor().isEmpty()
+        ? Responses.ok(upgrade)
+        : Problems.response(
+            ProblemType.MEMBERSHIP_CONFLICT,
+            "every node must be reachable and run the new release; first start or upgrade "
+                + String.join(", ", upgrade.waitingFor()));
   }
 
   private interface Change {

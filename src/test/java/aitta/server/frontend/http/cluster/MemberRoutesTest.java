@@ -48,6 +48,16 @@ class MemberRoutesTest {
   }
 
   @Test
+  void refusalToFinalizeAnUpgradeNamesTheNodesThatAreBehind() throws Exception {
+    assertThat(http.send("GET /v1/cluster/finalize-upgrade").status()).isEqualTo(405);
+    assertThat(http.send("POST /v1/cluster/finalize-upgrade?dry-run=true").status()).isEqualTo(400);
+    assertThat(http.backend.memberChanges).isEmpty();
+    RawConnection.Response refused = http.send("POST /v1/cluster/finalize-upgrade");
+    assertThat(refused.status()).isEqualTo(409);
+    assertThat(refused.text()).contains("/problems/membership-conflict", "upgrade n2, n3");
+  }
+
+  @Test
   void membershipChangeIsRejectedForAWrongMethodInvalidParametersOrAnUnreadyNode()
       throws Exception {
     assertThat(http.send("GET /v1/cluster/nodes/n1/leave").status()).isEqualTo(405);
