@@ -13,7 +13,6 @@ import aitta.cli.TrainingRun;
 import aitta.cli.local.ClusterPlan;
 import aitta.cli.transfer.Restorer;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.RequestActor;
 import aitta.server.eventual.replica.VersionRequester;
 import aitta.server.store.Engines;
@@ -209,13 +208,12 @@ class LayersTest {
 
   /**
    * A message is any type that an {@code ActorRef} accepts, or that implements an interface named
-   * {@code Command}. The only exception is {@link Caller}, a read-only cancellation token that a
-   * replica must check at the moment of a write (guarantee 8).
+   * {@code Command}.
    */
   @Test
   void actorMessagesCarryNoCallbacks() {
     Deque<JavaClass> open = new ArrayDeque<>(messageTypes());
-    Set<JavaClass> seen = new HashSet<>(Set.of(tree.get(Caller.class)));
+    Set<JavaClass> seen = new HashSet<>();
     List<String> callbacks = new ArrayList<>();
     while (!open.isEmpty()) {
       JavaClass type = open.remove();

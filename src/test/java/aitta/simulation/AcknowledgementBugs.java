@@ -6,8 +6,8 @@ import aitta.core.version.ClientContext;
 import aitta.core.version.Version;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.store.RequestScope;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /** Planted bugs in how requests are acknowledged and counted towards a quorum. */
@@ -23,11 +23,11 @@ final class AcknowledgementBugs {
     };
   }
 
-  static BugHooks writeOutlivesClient() {
+  static BugHooks pauseNotCounted() {
     return new BugHooks() {
       @Override
-      BooleanSupplier connection(BooleanSupplier isWaiting) {
-        return () -> true;
+      RequestScope scope(RequestScope scope) {
+        return RequestScope.NONE;
       }
     };
   }

@@ -11,8 +11,8 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.antientropy.LocalReplicas;
 import aitta.server.eventual.coordinator.VersionAssigner;
 import aitta.server.persistence.state.table.RowStore;
+import aitta.server.store.RequestScope;
 import aitta.server.strong.table.LostRaftLogs;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -101,9 +101,9 @@ class BugHooks {
     return page;
   }
 
-  /** Wraps the callback that tells the node whether a client is still waiting for its response. */
-  BooleanSupplier connection(BooleanSupplier isWaiting) {
-    return isWaiting;
+  /** Rewrites the scope of a write, which says when the write reached its node. */
+  RequestScope scope(RequestScope scope) {
+    return scope;
   }
 
   /**

@@ -92,8 +92,8 @@ enum Check {
    */
   BACKUP_RESTORES(Guarantee.DURABILITY, Guarantee.NO_RESURRECTION),
   /**
-   * A write to an eventual bucket takes no further effect after it was acknowledged or its client
-   * gave up. A write to a strong bucket never follows a write that began after its deadline.
+   * A write to an eventual bucket gets no version after its acknowledgement or its deadline. A
+   * write to a strong bucket never follows a write that began after its deadline.
    */
   NO_LATE_WRITE(Guarantee.NO_LATE_WRITES),
   /**

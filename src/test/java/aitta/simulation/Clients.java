@@ -5,6 +5,7 @@ import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.version.Siblings;
+import aitta.server.store.RequestScope;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,12 +70,14 @@ final class Clients {
     waiting.add(open);
     Consumer<Outcome> availabilityCheck = cluster.availability().onRequest(node, request);
     cluster.log(() -> "client of " + node.id + ": " + what.get());
+    RequestScope scope =
+        request instanceof Request.Write write ? arrive(write, node) : RequestScope.NONE;
     node.run(
         () ->
             open.process()
                 .submit(
                     request,
-                    () -> waiting.contains(open),
+                    scope,
                     outcome -> {
                       if (givenUp.remove(open)) {
                         return;
@@ -96,8 +99,17 @@ final class Clients {
     return open;
   }
 
+  /** Starts the timeout of a write, even if its node is frozen. */
+  private RequestScope arrive(Request.Write write, SimulatedNode node) {
+    long arrivedNanos = node.monotonicNanos();
+    cluster
+        .ledger()
+        .arrived(write, () -> node.monotonicNanos() - arrivedNanos >= write.timeout().toNanos());
+    return cluster.bug().scope(RequestScope.NONE.since(arrivedNanos));
+  }
+
   /**
-   * Sends a write. With {@link Option#IMPATIENT_CLIENTS}, some clients disconnect soon afterwards
+   * Sends a write. With {@link Option#IMPATIENT_CLIENTS}, some clients stop waiting soon afterwards
    * and write a newer value.
    */
   private PendingRequest send(Plan.Action action, SplittableRandom random, Request.Write write) {
@@ -124,7 +136,6 @@ final class Clients {
     if (waiting.remove(open)) {
       givenUp.add(open);
       cluster.log(() -> "  " + open.what().get() + ": the client gives up");
-      cluster.ledger().givenUp(write);
       boolean delete = random.nextInt(4) == 0;
       Plan.Kind kind = delete ? Plan.Kind.STRICT_DELETE : Plan.Kind.STRICT_WRITE;
       act(new Plan.Action(0, kind, 0, keys.indexOf(write.key()), Plan.ANY, 0), random);

@@ -21,9 +21,7 @@ enum Guarantee {
    * A hint that counted towards the write quorum w is kept until an owner has the hinted version.
    */
   HINTS_ARE_KEPT,
-  /**
-   * An abandoned write never replaces later data. In a strong bucket, this holds from its deadline.
-   */
+  /** An unanswered write cannot replace a write that began after its deadline. */
   NO_LATE_WRITES,
   /** All responses of a strong bucket fit one order that agrees with real time. */
   LINEARIZABILITY,

@@ -115,8 +115,7 @@ final class JobClients {
     List<List<String>> pushes = jobs.stream().map(job -> List.of("RPUSH", name(), job)).toList();
     SimulatedProcess process = node.process();
     cluster.log(() -> "client of " + node.id + " pushes " + String.join(" ", jobs));
-    node.run(
-        () -> process.submit(commands(null, pushes), () -> true, outcome -> pushed(jobs, outcome)));
+    node.run(() -> process.submit(commands(null, pushes), outcome -> pushed(jobs, outcome)));
   }
 
   /**

@@ -15,7 +15,7 @@ enum Option {
   HELD_MESSAGES,
   /** The monotonic clock of a frozen node stops, as on a suspended machine. */
   STOPPED_CLOCKS,
-  /** Some clients disconnect before they get a response, and then write a newer value. */
+  /** Some clients stop waiting before they get a response, and then write a newer value. */
   IMPATIENT_CLIENTS,
   /** A key may have at most three siblings, with at most eight bytes in total. */
   NARROW_LIMITS,

@@ -10,17 +10,15 @@ enum PlantedBug implements Supplier<BugHooks> {
   /** Request ids start at one after every restart. */
   REUSED_REQUEST_IDS(
       AcknowledgementBugs::reusedRequestIds, Check.COPIES_ON_DISK, "late-replies:1000008529"),
-  /** A write continues after its client has disconnected. */
-  WRITE_OUTLIVES_CLIENT(
-      AcknowledgementBugs::writeOutlivesClient, Check.NO_LATE_WRITE, "suspended-writer:17073"),
+  /** The timeout of a write that reaches a paused node begins only when the node resumes. */
+  PAUSE_NOT_COUNTED(
+      AcknowledgementBugs::pauseNotCounted, Check.NO_LATE_WRITE, "suspended-writer:1589"),
   /**
    * A replica executes a forwarded write without first checking with the forwarding node that the
-   * write is still wanted.
+   * write has not expired.
    */
   FORWARD_WITHOUT_APPROVAL(
-      AcknowledgementBugs::forwardWithoutApproval,
-      Check.NO_LATE_WRITE,
-      "suspended-writer:1000000048"),
+      AcknowledgementBugs::forwardWithoutApproval, Check.NO_LATE_WRITE, "suspended-writer:398"),
   /**
    * A write is forwarded to a second owner because the first owner does not respond. The second
    * owner fails to replace the version that the first owner has already created for that write.
@@ -59,9 +57,7 @@ enum PlantedBug implements Supplier<BugHooks> {
    * which the overwrite did not replace.
    */
   SIBLING_NOT_REPORTED(
-      AcknowledgementBugs::siblingNotReported,
-      Check.OVERWRITE,
-      "suspended-writer:1000000552,-abbreviated-contexts"),
+      AcknowledgementBugs::siblingNotReported, Check.OVERWRITE, "stale-replica:795"),
   /** An owner acknowledges a version and drops it. */
   DROPPED_WRITE(AcknowledgementBugs::droppedWrite, Check.COPIES_ON_DISK, "no-faults:1"),
   /** A fallback node acknowledges a hint and drops it. */
@@ -331,7 +327,7 @@ enum PlantedBug implements Supplier<BugHooks> {
    * that they replaced.
    */
   READ_WITHOUT_CONTEXT(
-      SiblingsBugs::readWithoutContext, Check.REPLACED_STAYS_GONE, "stale-replica:1000000022"),
+      SiblingsBugs::readWithoutContext, Check.REPLACED_STAYS_GONE, "stale-replica:5162"),
   /** A merge keeps only one sibling. */
   MERGE_KEEPS_ONE_SIBLING(
       SiblingsBugs::mergeKeepsOneSibling, Check.NO_LOST_WRITE, "no-faults:1192"),

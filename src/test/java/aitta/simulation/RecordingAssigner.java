@@ -21,7 +21,6 @@ record RecordingAssigner(VersionAssigner real, SimulatedNode node, SimulatedClus
     return new VersionRequester(
         real.id(),
         real.deadlineNanos(),
-        real.caller(),
         DirectRef.of(
             response -> {
               if (response instanceof VersionRequester.Assigned assignment

@@ -104,7 +104,7 @@ class RequestCostTest extends SimulationTestBase {
       timeline.runUntil(10_000 * MILLI);
       // The first request stores the key, or makes the range elect its Raft leader.
       Request first = request.key().equals(STRONG_KEY) ? request : write();
-      cluster.ownersOf(KEY).get(owner).process().submit(first, () -> true, outcome -> {});
+      cluster.ownersOf(KEY).get(owner).process().submit(first, outcome -> {});
       timeline.runUntil(timeline.now() + TIMEOUT.toNanos());
       List<Cost> costs = new ArrayList<>();
       for (int i = 0; i < ATTEMPTS; i++) {
@@ -124,7 +124,7 @@ class RequestCostTest extends SimulationTestBase {
     long sent = cluster.network().sent;
     long steps = timeline.steps();
     List<Outcome> outcomes = new ArrayList<>();
-    cluster.ownersOf(KEY).get(owner).process().submit(request, () -> true, outcomes::add);
+    cluster.ownersOf(KEY).get(owner).process().submit(request, outcomes::add);
     timeline.runUntil(timeline.now() + WINDOW);
     assertThat(outcomes).hasSize(1).noneMatch(Outcome.QuorumNotMet.class::isInstance);
     return new Cost(cluster.network().sent - sent, timeline.steps() - steps);

@@ -22,8 +22,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -67,6 +69,7 @@ final class SimulatedCluster {
   private final Map<NodeId, SimulatedNode> byId = new HashMap<>();
   private final List<Key> keys;
   private final RecordingExecutor strongExecutor;
+  private Consumer<StrongRequest> progressListener = request -> {};
   private final int[] ranges;
 
   private final List<EventTrace.TraceEntry> trace = new ArrayList<>();
@@ -459,6 +462,15 @@ final class SimulatedCluster {
         && voted.reply() instanceof Acceptor.Sealed) {
       trigger.accepted(by, to, accept.next());
     }
+    if (request instanceof PeerMessage.ForwardToLeader ask
+        && answer instanceof PeerMessage.InProgress) {
+      Optional.ofNullable(strongExecutor.requestIn(ask.request())).ifPresent(progressListener);
+    }
+  }
+
+  /** Sets the listener for the requests on which a leader reports progress. */
+  void onProgressReport(Consumer<StrongRequest> listener) {
+    progressListener = listener;
   }
 
   /** Called whenever a peer request arrives at a node. */

@@ -12,12 +12,12 @@ import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.ListingMessage;
 import aitta.server.cluster.peer.message.NodeReport;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.eventual.replica.table.EventualListing;
 import aitta.server.node.EngineWiring;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
+import aitta.server.store.RequestScope;
 import aitta.server.store.admin.NodeReports;
 import aitta.server.store.listing.Listings;
 import aitta.server.store.listing.RowLister;
@@ -103,7 +103,7 @@ final class SimulatedListings {
   }
 
   private CompletionStage<Outcome> submit(Request request) {
-    return outcome(done -> parts.engines().tell(request, Caller.THIS_NODE, DirectRef.of(done)));
+    return outcome(done -> parts.engines().tell(request, RequestScope.NONE, DirectRef.of(done)));
   }
 
   private boolean isUsed(int range) {

@@ -121,12 +121,18 @@ final class SimulatedNode {
     return starts;
   }
 
-  /** Submits a request from a client that never disconnects. Does nothing if the node is down. */
+  /** Submits a request from a client. Does nothing if the node is down. */
   void submit(Request request, Consumer<Outcome> then) {
     if (isUp()) {
       SimulatedProcess asked = process;
-      run(() -> asked.submit(request, () -> true, then));
+      run(() -> asked.submit(request, then));
     }
+  }
+
+  /** Returns the time on this node's monotonic clock, also while the node is frozen. */
+  long monotonicNanos() {
+    boolean isStopped = isFrozen() && cluster.has(Option.STOPPED_CLOCKS);
+    return (isStopped ? frozenNanos : cluster.timeline().now()) - missedNanos;
   }
 
   long missedNanos() {

@@ -14,14 +14,13 @@ import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.ReplicaStatus;
-import aitta.server.cluster.request.Caller;
-import aitta.server.cluster.request.Caller.RequestTrace;
 import aitta.server.eventual.antientropy.RepairScheduler;
 import aitta.server.eventual.antientropy.TombstoneCollector;
 import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.node.EngineSetup;
 import aitta.server.node.EngineWiring;
+import aitta.server.store.RequestScope;
 import aitta.server.store.feed.Feeds;
 import aitta.server.store.feed.Watchers;
 import aitta.server.store.sharding.RangeSteward;
@@ -311,20 +310,19 @@ final class SimulatedProcess {
         });
   }
 
-  /**
-   * Submits a client request. {@code done} is not called if the process is killed first.
-   *
-   * @param isWaiting whether the client is still connected
-   */
-  void submit(Request request, BooleanSupplier isWaiting, Consumer<Outcome> done) {
-    Caller caller = new Caller(RequestTrace.NONE, cluster.bug().connection(isWaiting));
+  /** Submits a client request. {@code done} is not called if the process is killed first. */
+  void submit(Request request, Consumer<Outcome> done) {
+    submit(request, RequestScope.NONE, done);
+  }
+
+  void submit(Request request, RequestScope scope, Consumer<Outcome> done) {
     Consumer<Outcome> ended =
         outcome -> {
           if (!dead) {
             done.accept(outcome);
           }
         };
-    parts.engines().tell(cluster.bug().request(request), caller, DirectRef.of(ended));
+    parts.engines().tell(cluster.bug().request(request), scope, DirectRef.of(ended));
   }
 
   /** Submits a blocking command, such as BLPOP. */
@@ -334,7 +332,7 @@ final class SimulatedProcess {
         .engines()
         .tell(
             request,
-            new Caller(RequestTrace.NONE, () -> true),
+            RequestScope.NONE,
             DirectRef.of(
                 outcome -> {
                   awaiting--;

@@ -87,6 +87,8 @@ final class StrongClients {
             executor::request,
             () -> cluster.nodes().stream().mapToLong(SimulatedNode::missedNanos).sum(),
             cluster.audit());
+    cluster.onProgressReport(
+        request -> history.progressReported(request, cluster.timeline().now()));
   }
 
   void act(Plan.Action action, SplittableRandom random) {
@@ -138,10 +140,6 @@ final class StrongClients {
           history.begun(request, cluster.timeline().now());
           process.submit(
               sent,
-              () -> {
-                history.stillWaiting(request, cluster.timeline().now());
-                return true;
-              },
               outcome -> {
                 cluster
                     .audit()

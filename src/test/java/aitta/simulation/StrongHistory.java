@@ -79,15 +79,16 @@ final class StrongHistory {
   }
 
   /**
-   * Restarts the timeout of a Redis command, whose node has just seen that the client still waits.
+   * Records that a leader has reported progress on a Redis command. The report restarts the timeout
+   * only if it arrives before the deadline, so it adds at most one timeout.
    */
-  void stillWaiting(StrongRequest request, long nanos) {
-    lifetimes.put(
-        request.number(),
-        new Lifetime(
-            lifetimes.get(request.number()).begunNanos(),
-            nanos + request.request().timeout().toNanos(),
-            stoppedNanos.getAsLong()));
+  void progressReported(StrongRequest request, long nanos) {
+    Lifetime old = lifetimes.get(request.number());
+    if (nanos < old.deadlineNanos() + stoppedNanos.getAsLong() - old.stoppedNanos()) {
+      long deadlineNanos = old.deadlineNanos() + request.request().timeout().toNanos();
+      lifetimes.put(
+          request.number(), new Lifetime(old.begunNanos(), deadlineNanos, old.stoppedNanos()));
+    }
   }
 
   /**

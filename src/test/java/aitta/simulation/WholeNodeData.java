@@ -15,7 +15,6 @@ import aitta.server.cluster.peer.Envelope;
 import aitta.server.cluster.peer.PeerTransport;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.SharedContext;
-import aitta.server.cluster.request.Caller;
 import aitta.server.eventual.ReplicaRouter;
 import aitta.server.node.EngineDisk;
 import aitta.server.node.EngineSetup;
@@ -24,6 +23,7 @@ import aitta.server.node.MembershipMetadata;
 import aitta.server.node.Part;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.store.PeerRequests;
+import aitta.server.store.RequestScope;
 import aitta.server.strong.table.LostRaftLogs;
 import aitta.server.strong.table.RaftTables;
 import aitta.server.strong.table.StoredRaftLogs;
@@ -203,7 +203,7 @@ final class WholeNodeData implements Part {
           }
         };
     node.execute(
-        () -> engines.engines().tell(request, Caller.THIS_NODE, DirectRef.of(unlessTerminated)));
+        () -> engines.engines().tell(request, RequestScope.NONE, DirectRef.of(unlessTerminated)));
   }
 
   boolean runsRaft() {

@@ -52,8 +52,7 @@ final class WriteLedger {
     final int number; // sequence number among the versions of the key
     final byte[] value;
     final Context replaces;
-    // When the client gave up, if it did so before this version was assigned.
-    long clientGaveUpAt = Long.MAX_VALUE;
+    boolean isLate; // whether the version was assigned after the deadline of its write
 
     AssignedWrite(int mayReplaceBelow, int number, byte[] value, Context replaces) {
       this.mayReplaceBelow = mayReplaceBelow;
@@ -72,13 +71,6 @@ final class WriteLedger {
     }
   }
 
-  /**
-   * The moment at which a client gave up waiting for a write.
-   *
-   * @param number the number of versions of the key that had been assigned by then
-   */
-  private record GivenUp(long at, int number) {}
-
   private static final class Account {
     final Map<Dot, AssignedWrite> assigned = new LinkedHashMap<>();
     final Map<Dot, Acknowledged> acknowledged = new LinkedHashMap<>();
@@ -88,8 +80,8 @@ final class WriteLedger {
     // The causal contexts that clients have sent with writes.
     final Set<ClientMemory.Session> sessions = new HashSet<>();
     final Set<Dot> prepared = new HashSet<>(); // assigned but not yet replicated
-    // The writes that clients have given up on, keyed by the written value.
-    final Map<String, GivenUp> givenUp = new HashMap<>();
+    // Whether the deadline of a write has passed, keyed by the written value.
+    final Map<String, BooleanSupplier> hasExpired = new HashMap<>();
     // The merged causal context of all garbage-collected tombstones.
     Context collectedHistory = Context.EMPTY;
   }
@@ -138,14 +130,24 @@ final class WriteLedger {
     return new String(value, StandardCharsets.US_ASCII);
   }
 
+  /** Records that a write has reached a node, on whose clock it expires. */
+  void arrived(Request.Write write, BooleanSupplier hasExpired) {
+    if (write.content() != null) {
+      of(write.key()).hasExpired.put(text(write.content().value()), hasExpired);
+    }
+  }
+
   /**
-   * Records that a client has disconnected. Its write must not replace versions that are assigned
-   * later.
+   * Checks that a version that takes effect was assigned before the deadline of its write. It then
+   * cannot know of any write that began after that deadline.
    */
-  void givenUp(Request.Write write) {
-    Account account = of(write.key());
-    account.givenUp.put(
-        text(write.content().value()), new GivenUp(nanos.getAsLong(), account.assigned.size()));
+  private void requireInTime(AssignedWrite version, Key key, Dot dot) {
+    audit.require(
+        Check.NO_LATE_WRITE,
+        !version.isLate,
+        () ->
+            "%s of %s was assigned as %s after its deadline"
+                .formatted(text(version.value), key, dot));
   }
 
   /**
@@ -158,6 +160,7 @@ final class WriteLedger {
       for (Version version : siblings.versions()) {
         if (account.prepared.remove(version.dot()) && !version.deleted()) {
           assignedAgain(account, version.value(), key, version.dot());
+          requireInTime(account.assigned.get(version.dot()), key, version.dot());
         }
       }
     }
@@ -180,11 +183,14 @@ final class WriteLedger {
       assignedAgain(account, value, write.key(), assigned.dot());
     }
     int number = account.assigned.size();
-    GivenUp end = value == null ? null : account.givenUp.get(text(value));
-    int mayReplaceBelow = !all ? 0 : end == null ? number : end.number();
+    int mayReplaceBelow = all ? number : 0;
     AssignedWrite version =
         new AssignedWrite(mayReplaceBelow, number, value, assigned.superseded());
-    version.clientGaveUpAt = end == null ? Long.MAX_VALUE : end.at();
+    version.isLate =
+        value != null && account.hasExpired.getOrDefault(text(value), () -> false).getAsBoolean();
+    if (!prepared) {
+      requireInTime(version, write.key(), assigned.dot());
+    }
     if (value != null) {
       long expires = write.content().expiresAtMillis();
       version.deadFromMillis = expires == 0 ? Long.MAX_VALUE : expires;
@@ -445,7 +451,7 @@ final class WriteLedger {
 
   /**
    * Checks the winning version in a last-write-wins bucket. Its write must not have been
-   * acknowledged or abandoned before the strict write {@code other} began.
+   * acknowledged before the strict write {@code other} began.
    */
   private void checkLatest(
       Key key, Version winner, Acknowledged other, BooleanSupplier isExempt, String subject) {
@@ -453,7 +459,6 @@ final class WriteLedger {
       return;
     }
     Acknowledged acknowledged = of(key).acknowledged.get(winner.dot());
-    AssignedWrite assigned = of(key).assigned.get(winner.dot());
     Supplier<String> message =
         () -> subject + " shows " + winner + " and not the later " + other.dot();
     boolean isEarlier =
@@ -464,8 +469,6 @@ final class WriteLedger {
         Check.LATEST_WINS,
         !isEarlier || isExempt.getAsBoolean() || isLost(key, acknowledged),
         message);
-    boolean isLate = assigned != null && assigned.clientGaveUpAt < other.sentNanos();
-    audit.require(Check.NO_LATE_WRITE, !isLate || isExempt.getAsBoolean(), message);
   }
 
   /**

@@ -26,7 +26,6 @@ import aitta.server.cluster.peer.Responders;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.ChannelMessage;
 import aitta.server.cluster.peer.message.NodeReport;
-import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.settings.BucketRegistry;
 import aitta.server.cluster.settings.SettingsClient;
 import aitta.server.cluster.settings.TransferRates;
@@ -43,6 +42,7 @@ import aitta.server.store.ClusterStore;
 import aitta.server.store.Engines;
 import aitta.server.store.KeyExplainer;
 import aitta.server.store.PeerRequests;
+import aitta.server.store.RequestScope;
 import aitta.server.store.ServiceRequests;
 import aitta.server.store.activity.Activity;
 import aitta.server.store.activity.ActivityReports;
@@ -397,7 +397,7 @@ final class DataWiring {
   /** Runs a request that originates on this node, such as one step of a deletion by prefix. */
   private CompletionStage<Outcome> submit(Request request) {
     throttling.countRequest();
-    return engines.submit(request, Caller.THIS_NODE);
+    return engines.submit(request, RequestScope.NONE);
   }
 
   /**

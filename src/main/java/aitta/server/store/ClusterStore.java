@@ -14,7 +14,6 @@ import aitta.core.version.ContextTokens;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.membership.view.Readiness;
 import aitta.server.cluster.peer.ClusterClock;
-import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.cluster.settings.BucketUpdate;
@@ -82,20 +81,20 @@ public final class ClusterStore implements Store {
   }
 
   @Override
-  public CompletionStage<Outcome> submit(Request request, Caller caller) {
+  public CompletionStage<Outcome> submit(Request request, RequestScope scope) {
     Services started = services.get();
     CompletionStage<Outcome> outcome;
     if (started == null) {
       outcome = CompletableFuture.completedFuture(new Outcome.NotReady("this node is starting"));
     } else {
       started.throttling().countRequest();
-      outcome = started.engines().submit(request, caller);
+      outcome = started.engines().submit(request, scope);
     }
     return outcome.thenApply(
         result -> {
           onOutcome.accept(request, result);
-          if (caller.client() != null) {
-            sample(request, result, caller.client());
+          if (scope.client() != null) {
+            sample(request, result, scope.client());
           }
           return result;
         });

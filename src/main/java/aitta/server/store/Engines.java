@@ -3,7 +3,6 @@ package aitta.server.store;
 import aitta.core.model.Key;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
-import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.CoordinatorStatistics;
 import aitta.server.cluster.request.RequestActor;
 import aitta.server.cluster.request.RequestPool;
@@ -114,12 +113,12 @@ public final class Engines {
   }
 
   /** Starts a request and sends its outcome to {@code replyTo}. */
-  public void tell(Request request, Caller caller, ActorRef<Outcome> replyTo) {
+  public void tell(Request request, RequestScope scope, ActorRef<Outcome> replyTo) {
     if (isBlocking(request)) {
       waitingClients.tell(
-          new BlockingCommandTracker.Submit((Request.RunCommands) request, caller, replyTo));
+          new BlockingCommandTracker.Submit((Request.RunCommands) request, scope.trace(), replyTo));
     } else {
-      actorFor(request.key()).tell(submission(request, caller, replyTo));
+      actorFor(request.key()).tell(submission(request, scope, replyTo));
     }
   }
 
@@ -127,19 +126,19 @@ public final class Engines {
    * Runs a request for a caller that is not an actor. The returned stage never completes
    * exceptionally.
    */
-  public CompletionStage<Outcome> submit(Request request, Caller caller) {
+  public CompletionStage<Outcome> submit(Request request, RequestScope scope) {
     CompletionStage<Outcome> asked =
         isBlocking(request)
             ? AskPattern.ask(
                 waitingClients,
                 replyTo ->
                     new BlockingCommandTracker.Submit(
-                        (Request.RunCommands) request, caller, replyTo),
+                        (Request.RunCommands) request, scope.trace(), replyTo),
                 blockingTimeout,
                 scheduler)
             : AskPattern.ask(
                 actorFor(request.key()),
-                replyTo -> submission(request, caller, replyTo),
+                replyTo -> submission(request, scope, replyTo),
                 request.timeout().plus(RequestActor.LOST_AFTER),
                 scheduler);
     // The stage returned by ask runs dependent stages on the common pool. A direct executor avoids
@@ -149,16 +148,12 @@ public final class Engines {
         Runnable::run);
   }
 
-  /**
-   * Fixes the deadline of a strong write now, so that a wait in an actor's mailbox cannot postpone
-   * it.
-   */
+  /** Fixes the deadline now, so that a wait in an actor's mailbox cannot postpone it. */
   private RequestActor.Submit submission(
-      Request request, Caller caller, ActorRef<Outcome> replyTo) {
-    boolean isStrongWrite = !request.isRead() && isStrong.test(request.key().bucket());
-    long deadlineNanos = eventual.clock().nanos() + request.timeout().toNanos();
+      Request request, RequestScope scope, ActorRef<Outcome> replyTo) {
+    long startNanos = scope.startNanos().orElseGet(eventual.clock()::nanos);
     return new RequestActor.Submit(
-        request, isStrongWrite ? caller.until(deadlineNanos) : caller, replyTo);
+        request, startNanos + request.timeout().toNanos(), scope.trace(), scope.reply(), replyTo);
   }
 
   private ActorRef<RequestActor.Command> actorFor(Key key) {

@@ -9,7 +9,6 @@ import aitta.core.quorum.ListRequest;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.version.ContextTokens;
-import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.cluster.settings.BucketUpdate;
@@ -36,9 +35,10 @@ public interface Store {
    * Executes a single-key request. The stage completes within the request's timeout. A blocking
    * request, which has a {@link Request.Waiter}, completes once the data that it waits for arrives.
    *
-   * @param caller the client that sent the request; its trace records the steps of the request
+   * @param scope determines when the timeout began. A write never replaces one that begins after
+   *     that timeout has ended
    */
-  CompletionStage<Outcome> submit(Request request, Caller caller);
+  CompletionStage<Outcome> submit(Request request, RequestScope scope);
 
   /**
    * Unblocks a client that is waiting in a blocking request, so that the request completes soon.

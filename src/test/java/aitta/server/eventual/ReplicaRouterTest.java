@@ -70,7 +70,7 @@ class ReplicaRouterTest {
   @Test
   void localWriteIsRefusedDuringAStallSoThatItFailsOverToAnotherOwner() {
     probe(5);
-    NewVersion version = new NewVersion(() -> true);
+    NewVersion version = new NewVersion(NewVersion.NEVER);
     router.assign(
         0,
         new RangeReplica.AssignVersion(

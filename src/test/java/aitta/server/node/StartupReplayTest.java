@@ -13,12 +13,12 @@ import aitta.core.quorum.Request;
 import aitta.core.version.Precondition;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.membership.directory.DataDirectory;
-import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.settings.BucketUpdate;
 import aitta.server.persistence.journal.segment.JournalFiles;
 import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.table.TableId;
+import aitta.server.store.RequestScope;
 import aitta.server.support.config.Settings;
 import aitta.server.support.security.Credentials;
 import aitta.testing.TestLimits;
@@ -207,7 +207,7 @@ class StartupReplayTest {
             TestLimits.REQUEST);
     await()
         .until(
-            () -> get(data.actors().engines().submit(delete, Caller.THIS_NODE)),
+            () -> get(data.actors().engines().submit(delete, RequestScope.NONE)),
             Outcome.PreconditionFailed.class::isInstance);
   }
 

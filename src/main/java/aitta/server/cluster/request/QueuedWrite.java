@@ -15,8 +15,8 @@ import org.apache.pekko.actor.typed.ActorRef;
  * refused after half of its timeout, so that a write that starts has time to complete.
  *
  * <p>A Redis client cannot choose a timeout, and the lease keeps this queue moving. A Redis command
- * therefore waits while its client is connected, for up to {@link RunningRequest#MAX_QUEUED}, and
- * starts with a full timeout. Blocking commands are excluded, because their tracker times them.
+ * therefore waits for up to {@link RunningRequest#MAX_QUEUED}, and starts with a full timeout.
+ * Blocking commands are excluded, because their tracker times them.
  *
  * <p>The window paces writes whose values the account for requests holds already. A value that
  * waits here is stored once, but while it is replicated, every owner holds several copies of it. If

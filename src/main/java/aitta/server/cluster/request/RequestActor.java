@@ -7,6 +7,7 @@ import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.memory.Account;
+import aitta.server.support.memory.Permit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,6 +32,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs many client requests concurrently, each as a {@link Coordinator} state machine. The actor
@@ -49,10 +51,25 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
 
   /**
    * Executes a client's request. {@code replyTo} receives exactly one outcome, no later than the
-   * request's timeout.
+   * deadline.
+   *
+   * @param deadlineNanos when the request's timeout ends, on the monotonic clock
+   * @param replyMemory takes over the memory of a large result; null if that is not needed
    */
-  public record Submit(Request request, Caller caller, ActorRef<Outcome> replyTo)
+  public record Submit(
+      Request request,
+      long deadlineNanos,
+      RequestTrace trace,
+      @Nullable Permit replyMemory,
+      ActorRef<Outcome> replyTo)
       implements Command {}
+
+  /**
+   * Stops further attempts at the blocking command of a client that has disconnected.
+   *
+   * @param client id of the {@link Request.Waiter}
+   */
+  public record Cancel(long client) implements Command {}
 
   /** Asks the actor to respond once all currently running requests have an outcome. */
   public record Settle(ActorRef<Done> replyTo) implements Command {}
@@ -151,6 +168,7 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
                 .onMessage(Submit.class, this::onSubmit)
                 .onMessage(FromLocalActor.class, this::onFromLocalActor)
                 .onMessage(Sweep.class, message -> onSweep())
+                .onMessage(Cancel.class, this::onCancel)
                 .onMessage(Settle.class, this::onSettle))
         .onSignal(PreRestart.class, signal -> abortAll())
         .onSignal(PostStop.class, signal -> abortAll())
@@ -163,9 +181,14 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
     if (!setup.serves().test(request.key().bucket())) {
       replyTo.tell(BUCKET_IS_MOVING);
     } else {
-      RunningRequest started = register(message.caller(), request.timeout(), replyTo::tell);
+      RunningRequest started = register(message, message.deadlineNanos(), replyTo::tell);
       advance(started, none -> beginOrQueue(request, started));
     }
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onCancel(Cancel message) {
+    running.forEach(request -> request.cancelIfOf(message.client()));
     return Behaviors.same();
   }
 
@@ -186,15 +209,15 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
     if (!setup.forwardedSlots().tryAcquire()) {
       return false;
     }
-    RunningRequest request = register(Caller.THIS_NODE, timeout, respond);
+    RunningRequest request = register(null, nanos() + timeout.toNanos(), respond);
     holdingSlot.add(request);
     advance(request, none -> coordinator.apply(request));
     return true;
   }
 
-  private RunningRequest register(Caller caller, Duration timeout, Consumer<Outcome> respond) {
-    long deadlineNanos = caller.deadlineNanos().orElse(nanos() + timeout.toNanos());
-    RunningRequest request = new RunningRequest(this, caller, deadlineNanos, respond);
+  private RunningRequest register(
+      @Nullable Submit submission, long deadlineNanos, Consumer<Outcome> respond) {
+    RunningRequest request = new RunningRequest(this, submission, deadlineNanos, respond);
     running.add(request);
     if (!timers.isTimerActive(Sweep.INSTANCE)) { // an idle actor has no timer
       sweepAfter(SWEEP_NANOS);

@@ -2,8 +2,10 @@ package aitta.server.cluster.request;
 
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
+import aitta.core.quorum.Request;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.support.memory.Permit;
+import aitta.server.support.memory.ReplySizes;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -23,26 +25,47 @@ public final class RunningRequest {
   static final long NEVER = Long.MAX_VALUE;
 
   private final RequestActor actor;
-  private final Caller caller;
+  private final RequestActor.@Nullable Submit submission; // null for a forwarded request
   private final long firstDeadlineNanos;
   private final Consumer<Outcome> respond;
   private long deadlineNanos;
   private Coordinator coordinator = Coordinator.ENDED;
   private long wakeAtNanos = NEVER;
   private boolean answered;
+  private boolean isCancelled;
   private @Nullable Permit window;
   private long windowUntilNanos = NEVER;
 
-  RunningRequest(RequestActor actor, Caller caller, long deadlineNanos, Consumer<Outcome> respond) {
+  RunningRequest(
+      RequestActor actor,
+      RequestActor.@Nullable Submit submission,
+      long deadlineNanos,
+      Consumer<Outcome> respond) {
     this.actor = actor;
-    this.caller = caller;
+    this.submission = submission;
     this.firstDeadlineNanos = deadlineNanos;
     this.deadlineNanos = deadlineNanos;
     this.respond = respond;
   }
 
-  public Caller caller() {
-    return caller;
+  public RequestTrace trace() {
+    return submission == null ? RequestTrace.NONE : submission.trace();
+  }
+
+  /** Returns the permit under which the front end keeps a large result, if it needs one. */
+  public @Nullable Permit replyMemory() {
+    return submission == null ? null : submission.replyMemory();
+  }
+
+  /**
+   * Counts a result for the front end. An engine calls this method before it frees its own
+   * reservation, which would otherwise go to the next read while the result is still in memory.
+   */
+  public void keepReply(long bytes) {
+    Permit memory = replyMemory();
+    if (memory != null && bytes > ReplySizes.FREE) {
+      memory.forceGrow(bytes);
+    }
   }
 
   public long deadlineNanos() {
@@ -55,24 +78,32 @@ public final class RunningRequest {
   }
 
   /**
-   * Restarts the timeout, unless the client has left or {@link #MAX_QUEUED} has passed. The clock
-   * is read before the client is checked, so no pause can move the deadline to more than one
-   * timeout after the client has left.
+   * Restarts the timeout, unless the deadline or {@link #MAX_QUEUED} has passed. A write that has
+   * expired during a pause of the process therefore stays expired.
    *
    * @return whether the timeout was restarted
    */
   boolean tryRestartTimeout(Duration timeout) {
     long nowNanos = actor.nanos();
-    if (overdueNanos(nowNanos) > MAX_QUEUED.toNanos() || !isWanted()) {
+    if (overdueNanos(nowNanos) > MAX_QUEUED.toNanos() || nowNanos - deadlineNanos >= 0) {
       return false;
     }
     deadlineNanos = nowNanos + timeout.toNanos();
     return true;
   }
 
-  /** Returns whether the client is still waiting for the outcome. */
-  public boolean isWanted() {
-    return caller.isWaiting().getAsBoolean();
+  /** Returns whether this is a blocking command that must not be sent to a leader again. */
+  public boolean isCancelled() {
+    return isCancelled;
+  }
+
+  /** Cancels this request if it is a blocking command of the given client. */
+  void cancelIfOf(long client) {
+    isCancelled |=
+        submission != null
+            && submission.request() instanceof Request.RunCommands commands
+            && commands.waiter() != null
+            && commands.waiter().id() == client;
   }
 
   /** Allocates a request id. Responses with that id are delivered to this request's coordinator. */

@@ -55,7 +55,7 @@ public final class CoordinatorActor extends RequestActor {
 
   @Override
   protected Coordinator begin(Request request, RunningRequest running) {
-    running.caller().trace().beginExecuting();
+    running.trace().beginExecuting();
     if (request.needsStrongBucket()) {
       running.answer(new Outcome.StrongBucketRequired(request.key().bucket()));
       return Coordinator.ENDED;

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Coordinates a write that a non-owner has forwarded to this owner. Once it is known which versions
- * the write supersedes, this node asks the forwarding node to confirm that the client is still
- * waiting. Nothing is stored before that confirmation.
+ * the write supersedes, this node asks the forwarding node to confirm that the deadline has not
+ * passed. Nothing is stored before that confirmation.
  *
  * <p>The confirmation prevents late writes. Suppose that C forwards x = 1 to A, and A pauses for
  * several seconds. The client times out and writes x = 2 through B. Without the confirmation, A
@@ -103,8 +103,8 @@ final class ForwardedWrite extends WriteCoordinator {
   }
 
   /**
-   * Asks the forwarding node to approve a newly assigned version, which confirms that the client is
-   * still waiting. A version that is already approved is replicated instead.
+   * Asks the forwarding node to approve a newly assigned version, which confirms that the deadline
+   * has not passed. A version that is already approved is replicated instead.
    */
   @Override
   Coordinator assigned(AssignedVersion version) {

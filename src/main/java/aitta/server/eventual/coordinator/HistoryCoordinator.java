@@ -49,7 +49,7 @@ final class HistoryCoordinator implements Coordinator {
 
   @Override
   public Coordinator onResponse(NodeId from, PeerMessage.PeerResponse reply) {
-    running.caller().trace().add("history from", from);
+    running.trace().add("history from", from);
     if (reply instanceof PeerMessage.DigestReply found) {
       round.replied(from, found.digest());
     } else {

@@ -113,7 +113,7 @@ final class ReadCoordinator implements Coordinator {
 
   @Override
   public Coordinator onResponse(NodeId from, PeerMessage.PeerResponse reply) {
-    running.caller().trace().add("answer of", from);
+    running.trace().add("answer of", from);
     if (reply.id() == hintsId) {
       return onHints(from, reply);
     }
@@ -166,7 +166,7 @@ final class ReadCoordinator implements Coordinator {
   }
 
   private Coordinator restart() {
-    running.caller().trace().add("restarted with the next replica set", null);
+    running.trace().add("restarted with the next replica set", null);
     close();
     return Retry.create(shared, running, () -> create(shared, request, running));
   }
@@ -248,7 +248,7 @@ final class ReadCoordinator implements Coordinator {
       return this;
     }
     if (step instanceof ReadRound.Respond answer) {
-      running.caller().keepReply(answer.merged().valueBytes());
+      running.keepReply(answer.merged().valueBytes());
       running.answer(
           new Outcome.ReadDone(answer.merged(), answer.answered(), route.owners().size(), false));
       if (sealed.isEmpty() && shared.clock().nanos() - running.deadlineNanos() < 0) {
@@ -279,7 +279,7 @@ final class ReadCoordinator implements Coordinator {
       return;
     }
 
-    running.caller().trace().add(ask.fallback() ? "asked fallback node" : "asked", ask.node());
+    running.trace().add(ask.fallback() ? "asked fallback node" : "asked", ask.node());
     if (ask.fallback()) {
       shared.statistics().fallbackAsked();
     }

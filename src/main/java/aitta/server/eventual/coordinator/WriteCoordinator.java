@@ -320,8 +320,7 @@ class WriteCoordinator implements Coordinator {
       running.close(assignId);
     }
     assignId = running.open();
-    return new VersionRequester(
-        assignId, assignUntil, running.caller(), running.localReplyTo().narrow());
+    return new VersionRequester(assignId, assignUntil, running.localReplyTo().narrow());
   }
 
   /** Returns whether the request with this id is storing the current version on this node. */
@@ -335,7 +334,7 @@ class WriteCoordinator implements Coordinator {
       return onStoredHere(stored);
     }
     trace("version assigned by", shared.self());
-    running.caller().trace().beginReplicating();
+    running.trace().beginReplicating();
     if (response instanceof VersionRequester.Refused refused) {
       return refused(refused);
     }
@@ -385,13 +384,6 @@ class WriteCoordinator implements Coordinator {
     }
     if (now() - running.deadlineNanos() >= 0) {
       return onWake();
-    }
-    if (!running.isWanted()) {
-      running.answer(
-          soFar().mayBeStored()
-              ? WriteOutcomes.notMet(write.route(), request, 0)
-              : WriteOutcomes.CLIENT_DISCONNECTED);
-      return end();
     }
     close();
     return onRefusal.apply(soFar(), refused);
@@ -546,7 +538,7 @@ class WriteCoordinator implements Coordinator {
   }
 
   private void trace(String what, NodeId who) {
-    running.caller().trace().add(what, who);
+    running.trace().add(what, who);
   }
 
   private Coordinator end() {

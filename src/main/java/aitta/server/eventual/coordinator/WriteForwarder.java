@@ -5,8 +5,8 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.ring.Route;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.cluster.request.Caller.RequestTrace;
 import aitta.server.cluster.request.Coordinator;
+import aitta.server.cluster.request.RequestTrace;
 import aitta.server.cluster.request.RunningRequest;
 import aitta.server.eventual.replica.VersionRequester;
 import java.time.Duration;
@@ -84,7 +84,7 @@ final class WriteForwarder implements Coordinator {
     this.task = task;
     this.route = task.route();
     this.deadlineNanos = running.deadlineNanos();
-    this.trace = running.caller().trace();
+    this.trace = running.trace();
     this.running = running;
     this.candidates = new ArrayDeque<>(candidates());
     this.id = running.open();
@@ -291,21 +291,16 @@ final class WriteForwarder implements Coordinator {
 
   /**
    * Handles an owner's progress report by extending the timeout for that owner. If the owner asks
-   * for permission to store a version, this method grants it unless the client has disconnected.
+   * for permission to store a version, this method grants it unless the deadline has passed.
    *
    * <p>The owner chooses the versions to overwrite before it asks. Those versions therefore existed
-   * while the client was still waiting, and a delayed write cannot overwrite the client's later
-   * writes.
+   * before the deadline, whatever the owner's clock says.
    */
   private Coordinator onProgress(PeerMessage.InProgress progress) {
     asked = asked().working(shared.clock().nanos());
     if (progress.proceedId() != 0) {
-      if (!running.isWanted()) {
-        boolean mayBeDone = lastApproved != null || task.mayBeStored();
-        return end(
-            mayBeDone
-                ? WriteOutcomes.unanswered(route, write, lastApproved)
-                : WriteOutcomes.CLIENT_DISCONNECTED);
+      if (shared.clock().nanos() - deadlineNanos >= 0) {
+        return end(WriteOutcomes.unanswered(route, write, asked().owner()));
       }
       task = task.after(progress.made());
       lastApproved = asked().owner();

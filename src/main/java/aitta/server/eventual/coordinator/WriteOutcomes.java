@@ -13,10 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the outcomes of failed writes, including the error details that clients see. */
 final class WriteOutcomes {
-  /** The outcome of a write whose client disconnected before anything was stored. */
-  static final Outcome CLIENT_DISCONNECTED =
-      new Outcome.NotReady("the client disconnected before the write was stored; nothing was done");
-
   private WriteOutcomes() {}
 
   private static int required(Route route, Request.Write write) {

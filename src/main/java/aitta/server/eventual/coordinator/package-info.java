@@ -12,8 +12,8 @@
  * <ul>
  *   <li>After the client has its response, a write continues until every owner has the version or a
  *       hint for that owner is on disk.
- *   <li>A write supersedes only versions that were known while its client was still waiting (the
- *       "no late writes" guarantee).
+ *   <li>A write supersedes only versions that were known before its deadline (the "no late writes"
+ *       guarantee).
  *   <li>A change of owners can delay a sloppy request but does not fail it (the "always writable"
  *       guarantee).
  * </ul>

@@ -138,7 +138,7 @@ public final class HintStore
 
     @Override
     public boolean isLate(long nowNanos) {
-      return !requester.isClientWaiting(nowNanos);
+      return requester.isLate(nowNanos);
     }
 
     @Override
@@ -443,8 +443,8 @@ public final class HintStore
 
   private void onAssignVersion(AssignVersion command) {
     Key key = command.key();
-    // Read the clocks and the hints before checking that the client is still waiting, so that an
-    // abandoned write cannot replace anything that was written afterwards.
+    // Read the clocks and the hints before checking the deadline, so that this write cannot
+    // replace anything that is written after the deadline.
     long above = Math.max(command.replaced().timestamp(), setup.clock().hybrid());
     long now = setup.clock().millis();
     Siblings current = HintLookup.joined(key, command.owners(), this::newest);

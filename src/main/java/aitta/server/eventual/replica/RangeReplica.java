@@ -156,7 +156,7 @@ public final class RangeReplica
 
     @Override
     public boolean isLate(long nowNanos) {
-      return !requester.isClientWaiting(nowNanos);
+      return requester.isLate(nowNanos);
     }
 
     @Override
@@ -777,8 +777,8 @@ public final class RangeReplica
       command.refuse(reason, refusal.toString());
       return;
     }
-    // Read the clocks before checking that the client is still waiting. If the process pauses after
-    // that check, this version is still older than anything the client writes after giving up.
+    // Read the clocks before checking the deadline. If the process pauses after that check, this
+    // version is still older than anything that is written after the deadline.
     long above = Math.max(command.replaced().timestamp(), setup.clock().hybrid());
     long now = setup.clock().millis();
     if (command.isLate(setup.clock().nanos())) {

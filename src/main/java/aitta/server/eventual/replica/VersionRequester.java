@@ -2,20 +2,17 @@ package aitta.server.eventual.replica;
 
 import aitta.core.version.NextVersion;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.LocalResponse;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * The sender of an {@code AssignVersion} command. A replica or the hint store uses this record to
- * send its responses, and to check whether the client is still waiting for the write.
+ * send its responses, and to check the deadline of the write.
  *
  * @param id the request id, which is repeated in the responses
  * @param deadlineNanos the deadline for assigning a version, on the monotonic clock
- * @param caller the client's cancellation token
  */
-public record VersionRequester(
-    long id, long deadlineNanos, Caller caller, ActorRef<Response> replyTo) {
+public record VersionRequester(long id, long deadlineNanos, ActorRef<Response> replyTo) {
   /**
    * A response to the coordinator. An {@link Assignment} comes first, followed by {@link Stored} if
    * the version is being stored.
@@ -36,12 +33,12 @@ public record VersionRequester(
   public record Stored(long id, PeerMessage.PeerResponse reply) implements Response {}
 
   /**
-   * Returns whether the client is still waiting. Check this only after determining which versions
-   * the write replaces, so that an abandoned write cannot replace data written later (the "no late
-   * writes" guarantee).
+   * Returns whether the deadline has passed. Check this only after determining which versions the
+   * write replaces, so that a delayed write cannot replace data written later (the "no late writes"
+   * guarantee).
    */
-  public boolean isClientWaiting(long nowNanos) {
-    return nowNanos - deadlineNanos < 0 && caller.isWaiting().getAsBoolean();
+  public boolean isLate(long nowNanos) {
+    return nowNanos - deadlineNanos >= 0;
   }
 
   public void assigned(NextVersion outcome) {

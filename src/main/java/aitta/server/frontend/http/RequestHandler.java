@@ -2,7 +2,7 @@ package aitta.server.frontend.http;
 
 import aitta.api.Problem;
 import aitta.api.ProblemType;
-import aitta.server.cluster.request.Caller.RequestTrace;
+import aitta.server.cluster.request.RequestTrace;
 import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.connection.ClientConnection;
 import aitta.server.frontend.connection.ConnectionAdmission;

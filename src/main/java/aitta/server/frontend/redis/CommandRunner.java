@@ -203,16 +203,15 @@ record CommandRunner(
   }
 
   /**
-   * Returns whether a failed command can be retried: the error is transient, the command has not
-   * written anything, and its client has not given up.
+   * Returns whether a failed command can be retried: the error is transient, and the command has
+   * not written anything.
    */
   private static boolean isRetryable(Invocation call, Throwable cause) {
     return cause instanceof RedisError
         && cause != OVERLOADED.getCause() // The command has had its wait for admission.
         && (cause.getMessage().startsWith("TRYAGAIN ")
             || cause.getMessage().startsWith("CLUSTERDOWN "))
-        && !call.hasWritten()
-        && call.session().caller().isWaiting().getAsBoolean();
+        && !call.hasWritten();
   }
 
   private static Reply failed(Command command, Invocation call, Throwable cause) {

@@ -4,8 +4,7 @@ import aitta.core.model.Key;
 import aitta.core.model.Spread;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
-import aitta.server.cluster.request.Caller;
-import aitta.server.cluster.request.Caller.RequestTrace;
+import aitta.server.cluster.request.RequestTrace;
 import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.redis.channel.Channels;
 import aitta.server.frontend.redis.command.Arguments;
@@ -14,6 +13,7 @@ import aitta.server.frontend.redis.protocol.EncodedReply;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.frontend.redis.sentinel.Sentinel;
+import aitta.server.store.RequestScope;
 import aitta.server.store.Store;
 import aitta.server.support.concurrent.Stages;
 import java.nio.charset.StandardCharsets;
@@ -217,12 +217,12 @@ final class Invocation extends Arguments {
     return batchSize;
   }
 
-  /** Returns the caller for the requests that this command sends to the store. */
-  Caller caller() {
+  /** Returns the scope of the requests that this command sends to the store. */
+  RequestScope scope() {
     if (trace == RequestTrace.NONE) {
       trace = RequestTrace.withoutSteps();
     }
-    return session.caller().with(trace);
+    return new RequestScope(trace, null);
   }
 
   RequestTrace trace() {
@@ -317,7 +317,7 @@ final class Invocation extends Arguments {
     // A blocked client reserves nothing, because it would keep the reservation while it is blocked.
     CompletionStage<byte[]> answer =
         store()
-            .submit(request, caller())
+            .submit(request, scope())
             .thenApply(
                 outcome -> {
                   if (isRead) {

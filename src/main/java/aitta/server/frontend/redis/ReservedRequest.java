@@ -61,7 +61,7 @@ final class ReservedRequest {
     boolean isLast = bytes >= account.largestClaim();
     Request sent = request.apply(isLast ? ANY_SIZE : bytes);
     return call.store()
-        .submit(sent, call.caller())
+        .submit(sent, call.scope())
         .thenCompose(
             outcome -> {
               if (!isLast

@@ -1,8 +1,6 @@
 package aitta.server.frontend.redis;
 
 import aitta.api.ClientName;
-import aitta.server.cluster.request.Caller;
-import aitta.server.cluster.request.Caller.RequestTrace;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.connection.ClientConnection;
@@ -41,7 +39,6 @@ final class Session {
   private final InetSocketAddress localAddress;
   private final RedisTraffic traffic;
   private final Runnable wake;
-  private final Caller caller;
   private final Protection protection;
   private final Supplier<ClusterNodes> nodes;
   private final Supplier<ConnectionMemory.Loan> loans;
@@ -88,7 +85,6 @@ final class Session {
     this.traffic = traffic;
     this.wake = wake;
     this.loans = loans;
-    this.caller = new Caller(RequestTrace.NONE, client::hasNotGivenUp);
     this.protection = protection;
     this.nodes = nodes;
     this.subscriptions = new Subscriptions(traffic, loans, wake);
@@ -112,10 +108,6 @@ final class Session {
 
   long id() {
     return id;
-  }
-
-  Caller caller() {
-    return caller;
   }
 
   /** Enters a command into the admission queue, which it leaves if the client gives up. */

@@ -4,7 +4,7 @@ import aitta.api.ClientName;
 import aitta.api.KeyText;
 import aitta.api.SlowReport;
 import aitta.core.model.Key;
-import aitta.server.cluster.request.Caller.RequestTrace;
+import aitta.server.cluster.request.RequestTrace;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;

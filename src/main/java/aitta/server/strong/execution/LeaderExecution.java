@@ -225,7 +225,7 @@ public final class LeaderExecution {
     return outcome != null;
   }
 
-  /** Handles the confirmation of a progress report: the request's client is still waiting. */
+  /** Handles the confirmation of a progress report: the request's sender is still waiting. */
   public void onStillWaiting(long confirmationId) {
     LeaderRequest resumed = reports.confirmed(confirmationId);
     if (resumed != null) {

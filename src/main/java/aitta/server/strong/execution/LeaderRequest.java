@@ -86,7 +86,7 @@ public final class LeaderRequest {
     return nowNanos - deadlineNanos >= 0;
   }
 
-  /** Moves the deadline to one timeout after a time at which the client was still waiting. */
+  /** Moves the deadline to one timeout after a time at which the sender was still waiting. */
   void renew(long waitingAtNanos) {
     long renewed = waitingAtNanos + request.timeout().toNanos();
     deadlineNanos = renewed - deadlineNanos > 0 ? renewed : deadlineNanos;

@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Notifies the senders of delayed requests that the leader is making progress, and renews the
- * deadlines of the Redis commands whose clients still wait. Confined to the replica's actor.
+ * deadlines of the Redis commands whose senders still wait. Confined to the replica's actor.
  *
- * <p>For example, the leader B reports progress to node A at time 10 on B's clock. A sees that its
- * client is still connected, and confirms. The client was therefore waiting at time 10 or later, so
- * B may execute the command until 10 plus the timeout. No delay or pause can stretch that deadline,
- * which keeps the guarantee that there are no late writes. A node of release 1.0.0 never confirms,
- * so its requests keep their first deadlines.
+ * <p>For example, the leader B reports progress to node A at time 10 on B's clock. A sees that the
+ * command has not expired, restarts its timeout, and confirms. That happened at time 10 or later,
+ * so B may execute the command until 10 plus the timeout. No delay or pause can stretch that
+ * deadline, which keeps the guarantee that there are no late writes. A node of release 1.0.0 never
+ * confirms, so its requests keep their first deadlines.
  */
 final class ProgressReports {
   /** The time between reports. It is half the time after which a sender suspects the leader. */

@@ -128,7 +128,7 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   /** The leader's response to this replica's request for a snapshot chunk. */
   record SnapshotChunkReceived(PeerMessage.PeerResponse response) implements Command {}
 
-  /** The sender of a request has confirmed a progress report, so its client is still waiting. */
+  /** The sender of a request has confirmed a progress report, so it is still waiting. */
   record StillWaiting(long confirmationId) implements Command {}
 
   /** Memory or a transfer slot for which the replica has waited is available. */

@@ -7,9 +7,9 @@ import aitta.core.quorum.Request;
 import aitta.core.ring.Route;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.RequestActor;
 import aitta.server.cluster.request.RequestPool;
+import aitta.server.cluster.request.RequestTrace;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.concurrent.Stages;
 import java.time.Duration;
@@ -51,7 +51,7 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
    *
    * @param replyTo receives exactly one outcome, possibly hours later
    */
-  public record Submit(Request.RunCommands request, Caller caller, ActorRef<Outcome> replyTo)
+  public record Submit(Request.RunCommands request, RequestTrace trace, ActorRef<Outcome> replyTo)
       implements Command {}
 
   /**
@@ -101,7 +101,7 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
   /** The state of one client's blocking command. */
   private static final class BlockedCommand {
     Request.RunCommands request;
-    final Caller caller;
+    final RequestTrace trace;
     final ActorRef<Outcome> replyTo;
     final long sinceNanos;
     long replyId; // correlation id for the leader's later messages
@@ -118,7 +118,7 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
 
     BlockedCommand(Submit message, long sinceNanos) {
       this.request = message.request();
-      this.caller = message.caller();
+      this.trace = message.trace();
       this.replyTo = message.replyTo();
       this.sinceNanos = sinceNanos;
     }
@@ -197,7 +197,6 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
     blocked.isResendRequested = false;
     blocked.isLast = blocked.isDue;
     long replyId = blocked.replyId;
-    Caller caller = blocked.caller;
     NodeId self = peers.self();
     Request.RunCommands asked =
         new Request.RunCommands(
@@ -206,10 +205,11 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
             blocked.request.isRead(),
             timeout(blocked),
             state(blocked, blocked.isLast ? 0 : replyId));
+    long deadlineNanos = clock.nanos() + asked.timeout().toNanos();
     CompletionStage<Outcome> response =
         AskPattern.ask(
             routers.actorFor(asked.key()),
-            replyTo -> new RequestActor.Submit(asked, caller, replyTo),
+            replyTo -> new RequestActor.Submit(asked, deadlineNanos, blocked.trace, null, replyTo),
             asked.timeout().plus(RequestActor.LOST_AFTER),
             getContext().getSystem().scheduler());
     // The context's own ask would deliver the response through a thread of the common pool.
@@ -357,8 +357,6 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
     Outcome outcome = LeaderCoordinator.outcomeOf(message.reply());
     if (outcome != null) {
       end(blocked, outcome);
-    } else if (!blocked.caller.isWaiting().getAsBoolean()) {
-      giveUp(blocked);
     } else if (blocked.isAsking) {
       // The pending response may be older than the leader's resend request, so resend once that
       // response arrives.
@@ -401,6 +399,9 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
   }
 
   private void giveUp(BlockedCommand blocked) {
+    if (blocked.isAsking) {
+      routers.actorFor(blocked.key()).tell(new RequestActor.Cancel(blocked.client()));
+    }
     cancelAtLeader(blocked.request);
     end(blocked, new Outcome.NotReady("the client has disconnected"));
   }

@@ -6,8 +6,8 @@ import aitta.core.quorum.Request;
 import aitta.core.raft.Confirmation;
 import aitta.core.ring.Route;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.cluster.request.Caller.RequestTrace;
 import aitta.server.cluster.request.Coordinator;
+import aitta.server.cluster.request.RequestTrace;
 import aitta.server.cluster.request.RunningRequest;
 import java.time.Duration;
 import java.util.List;
@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  * can always be retried. So can Redis commands, because leaders deduplicate them by their {@link
  * Request.DedupId}.
  *
- * <p>A Redis client cannot choose a timeout. While the leader reports progress and the client is
- * still connected, each report therefore restarts the timeout of a Redis command, here and at the
- * leader. Other requests keep the deadline that their client has chosen.
+ * <p>A Redis client cannot choose a timeout. Each progress report of the leader therefore restarts
+ * the timeout of a Redis command, here and at the leader, unless it is a write that has already
+ * expired. Other requests keep the deadline that their client has chosen.
  */
 final class LeaderCoordinator implements Coordinator {
   /**
@@ -103,7 +103,7 @@ final class LeaderCoordinator implements Coordinator {
             : request;
     this.deadlineNanos = running.deadlineNanos();
     this.lastAttemptNanos = deadlineNanos;
-    this.trace = running.caller().trace();
+    this.trace = running.trace();
     this.running = running;
     ask(null);
   }
@@ -131,7 +131,7 @@ final class LeaderCoordinator implements Coordinator {
           earlier(deadlineNanos, shared.clock().nanos() + request.timeout().toNanos());
     }
     boolean isLate = shared.clock().nanos() - lastAttemptNanos >= 0;
-    if (asked == null || isLate || isAbandoned()) {
+    if (asked == null || isLate || running.isCancelled()) {
       pause(route);
       return;
     }
@@ -165,14 +165,6 @@ final class LeaderCoordinator implements Coordinator {
             && !to.equals(shared.peers().self())
         ? Math.min(MAX_TRANSFER.toNanos(), run.commands().length * SLOWEST_NANOS_PER_BYTE)
         : 0;
-  }
-
-  /**
-   * Returns whether the client of a write has given up. It may have written a newer value since,
-   * which another attempt would overwrite.
-   */
-  private boolean isAbandoned() {
-    return !request.isRead() && !running.isWanted();
   }
 
   private void pause(Route route) {
@@ -321,7 +313,8 @@ final class LeaderCoordinator implements Coordinator {
       workingUntilNanos = now + 2 * SUSPECT_AFTER.toNanos();
       long queuedNanos = running.overdueNanos(now);
       if (!isRedis
-          || !running.isWanted()
+          || running.isCancelled()
+          || (isChange && now - deadlineNanos >= 0)
           || queuedNanos > RunningRequest.MAX_QUEUED.plus(MAX_TRANSFER).toNanos()) {
         return;
       }
@@ -428,12 +421,8 @@ final class LeaderCoordinator implements Coordinator {
     void wake(long now, boolean isLate) {
       if (isLate) {
         end(notMet("have no leader", isChange));
-      } else if (isAbandoned()) {
-        // An earlier attempt at a Redis write may still be committed.
-        end(
-            isChange && id != 0
-                ? notMet("did not confirm the write before its client disconnected", true)
-                : new Outcome.NotReady("the client has disconnected; nothing was done"));
+      } else if (running.isCancelled()) {
+        end(notMet("did not respond before the command was cancelled", isChange));
       } else {
         ask(null);
       }

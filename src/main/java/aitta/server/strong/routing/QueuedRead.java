@@ -49,7 +49,7 @@ final class QueuedRead implements Coordinator {
    */
   static Coordinator answerOrWait(
       RoutingContext shared, Request request, RunningRequest running, Outcome outcome) {
-    Permit room = running.caller().reply();
+    Permit room = running.replyMemory();
     long bytes = room == null ? 0 : sizeOf(outcome);
     if (room == null || bytes <= ReplySizes.FREE) {
       running.answer(outcome);

@@ -17,13 +17,13 @@ import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.ReplicaStatus;
-import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.CoordinatorStatistics;
 import aitta.server.cluster.request.PeerHealth;
 import aitta.server.cluster.request.RequestActor;
 import aitta.server.eventual.hint.HintStore;
 import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.VersionRequester;
+import aitta.server.store.RequestScope;
 import aitta.server.strong.routing.LeaderCache;
 import aitta.server.strong.routing.LeaderRouter;
 import aitta.server.strong.routing.RoutingContext;
@@ -76,6 +76,7 @@ final class FakeReplicas implements AutoCloseable {
     final NodeId id;
     final NodeClock clock;
     final AtomicLong wallOffsetMillis = new AtomicLong();
+    final AtomicLong aheadNanos = new AtomicLong(); // of the monotonic clock
     final Peers peers;
     final FakeReplica replica;
     final FakeHints hints;
@@ -105,7 +106,7 @@ final class FakeReplicas implements AutoCloseable {
       this.clock =
           new NodeClock(
               () -> BEGIN_MILLIS + nanos() / 1_000_000 + wallOffsetMillis.get(),
-              FakeReplicas.this::nanos,
+              () -> nanos() + aheadNanos.get(),
               Duration.ofDays(1));
       this.replica = new FakeReplica(clock, network::disk, random);
       this.hints = new FakeHints(clock, random);
@@ -279,7 +280,7 @@ final class FakeReplicas implements AutoCloseable {
                 ? refused.reason()
                 : PeerMessage.Reason.NOT_OWNER;
         waiting.refuse(reason, "fake");
-      } else if (waiting.isClientWaiting(clock.nanos())) {
+      } else if (!waiting.isLate(clock.nanos())) {
         replica.assign(request);
       } else {
         waiting.refuse(PeerMessage.Reason.LATE, "fake");
@@ -292,16 +293,16 @@ final class FakeReplicas implements AutoCloseable {
     }
 
     CompletableFuture<Outcome> submit(Request request) {
-      return submit(request, Caller.THIS_NODE);
+      return submit(request, RequestScope.NONE);
     }
 
     /**
      * Submits a request to this node.
      *
-     * @param caller the client, whose trace lets a test wait until the coordinator has handled a
-     *     node's response. That happens later than the write appears on that node's disk.
+     * @param scope its trace lets a test wait until the coordinator has handled a node's response.
+     *     That happens later than the write appears on that node's disk.
      */
-    CompletableFuture<Outcome> submit(Request request, Caller caller) {
+    CompletableFuture<Outcome> submit(Request request, RequestScope scope) {
       CompletableFuture<Outcome> outcome = new CompletableFuture<>();
       asked.incrementAndGet();
       unanswered.incrementAndGet();
@@ -311,9 +312,12 @@ final class FakeReplicas implements AutoCloseable {
             unanswered.decrementAndGet();
             outcome.complete(result);
           };
+      long deadlineNanos = scope.startNanos().orElseGet(clock::nanos) + request.timeout().toNanos();
       boolean isStrong = request.key().bucket().equals(STRONG_KEY.bucket());
       (isStrong ? leaderRouter : coordinators)
-          .tell(new RequestActor.Submit(request, caller, DirectRef.of(done)));
+          .tell(
+              new RequestActor.Submit(
+                  request, deadlineNanos, scope.trace(), scope.reply(), DirectRef.of(done)));
       return outcome;
     }
 

@@ -8,7 +8,7 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.quorum.StoredFieldPage;
 import aitta.core.version.ClientContext;
-import aitta.server.cluster.request.Caller;
+import aitta.server.store.RequestScope;
 import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Permit;
 import java.time.Duration;
@@ -47,7 +47,7 @@ class QueuedReadTest {
   }
 
   private CompletableFuture<Outcome> read() {
-    return a.submit(READ, Caller.THIS_NODE.keepingReplyIn(response));
+    return a.submit(READ, RequestScope.NONE.keepingReplyIn(response));
   }
 
   @Test

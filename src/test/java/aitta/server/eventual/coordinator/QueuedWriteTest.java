@@ -13,13 +13,11 @@ import aitta.core.model.NodeId;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
-import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.RunningRequest;
 import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Permit;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -97,14 +95,12 @@ class QueuedWriteTest {
   }
 
   @Test
-  void waitingRedisCommandIsNotSentAfterItsClientHasLeft() {
+  void waitingRedisCommandIsNotSentIfItHasExpiredDuringAPause() {
     Permit earlier = fillTheWindow();
-    AtomicBoolean isConnected = new AtomicBoolean(true);
-    CompletableFuture<Outcome> later =
-        a.submit(LARGE_COMMAND, new Caller(Caller.RequestTrace.NONE, isConnected::get));
+    CompletableFuture<Outcome> later = a.submit(LARGE_COMMAND);
     cluster.passUntil(() -> a.window.waiting() == 1);
 
-    isConnected.set(false);
+    cluster.skip(BLOCKED_FOR);
     earlier.release();
 
     assertThat(cluster.get(later)).isInstanceOf(Outcome.Overloaded.class);
@@ -112,14 +108,13 @@ class QueuedWriteTest {
     cluster.passUntil(() -> a.window.used() == 0);
   }
 
-  /** After a long pause, the sender may have given the request up as lost. */
   @Test
   void waitingRedisCommandIsNotSentAfterTheLongestWait() {
     Permit earlier = fillTheWindow();
     CompletableFuture<Outcome> later = a.submit(LARGE_COMMAND);
     cluster.pass(BLOCKED_FOR);
 
-    cluster.skip(RunningRequest.MAX_QUEUED.plusSeconds(1));
+    cluster.pass(RunningRequest.MAX_QUEUED.plusSeconds(1));
     earlier.release();
 
     assertThat(cluster.get(later)).isInstanceOf(Outcome.Overloaded.class);

@@ -12,9 +12,9 @@ import aitta.core.model.NodeId;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
-import aitta.server.cluster.request.Caller;
-import aitta.server.cluster.request.Caller.RequestTrace;
 import aitta.server.cluster.request.PeerHealth;
+import aitta.server.cluster.request.RequestTrace;
+import aitta.server.store.RequestScope;
 import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Permit;
 import java.time.Duration;
@@ -75,10 +75,10 @@ class ReadTest {
     Permit others = memory.newPermit();
     others.forceGrow(15 << 20);
     CompletableFuture<Outcome> early =
-        cluster.node("a").submit(read(ConsistencyLevel.QUORUM, false), Caller.THIS_NODE);
+        cluster.node("a").submit(read(ConsistencyLevel.QUORUM, false), RequestScope.NONE);
     assertThat(cluster.get(early)).isInstanceOf(Outcome.Overloaded.class);
     CompletableFuture<Outcome> waiting =
-        cluster.node("a").submit(read(ConsistencyLevel.QUORUM, false), Caller.THIS_NODE);
+        cluster.node("a").submit(read(ConsistencyLevel.QUORUM, false), RequestScope.NONE);
     cluster.skip(FakeReplicas.TIMEOUT.dividedBy(2));
     others.release();
     assertThat(((Outcome.ReadDone) cluster.get(waiting)).siblings().versions()).hasSize(3);
@@ -110,7 +110,7 @@ class ReadTest {
     CompletableFuture<Outcome> outcome =
         cluster
             .node("a")
-            .submit(read(ConsistencyLevel.QUORUM, false), new Caller(trace, () -> true));
+            .submit(read(ConsistencyLevel.QUORUM, false), new RequestScope(trace, null));
     cluster.passUntil(() -> trace.toString().contains("asked b"));
     cluster.skip(FakeReplicas.TIMEOUT.dividedBy(2));
     assertThat(cluster.get(outcome)).isInstanceOf(Outcome.ReadDone.class);

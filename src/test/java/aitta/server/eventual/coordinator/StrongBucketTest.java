@@ -19,16 +19,15 @@ import aitta.core.version.ClientContext;
 import aitta.core.version.Precondition;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.RequestActor;
 import aitta.server.store.Engines;
+import aitta.server.store.RequestScope;
 import aitta.server.support.concurrent.Spawner;
 import aitta.testing.DirectRef;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -126,36 +125,26 @@ class StrongBucketTest {
     assertThat(waiting).map(cluster::get).containsOnly(LEADERS_OUTCOME);
   }
 
-  /** The client may have written a newer value through another node since. */
   @Test
-  void aWriteDoesNotFollowARedirectAfterItsClientDisconnects() {
-    cluster.elect("b");
-    d.leaders.learn(0, new NodeId("a"));
-    AtomicBoolean isFirstAttempt = new AtomicBoolean(true);
-    Caller caller = new Caller(Caller.RequestTrace.NONE, () -> isFirstAttempt.getAndSet(false));
-    assertThat(cluster.get(d.submit(WRITE, caller))).isInstanceOf(Outcome.NotReady.class);
+  void writeIsNotSentAfterItsDeadline() {
+    RequestScope expired = RequestScope.NONE.since(d.clock.nanos() - TIMEOUT.toNanos());
+    for (Request write : List.of(WRITE, REDIS_WRITE)) {
+      assertThat(cluster.get(d.submit(write, expired))).isInstanceOf(Outcome.QuorumNotMet.class);
+    }
     assertThat(cluster.executedBy).isEmpty();
   }
 
   @Test
-  void redisWriteIsNotSentAfterItsClientHasGivenUp() {
-    Caller gone = new Caller(Caller.RequestTrace.NONE, () -> false);
-    assertThat(cluster.get(d.submit(REDIS_WRITE, gone))).isInstanceOf(Outcome.NotReady.class);
-    assertThat(cluster.executedBy).isEmpty();
-  }
-
-  /** A leader that redirects a Redis write may have proposed it before it lost its leadership. */
-  @Test
-  void redisWriteThatIsAbandonedAfterARedirectHasAnUnknownEffect() {
-    cluster.elect("b");
-    d.leaders.learn(0, new NodeId("a"));
-    AtomicBoolean isFirstAttempt = new AtomicBoolean(true);
-    Caller caller = new Caller(Caller.RequestTrace.NONE, () -> isFirstAttempt.getAndSet(false));
-    assertThat(cluster.get(d.submit(REDIS_WRITE, caller)))
-        .isInstanceOfSatisfying(
-            Outcome.QuorumNotMet.class,
-            notMet -> assertThat(notMet.leavesEffectUnknown()).isTrue());
-    assertThat(cluster.executedBy).isEmpty();
+  void cancelledBlockingCommandDoesNotFollowARedirect() {
+    List<PeerMessage> requests = holdRequests();
+    Request.Waiter client = new Request.Waiter(7, 1, Request.Waiter.FOR_EVER);
+    CompletableFuture<Outcome> outcome =
+        d.submit(new Request.RunCommands(STRONG_KEY, new byte[] {1}, false, TIMEOUT, client));
+    cluster.passUntil(() -> requests.size() == 1);
+    d.leaderRouter.tell(new RequestActor.Cancel(client.id()));
+    respond(new PeerMessage.LeaderHint(requests.get(0).id(), List.of(new NodeId("b"))));
+    assertThat(cluster.get(outcome)).isInstanceOf(Outcome.QuorumNotMet.class);
+    assertThat(requests).hasSize(1);
   }
 
   @Test
@@ -175,7 +164,7 @@ class StrongBucketTest {
             d.shared,
             d.leaders);
     CompletableFuture<Outcome> outcome =
-        engines.submit(REDIS_WRITE, Caller.THIS_NODE).toCompletableFuture();
+        engines.submit(REDIS_WRITE, RequestScope.NONE).toCompletableFuture();
     cluster.pass(TIMEOUT.plus(RequestActor.LOST_AFTER));
     assertThat(cluster.get(outcome)).isEqualTo(RequestActor.aborted(d.id));
   }
@@ -294,13 +283,11 @@ class StrongBucketTest {
   }
 
   @Test
-  void deadlineIsNotRenewedForAClientThatHasLeft() {
+  void deadlineThatPassedDuringAPauseIsNotRenewed() {
     List<PeerMessage> requests = holdRequests();
-    AtomicBoolean isWaiting = new AtomicBoolean(true);
-    CompletableFuture<Outcome> outcome =
-        d.submit(REDIS_WRITE, new Caller(Caller.RequestTrace.NONE, isWaiting::get));
+    CompletableFuture<Outcome> outcome = d.submit(REDIS_WRITE);
     cluster.passUntil(() -> requests.size() == 1);
-    isWaiting.set(false);
+    cluster.skip(TIMEOUT);
     assertThat(reportProgress(requests.get(0).id(), TIMEOUT.plusMillis(250))).isZero();
     assertThat(outcome).isDone();
   }

@@ -18,8 +18,8 @@ import aitta.core.quorum.Request;
 import aitta.server.cluster.peer.Envelope;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
-import aitta.server.cluster.request.Caller;
-import aitta.server.cluster.request.Caller.RequestTrace;
+import aitta.server.cluster.request.RequestTrace;
+import aitta.server.store.RequestScope;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -93,35 +93,41 @@ class WriteTest {
    */
   @ParameterizedTest
   @ValueSource(strings = {"a", "d"}) // Node a is an owner, and d is not.
-  void writeIsNotAppliedAfterItsClientDisconnects(String node) {
+  void writeIsNotAppliedAfterItsDeadline(String node) {
     done(cluster.node("b").ask(put("newer")));
-    Caller gone = new Caller(RequestTrace.NONE, () -> false);
+    RequestScope expired =
+        RequestScope.NONE.since(cluster.node(node).clock.nanos() - FakeReplicas.TIMEOUT.toNanos());
     for (Request.Write late : List.of(put("late"), latest("late"))) {
-      assertThat(cluster.get(cluster.node(node).submit(late, gone)))
-          .isInstanceOf(Outcome.NotReady.class);
+      assertThat(cluster.get(cluster.node(node).submit(late, expired)))
+          .isInstanceOf(Outcome.QuorumNotMet.class);
     }
     assertThat(cluster.readAt("c")).containsExactly("newer");
   }
 
   /**
-   * The write is delayed while no clock advances, as when a whole VM is paused. Its deadline
-   * therefore cannot reject it.
+   * Only the clock of the forwarding node advances, as when the owner's whole VM is paused. The
+   * owner therefore cannot tell that the write has expired.
    */
   @Test
-  void delayedForwardedWriteIsNotAppliedAfterItsClientDisconnects() {
-    for (Request.Write late : List.of(put("late"), latest("late"), addSibling("late"))) {
-      AtomicBoolean waits = new AtomicBoolean(true);
-      cluster.network.holdWhere(
-          (to, envelope) -> envelope.message() instanceof PeerMessage.Forward);
-      CompletableFuture<Outcome> outcome =
-          cluster.node("d").submit(late, new Caller(RequestTrace.NONE, waits::get));
-      cluster.passUntil(() -> cluster.network.heldCount() == 1);
-      waits.set(false);
-      done(cluster.node("b").ask(late.latest() ? latest("newer") : put("newer")));
-      cluster.network.release();
-      assertThat(cluster.get(outcome)).isInstanceOf(Outcome.NotReady.class);
-      assertThat(cluster.readAt("c")).containsExactly("newer");
-    }
+  void forwardedWriteIsNotApprovedAfterItsDeadline() {
+    cluster.network.holdWhere((to, envelope) -> envelope.message() instanceof PeerMessage.Forward);
+    FakeReplicas.Node d = cluster.node("d");
+    CompletableFuture<Outcome> outcome = d.submit(put("late"));
+    cluster.passUntil(() -> cluster.network.heldCount() == 1);
+    done(cluster.node("b").ask(put("newer")));
+    cluster.network.release();
+    AtomicBoolean isApproved = new AtomicBoolean();
+    cluster.network.holdWhere(
+        (to, envelope) -> {
+          if (envelope.message() instanceof PeerMessage.InProgress) {
+            d.aheadNanos.set(FakeReplicas.TIMEOUT.toNanos());
+          }
+          isApproved.compareAndSet(false, envelope.message() instanceof PeerMessage.Proceed);
+          return false;
+        });
+    assertThat(cluster.get(outcome)).isInstanceOf(Outcome.QuorumNotMet.class);
+    assertThat(isApproved).isFalse();
+    assertThat(cluster.readAt("c")).containsExactly("newer");
   }
 
   /**
@@ -142,14 +148,13 @@ class WriteTest {
   @Test
   void delayedForwardedWriteBecomesASiblingInsteadOfOverwritingANewerWrite() {
     AtomicReference<NodeId> working = holdConfirmations();
-    AtomicBoolean waits = new AtomicBoolean(true);
-    CompletableFuture<Outcome> late =
-        cluster.node("d").submit(put("late"), new Caller(RequestTrace.NONE, waits::get));
+    CompletableFuture<Outcome> late = cluster.node("d").submit(put("late"));
     cluster.passUntil(() -> cluster.network.heldCount() == 1);
-    waits.set(false);
+    cluster.node("d").aheadNanos.set(FakeReplicas.TIMEOUT.toNanos());
     done(cluster.node(working.get().equals(B) ? "a" : "b").ask(put("newer")));
     cluster.network.release();
     cluster.get(late);
+    cluster.settle();
     assertThat(cluster.readAt("c")).containsExactly("late", "newer");
   }
 
@@ -242,22 +247,19 @@ class WriteTest {
   }
 
   /**
-   * A second version could supersede writes that were made after the client disconnected, so none
-   * is assigned.
+   * A second version could supersede writes that were made after the deadline, so none is assigned.
    */
   @Test
-  void overwriteKeepsVersionsUnknownToItsCoordinatorIfItsClientDisconnects() {
+  void overwriteKeepsVersionsUnknownToItsCoordinatorAfterItsDeadline() {
     cluster.network.holdWhere(
         (to, envelope) ->
             to.equals(A)
                 && (FakeNetwork.isStore(envelope)
                     || envelope.message() instanceof PeerMessage.ContextReply));
-    AtomicBoolean waits = new AtomicBoolean(true);
     done(cluster.node("b").ask(put("missed")));
-    CompletableFuture<Outcome> outcome =
-        cluster.node("a").submit(put("late"), new Caller(RequestTrace.NONE, waits::get));
+    CompletableFuture<Outcome> outcome = cluster.node("a").submit(put("late"));
     cluster.passUntil(() -> cluster.network.heldCount() > 1);
-    waits.set(false);
+    cluster.skip(FakeReplicas.TIMEOUT);
     cluster.network.release();
     assertThat(cluster.get(outcome)).isInstanceOf(Outcome.QuorumNotMet.class);
     assertThat(cluster.readAt("c")).containsExactly("late", "missed");
@@ -382,7 +384,7 @@ class WriteTest {
     cluster.node("a").replica.wipe();
     RequestTrace trace = RequestTrace.begin();
     CompletableFuture<Outcome> outcome =
-        cluster.node("a").submit(strictLatest("v"), new Caller(trace, () -> true));
+        cluster.node("a").submit(strictLatest("v"), new RequestScope(trace, null));
     cluster.passUntil(() -> has(trace, "answer of b") && has(trace, "on disk of a"));
     cluster.skip(FakeReplicas.TIMEOUT.dividedBy(2));
     cluster.passUntil(() -> has(trace, "answer of a")); // Wait until the version has been resent.

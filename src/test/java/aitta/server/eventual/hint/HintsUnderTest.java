@@ -189,7 +189,7 @@ final class HintsUnderTest {
   }
 
   NewVersion assign(Request.Write write, NodeId... owners) {
-    NewVersion assign = new NewVersion(() -> true);
+    NewVersion assign = new NewVersion(NewVersion.NEVER);
     actor.tell(
         new HintStore.AssignVersion(
             List.of(owners), write, ClientContext.NOTHING, assign.requester()));

@@ -2,31 +2,28 @@ package aitta.server.eventual.replica;
 
 import aitta.core.version.AssignedVersion;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.cluster.request.Caller;
 import aitta.testing.DirectRef;
 import aitta.testing.TestLimits;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 /** Collects the responses to an {@code AssignVersion} command in a test. */
 public record NewVersion(
-    BooleanSupplier wanted,
+    long deadlineNanos,
     CompletableFuture<VersionRequester.Assignment> assigned,
     CompletableFuture<PeerMessage.PeerResponse> stored) {
-  public NewVersion(BooleanSupplier wanted) {
-    this(wanted, new CompletableFuture<>(), new CompletableFuture<>());
+  /** A deadline that no test reaches. */
+  public static final long NEVER = Long.MAX_VALUE / 2;
+
+  public NewVersion(long deadlineNanos) {
+    this(deadlineNanos, new CompletableFuture<>(), new CompletableFuture<>());
   }
 
   /**
    * Returns the requester to put into the command. Its responses complete this record's futures.
    */
   public VersionRequester requester() {
-    return new VersionRequester(
-        0,
-        Long.MAX_VALUE / 2,
-        new Caller(Caller.RequestTrace.NONE, wanted),
-        DirectRef.of(this::receive));
+    return new VersionRequester(0, deadlineNanos, DirectRef.of(this::receive));
   }
 
   private void receive(VersionRequester.Response response) {

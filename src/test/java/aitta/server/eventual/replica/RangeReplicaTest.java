@@ -26,7 +26,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -239,34 +238,15 @@ class RangeReplicaTest extends ReplicaFixture {
     assertThat(Writes.values(replica.fetch(KEY))).containsExactly("value");
   }
 
-  /**
-   * The replica checks that the client is still waiting before it assigns a version. A version that
-   * arrives after this check is newer than the write, and must survive.
-   */
   @Test
-  void overwriteKeepsAVersionThatArrivesWhileTheOverwriteIsBeingProcessed() {
-    get(replica.store(KEY, Writes.set(PEER, 1, "before")));
-    CompletableFuture<PeerMessage.PeerResponse> since = new CompletableFuture<>();
-    BooleanSupplier isWanted =
-        () -> {
-          replica.store(KEY, Writes.set(PEER, 2, "since")).thenAccept(since::complete);
-          return true;
-        };
-    get(
-        replica
-            .assign(PeerMessage.ReplicaRequest.ANY_EPOCH, Writes.put(KEY, "late"), isWanted)
-            .stored());
-    get(since);
-    assertThat(Writes.values(replica.fetch(KEY))).containsExactlyInAnyOrder("late", "since");
-  }
-
-  @Test
-  void writeIsRefusedIfClientHasGivenUp() {
+  void noVersionIsAssignedAfterTheDeadline() {
     assertThat(
             get(
                 replica
                     .assign(
-                        PeerMessage.ReplicaRequest.ANY_EPOCH, Writes.put(KEY, "late"), () -> false)
+                        PeerMessage.ReplicaRequest.ANY_EPOCH,
+                        Writes.put(KEY, "late"),
+                        replica.clock.nanos())
                     .assigned()))
         .isInstanceOf(VersionRequester.Refused.class);
     assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);

@@ -34,7 +34,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 
@@ -288,19 +287,19 @@ public final class ReplicaUnderTest {
   }
 
   NewVersion assignUnder(int epoch, Request.Write write) {
-    return assign(epoch, write, () -> true);
+    return assign(epoch, write, NewVersion.NEVER);
   }
 
-  NewVersion assign(int epoch, Request.Write write, BooleanSupplier isWanted) {
-    return assign(epoch, write, RangeReplica.Mode.Store.INSTANCE, isWanted);
+  NewVersion assign(int epoch, Request.Write write, long deadlineNanos) {
+    return assign(epoch, write, RangeReplica.Mode.Store.INSTANCE, deadlineNanos);
   }
 
   NewVersion assign(Request.Write write, RangeReplica.Mode mode) {
-    return assign(PeerMessage.ReplicaRequest.ANY_EPOCH, write, mode, () -> true);
+    return assign(PeerMessage.ReplicaRequest.ANY_EPOCH, write, mode, NewVersion.NEVER);
   }
 
   NewVersion prepare(Request.Write write, ClientContext replaced) {
-    NewVersion version = new NewVersion(() -> true);
+    NewVersion version = new NewVersion(NewVersion.NEVER);
     requests.tell(
         new RangeReplica.AssignVersion(
             PeerMessage.ReplicaRequest.ANY_EPOCH,
@@ -312,8 +311,8 @@ public final class ReplicaUnderTest {
   }
 
   private NewVersion assign(
-      int epoch, Request.Write write, RangeReplica.Mode mode, BooleanSupplier isWanted) {
-    NewVersion version = new NewVersion(isWanted);
+      int epoch, Request.Write write, RangeReplica.Mode mode, long deadlineNanos) {
+    NewVersion version = new NewVersion(deadlineNanos);
     requests.tell(
         new RangeReplica.AssignVersion(
             epoch, write, ClientContext.NOTHING, mode, version.requester()));

@@ -3,22 +3,12 @@ package aitta.server.frontend.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.quorum.Outcome;
-import aitta.server.support.security.AuditSink;
-import aitta.server.support.security.Protection;
-import aitta.server.support.security.TestAuthority;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests the detection of client disconnects, the timeout for receiving request headers, and the
@@ -32,21 +22,6 @@ class ConnectionTest {
   @RegisterExtension static final TestHttpServer http = TestHttpServer.start();
 
   @Test
-  void detectsClientDisconnectImmediately() throws Exception {
-    http.backend.script = request -> new CompletableFuture<Outcome>();
-    try (RawConnection client = http.connect()) {
-      client.send(PUT);
-      Awaitility.await().until(() -> http.backend.requests.size() == 1);
-      assertThat(http.backend.caller.isWaiting().getAsBoolean()).isTrue();
-      // The server must not mistake a pipelined request for a disconnect. It must also notice a
-      // disconnect that follows the pipelined request.
-      client.send(GET);
-      assertThat(http.backend.caller.isWaiting().getAsBoolean()).isTrue();
-    }
-    assertThat(http.backend.caller.isWaiting().getAsBoolean()).isFalse();
-  }
-
-  @Test
   void respondsToBufferedPipelinedRequestsInOrder() throws Exception {
     CompletableFuture<Outcome> late = new CompletableFuture<>();
     http.backend.script = request -> late;
@@ -56,7 +31,6 @@ class ConnectionTest {
       String health = "GET /health/live HTTP/1.1\r\nHost: ";
       for (String part : new String[] {health, "edge\r\n\r\n", health + "edge\r\n", "\r\n"}) {
         client.send(part);
-        assertThat(http.backend.caller.isWaiting().getAsBoolean()).isTrue();
       }
       late.complete(new Outcome.Overloaded("busy"));
       assertThat(client.read().status()).isEqualTo(429);
@@ -82,30 +56,6 @@ class ConnectionTest {
     } finally {
       server.afterAll(null);
     }
-  }
-
-  @Test
-  void detectsClientDisconnectOverTls(@TempDir Path folder) throws Exception {
-    TestAuthority authority = new TestAuthority(folder, "ca");
-    SSLContext context = authority.client(authority.issue("node"));
-    Supplier<SSLEngine> engines =
-        () -> {
-          SSLEngine engine = context.createSSLEngine();
-          engine.setUseClientMode(false);
-          return engine;
-        };
-    TestHttpServer secure = TestHttpServer.start(new Protection(null, engines, AuditSink.NONE));
-    secure.backend.script = request -> new CompletableFuture<Outcome>();
-    int port = secure.server.address().getPort();
-    try (Socket client = context.getSocketFactory().createSocket("127.0.0.1", port)) {
-      client.getOutputStream().write(LIVE.getBytes(StandardCharsets.US_ASCII));
-      assertThat(client.getInputStream().readNBytes(15)).asString().isEqualTo("HTTP/1.1 200 OK");
-      client.getOutputStream().write(PUT.getBytes(StandardCharsets.US_ASCII));
-      Awaitility.await().until(() -> secure.backend.requests.size() == 1);
-      assertThat(secure.backend.caller.isWaiting().getAsBoolean()).isTrue();
-    }
-    assertThat(secure.backend.caller.isWaiting().getAsBoolean()).isFalse();
-    secure.afterAll(null);
   }
 
   @Tag("extended")

@@ -21,11 +21,11 @@ import aitta.core.version.Dot;
 import aitta.core.version.HybridTime;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
-import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.cluster.settings.BucketSamples;
 import aitta.server.cluster.settings.BucketUpdate;
+import aitta.server.store.RequestScope;
 import aitta.server.store.Store;
 import aitta.server.store.activity.Activity;
 import aitta.server.store.activity.SlowLog;
@@ -66,7 +66,7 @@ public final class FakeStore implements Store {
   public volatile LongConsumer releases = client -> {};
 
   /** The caller of the most recent request. */
-  public volatile Caller caller;
+  public volatile RequestScope scope;
 
   final Queue<String> repairs = new ConcurrentLinkedQueue<>();
   public final Queue<String> memberChanges = new ConcurrentLinkedQueue<>();
@@ -136,10 +136,10 @@ public final class FakeStore implements Store {
   }
 
   @Override
-  public CompletionStage<Outcome> submit(Request request, Caller caller) {
-    caller.trace().add("asked", new NodeId("n2"));
-    caller.trace().add("answer of", new NodeId("n2"));
-    this.caller = caller;
+  public CompletionStage<Outcome> submit(Request request, RequestScope scope) {
+    scope.trace().add("asked", new NodeId("n2"));
+    scope.trace().add("answer of", new NodeId("n2"));
+    this.scope = scope;
     requests.add(request);
     Function<Request, CompletionStage<Outcome>> scripted = script;
     return scripted != null

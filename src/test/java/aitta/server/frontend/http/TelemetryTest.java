@@ -3,7 +3,7 @@ package aitta.server.frontend.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import aitta.server.cluster.request.Caller.RequestTrace;
+import aitta.server.cluster.request.RequestTrace;
 import aitta.server.frontend.http.request.RequestKind;
 import aitta.server.frontend.http.request.Telemetry;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -108,7 +108,7 @@ class TelemetryTest {
     start();
     running.backend.script =
         request -> {
-          running.backend.caller.trace().leaderSpent(20_000_000, 0);
+          running.backend.scope.trace().leaderSpent(20_000_000, 0);
           return CompletableFuture.supplyAsync(
               () -> FakeStore.valueOf(new byte[1]),
               CompletableFuture.delayedExecutor(21, TimeUnit.MILLISECONDS));

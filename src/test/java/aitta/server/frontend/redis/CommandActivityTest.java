@@ -83,7 +83,7 @@ class CommandActivityTest {
   private static void makeEveryRequestSlow() {
     REDIS.backend.script =
         request -> {
-          REDIS.backend.caller.trace().leaderSpent(20_000_000, 0);
+          REDIS.backend.scope.trace().leaderSpent(20_000_000, 0);
           return REDIS
               .store
               .submit(request)

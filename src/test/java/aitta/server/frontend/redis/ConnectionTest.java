@@ -111,8 +111,7 @@ class ConnectionTest {
                 client.ask(
                     "PING"); // A client that closes while it waits to be accepted may be dropped.
                 client.send("SET", "a", "1").finish();
-                assertThat(client.read()).isEqualTo("+OK");
-                return REDIS.backend.caller.isWaiting().getAsBoolean();
+                return client.read().equals("+OK");
               }
             });
   }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.api.ClientName;
 import aitta.api.SlowReport;
 import aitta.core.model.Key;
-import aitta.server.cluster.request.Caller.RequestTrace;
-import aitta.server.cluster.request.Caller.RequestTrace.Times;
+import aitta.server.cluster.request.RequestTrace;
+import aitta.server.cluster.request.RequestTrace.Times;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -10,9 +10,9 @@ import aitta.core.quorum.Request;
 import aitta.core.ring.Route;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.request.RequestActor;
 import aitta.server.cluster.request.RequestPool;
+import aitta.server.cluster.request.RequestTrace;
 import aitta.server.support.clock.NodeClock;
 import aitta.testing.DirectRef;
 import java.time.Duration;
@@ -89,7 +89,7 @@ class BlockingCommandTrackerTest {
     Request.RunCommands request =
         new Request.RunCommands(JOBS, new byte[] {8}, false, timeout, client);
     clients.tell(
-        new BlockingCommandTracker.Submit(request, Caller.THIS_NODE, DirectRef.of(answers::add)));
+        new BlockingCommandTracker.Submit(request, RequestTrace.NONE, DirectRef.of(answers::add)));
   }
 
   /** Responds to the next attempt in place of the leader, and returns that attempt's request. */
@@ -193,6 +193,14 @@ class BlockingCommandTrackerTest {
     answer(BLOCKED);
     clients.tell(new BlockingCommandTracker.Release(5, true));
     assertThat(nextOutcome()).isInstanceOf(Outcome.NotReady.class);
+  }
+
+  @Test
+  void disconnectCancelsTheAttemptInFlight() {
+    begin(Request.Waiter.FOR_EVER);
+    assertThat(next(attempts)).isInstanceOf(RequestActor.Submit.class);
+    clients.tell(new BlockingCommandTracker.Release(5, true));
+    assertThat(next(attempts)).isEqualTo(new RequestActor.Cancel(5));
   }
 
   @Test

@@ -270,10 +270,9 @@ public sealed interface PeerMessage {
 
   /**
    * Tells an owner to execute a forwarded write. The forwarding node confirms with this message
-   * that the client is still waiting and that the write has not been sent to another owner. The
-   * owner asks for the confirmation with {@link InProgress}, after determining which versions the
-   * write replaces. A leader asks in the same way whether the client of a delayed Redis command
-   * still waits.
+   * that the write has neither expired nor been sent to another owner. The owner asks for the
+   * confirmation with {@link InProgress}, after determining which versions the write replaces. A
+   * leader asks in the same way whether the sender of a delayed Redis command still waits.
    */
   record Proceed(long id) implements PeerResponse {}
 

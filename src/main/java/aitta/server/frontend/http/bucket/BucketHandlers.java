@@ -41,7 +41,7 @@ public record BucketHandlers(
   /** Resets the properties to their defaults. */
   public CompletionStage<HttpResponse> reset(ApiCall call, String bucket) throws Refusal {
     call.query(List.of());
-    return change(call, bucket, BucketUpdate.RESET, properties -> Responses.empty(204));
+    return change(bucket, BucketUpdate.RESET, properties -> Responses.empty(204));
   }
 
   /** Updates the bucket properties that appear in the JSON body and leaves the others unchanged. */
@@ -62,17 +62,12 @@ public record BucketHandlers(
                     + bucket
                     + " cannot be changed, because the bucket is a Redis database");
           }
-          return change(call, bucket, wanted, BucketHandlers::shown);
+          return change(bucket, wanted, BucketHandlers::shown);
         });
   }
 
   private CompletionStage<HttpResponse> change(
-      ApiCall call,
-      String bucket,
-      BucketUpdate change,
-      Function<BucketProperties, HttpResponse> response)
-      throws Refusal {
-    call.requireConnected();
+      String bucket, BucketUpdate change, Function<BucketProperties, HttpResponse> response) {
     return storeCall.run(
         TIMEOUT,
         () -> store.changeProperties(bucket, change),

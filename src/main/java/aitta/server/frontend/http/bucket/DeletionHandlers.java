@@ -43,7 +43,6 @@ public record DeletionHandlers(Store store, HttpServerSettings settings, StoreCa
           "headers If-Match and If-None-Match do not apply to a deletion of many keys; send them"
               + " with the deletion of a single key instead");
     }
-    call.requireConnected();
     return storeCall.run(
         TIMEOUT,
         () -> store.startDeletion(bucket, prefix, keys.to()),

@@ -2,7 +2,6 @@ package aitta.server.frontend.http.bucket;
 
 import aitta.api.Problem;
 import aitta.core.feed.FeedCursors;
-import aitta.server.cluster.request.Caller;
 import aitta.server.frontend.http.limit.BodyMemory;
 import aitta.server.frontend.http.request.ApiCall;
 import aitta.server.frontend.http.request.EventStreams;
@@ -105,17 +104,18 @@ public record FeedHandlers(
       Feed feed, FeedFormat form, FeedRequest request, FeedCursors cursors, ApiCall call) {
     SharedKillSwitch killSwitch = open.begin(call, request.bucket());
     Permit room = memory.forResponse();
+    FeedReader changes = new FeedReader(feed);
     Runnable cleanup =
         () -> {
           open.end(killSwitch);
-          feed.close();
+          changes.close();
         };
     // This also closes the feed if the connection closes before the stream starts.
     call.addCleanup(cleanup);
     call.closeWithClient();
     Source<ByteString, NotUsed> text =
         Source.unfoldResourceAsync(
-                () -> CompletableFuture.completedFuture(new FeedReader(feed, call.caller())),
+                () -> CompletableFuture.completedFuture(changes),
                 reader -> {
                   room.shrinkTo(0); // An idle feed must not hold the memory of its last batch.
                   return reader.next();
@@ -154,12 +154,16 @@ public record FeedHandlers(
   /** Pulls batches of changes from a feed until the feed returns its last batch. */
   private static final class FeedReader {
     private final Feed feed;
-    private final Caller caller;
+    private volatile boolean isClosed;
     private boolean isOver;
 
-    FeedReader(Feed feed, Caller caller) {
+    FeedReader(Feed feed) {
       this.feed = feed;
-      this.caller = caller;
+    }
+
+    void close() {
+      isClosed = true;
+      feed.close();
     }
 
     CompletionStage<Optional<Feed.Batch>> next() {
@@ -179,9 +183,9 @@ public record FeedHandlers(
      * request, and Pekko would log that failure as an error.
      */
     private CompletionStage<Optional<Feed.Batch>> endIfDisconnected(Throwable failure) {
-      return caller.isWaiting().getAsBoolean()
-          ? CompletableFuture.failedFuture(failure)
-          : CompletableFuture.completedFuture(Optional.empty());
+      return isClosed
+          ? CompletableFuture.completedFuture(Optional.empty())
+          : CompletableFuture.failedFuture(failure);
     }
   }
 

@@ -8,13 +8,13 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.strong.DecimalText;
 import aitta.core.version.Version;
-import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.frontend.http.limit.BodySink;
 import aitta.server.frontend.http.request.ContentTypeText;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.settings.HttpServerSettings;
 import aitta.server.frontend.http.syntax.PercentText;
+import aitta.server.store.RequestScope;
 import aitta.server.store.Store;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -52,13 +52,13 @@ record BatchRequests(
    *
    * @param left the time remaining until the batch's deadline
    */
-  Function<Caller, CompletionStage<Outcome>> of(BatchItem operation, Key key, Duration left)
+  Function<RequestScope, CompletionStage<Outcome>> of(BatchItem operation, Key key, Duration left)
       throws Refusal {
     Request request = request(operation, key, left);
     if (request instanceof Request.Read read) {
-      return caller -> fields.readObject(read, caller);
+      return scope -> fields.readObject(read, scope);
     }
-    return caller -> store.submit(request, caller);
+    return scope -> store.submit(request, scope);
   }
 
   /** Translates one operation to a read or a write. */

@@ -7,7 +7,6 @@ import aitta.api.SiblingList;
 import aitta.core.model.Key;
 import aitta.core.model.Token;
 import aitta.core.quorum.Outcome;
-import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.frontend.http.limit.BodyMemory;
 import aitta.server.frontend.http.limit.StoreCall;
@@ -16,6 +15,7 @@ import aitta.server.frontend.http.request.ApiCall;
 import aitta.server.frontend.http.response.Problems;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.settings.HttpServerSettings;
+import aitta.server.store.RequestScope;
 import aitta.server.store.Store;
 import aitta.server.support.concurrent.Stages;
 import aitta.server.support.memory.Permit;
@@ -186,10 +186,10 @@ final class BatchRun {
       return CompletableFuture.completedFuture(BatchResponse.Result.of(tooLate()));
     }
     try {
-      Function<Caller, CompletionStage<Outcome>> request =
+      Function<RequestScope, CompletionStage<Outcome>> request =
           requests.of(step.operation(), step.key(), time);
       return storeCall
-          .run(time, () -> request.apply(call.caller()), outcome -> result(step, outcome))
+          .run(time, () -> request.apply(call.scope()), outcome -> result(step, outcome))
           .toCompletableFuture();
       // A bug in one operation must not block the others.
     } catch (Refusal | RuntimeException failure) {

@@ -7,7 +7,6 @@ import aitta.core.quorum.FieldRange;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.strong.DecimalText;
-import aitta.server.cluster.request.Caller;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.frontend.http.limit.StoreCall;
 import aitta.server.frontend.http.request.ApiCall;
@@ -17,6 +16,7 @@ import aitta.server.frontend.http.settings.HttpServerSettings;
 import aitta.server.frontend.http.syntax.Cursor;
 import aitta.server.frontend.http.syntax.PercentText;
 import aitta.server.frontend.http.syntax.Query;
+import aitta.server.store.RequestScope;
 import aitta.server.store.Store;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -123,28 +123,27 @@ public record FieldHandlers(Store store, HttpServerSettings settings, StoreCall 
    * store request reads the first page of its elements. The returned page is never empty: if the
    * object is deleted or replaced between the two requests, the read starts over.
    */
-  CompletionStage<Outcome> readObject(Request.Read read, Caller caller) {
+  CompletionStage<Outcome> readObject(Request.Read read, RequestScope scope) {
     long deadlineNanos = System.nanoTime() + read.timeout().toNanos();
     return store
-        .submit(read, caller)
+        .submit(read, scope)
         .thenCompose(
             outcome ->
                 outcome instanceof Outcome.ReadDone done && done.hasFields()
-                    ? readFirstPage(read, deadlineNanos, caller)
+                    ? readFirstPage(read, deadlineNanos, scope)
                     : CompletableFuture.completedFuture(outcome));
   }
 
   private CompletionStage<Outcome> readFirstPage(
-      Request.Read read, long deadlineNanos, Caller caller) {
+      Request.Read read, long deadlineNanos, RequestScope scope) {
     Key key = read.key();
     return store
-        .submit(new Request.ReadFields(key, FIRST_PAGE, until(deadlineNanos)), caller)
+        .submit(new Request.ReadFields(key, FIRST_PAGE, until(deadlineNanos)), scope)
         .thenCompose(
             outcome ->
                 outcome instanceof Outcome.FieldsRead first && first.page().fields().isEmpty()
                     ? readObject(
-                        new Request.Read(key, read.r(), read.strict(), until(deadlineNanos)),
-                        caller)
+                        new Request.Read(key, read.r(), read.strict(), until(deadlineNanos)), scope)
                     : CompletableFuture.completedFuture(outcome));
   }
 

@@ -2,16 +2,15 @@ package aitta.server.frontend.http.request;
 
 import aitta.api.ClientName;
 import aitta.core.model.Key;
-import aitta.server.cluster.request.Caller;
-import aitta.server.cluster.request.Caller.RequestTrace;
+import aitta.server.cluster.request.RequestTrace;
 import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.connection.ClientConnection;
 import aitta.server.frontend.http.limit.BodySink;
-import aitta.server.frontend.http.response.Problems;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.syntax.Query;
 import aitta.server.frontend.http.syntax.RawTarget;
 import aitta.server.frontend.http.syntax.RequestId;
+import aitta.server.store.RequestScope;
 import aitta.server.support.memory.Permit;
 import aitta.server.support.security.Principal;
 import java.net.InetSocketAddress;
@@ -171,14 +170,14 @@ public final class ApiCall {
   }
 
   /**
-   * Starts tracing this request and returns the {@link Caller} to pass to the store.
+   * Starts tracing this request and returns the {@link RequestScope} to pass to the store.
    *
    * @param first the request's first key
    */
-  public Caller beginTrace(Key first) {
+  public RequestScope beginTrace(Key first) {
     key = first;
     trace = RequestTrace.begin();
-    return caller().keepingReplyIn(response);
+    return scope().keepingReplyIn(response);
   }
 
   /** Returns the permit that covers the response until the socket has taken it. */
@@ -189,16 +188,6 @@ public final class ApiCall {
   /** See {@link ClientConnection#setAwaiting}. */
   public void setAwaitingClient(Permit held, boolean isAwaiting) {
     client.setAwaiting(held, isAwaiting);
-  }
-
-  /**
-   * Refuses a write whose client has already disconnected. Such a request may have been delayed for
-   * a long time and could overwrite newer changes.
-   */
-  public void requireConnected() throws Refusal {
-    if (!client.isWaiting()) {
-      throw Problems.notReady("the client closed the connection; nothing was done");
-    }
   }
 
   /**
@@ -219,12 +208,9 @@ public final class ApiCall {
     client.endWithClient();
   }
 
-  /**
-   * Returns the handle through which the store adds trace steps and checks that the client is still
-   * connected.
-   */
-  public Caller caller() {
-    return new Caller(trace, client::isWaiting, this::clientName);
+  /** Returns the scope to pass to the store. */
+  public RequestScope scope() {
+    return new RequestScope(trace, this::clientName);
   }
 
   /** Describes the client for reports. */

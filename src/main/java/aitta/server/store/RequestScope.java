@@ -1,0 +1,39 @@
+package aitta.server.store;
+
+import aitta.api.ClientName;
+import aitta.server.cluster.request.RequestTrace;
+import aitta.server.support.memory.Permit;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How this node times, traces and accounts for a request. None of it is sent to other nodes.
+ *
+ * @param startNanos when the request's timeout began, on the node's monotonic clock. If it is
+ *     empty, the timeout begins when the request is submitted
+ * @param client describes the client for reports; null if the request is not to be reported
+ * @param reply takes over the memory of a large result from the engine; null if that is not needed
+ */
+public record RequestScope(
+    OptionalLong startNanos,
+    RequestTrace trace,
+    @Nullable Supplier<ClientName> client,
+    @Nullable Permit reply) {
+  /** The scope of a request that is neither traced nor reported. */
+  public static final RequestScope NONE = new RequestScope(RequestTrace.NONE, null);
+
+  public RequestScope(RequestTrace trace, @Nullable Supplier<ClientName> client) {
+    this(OptionalLong.empty(), trace, client, null);
+  }
+
+  /** Returns a copy whose timeout began at the given time on the monotonic clock. */
+  public RequestScope since(long nanos) {
+    return new RequestScope(OptionalLong.of(nanos), trace, client, reply);
+  }
+
+  /** Returns a copy that keeps a large result under a permit of the account for replies. */
+  public RequestScope keepingReplyIn(Permit permit) {
+    return new RequestScope(startNanos, trace, client, permit);
+  }
+}
