@@ -4,6 +4,7 @@ import aitta.core.model.NodeId;
 import aitta.core.ring.Ring;
 import aitta.server.cluster.NodeContext;
 import aitta.server.frontend.connection.AdmissionQueue;
+import aitta.server.frontend.connection.PauseDetector;
 import aitta.server.frontend.http.HttpServer;
 import aitta.server.frontend.http.settings.HttpServerSettings;
 import aitta.server.frontend.http.settings.ServerNames;
@@ -12,6 +13,7 @@ import aitta.server.frontend.redis.RedisPorts;
 import aitta.server.store.ClusterStore;
 import aitta.server.store.Store;
 import aitta.server.store.admin.ClusterAdministration;
+import aitta.server.support.clock.BootClock;
 import aitta.server.support.concurrent.Supervision;
 import aitta.server.support.config.Settings;
 import aitta.server.support.metrics.MetricsHistory;
@@ -93,28 +95,31 @@ public final class FrontEnds implements Part {
     AdmissionQueue admission =
         new AdmissionQueue(
             system.executionContext(),
-            System::nanoTime,
-            httpSettings.defaultTimeout().toNanos() / 2,
+            BootClock.OF_THIS_MACHINE,
+            PauseDetector.start(system, BootClock.OF_THIS_MACHINE)::unseenNanos,
             httpSettings.maxRequests());
     return HttpServer.bind(
             system, httpSettings, store, node.accounts(), admission, metrics, protection)
-        .thenApply(
+        .thenCompose(
             bound -> {
               http = bound;
-              redis =
-                  RedisPorts.bind(
-                      system,
-                      settings,
-                      node.accounts(),
-                      store,
-                      admission,
-                      data.channels(),
-                      protection,
-                      node.view(),
-                      () -> leaders(data.actors()),
-                      metrics);
+              return RedisPorts.bind(
+                  system,
+                  settings,
+                  node.accounts(),
+                  store,
+                  admission,
+                  data.channels(),
+                  protection,
+                  node.view(),
+                  () -> leaders(data.actors()),
+                  metrics);
+            })
+        .thenApply(
+            bound -> {
+              redis = bound;
               metrics.observe(
-                  () -> new NodeScrapeBuilder(node, bound, redis.traffic(), system, data),
+                  () -> new NodeScrapeBuilder(node, http, redis.traffic(), system, data),
                   system.dispatchers().lookup(DispatcherSelector.blocking()));
               Supervision.every(system, MetricsHistory.INTERVAL, metrics::remember);
               return Done.getInstance();

@@ -24,7 +24,6 @@ import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.table.LostRaftLogs;
 import aitta.server.support.concurrent.Supervision;
 import aitta.server.support.config.Durability;
-import aitta.server.support.config.Resources;
 import aitta.server.support.config.Settings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -121,7 +120,7 @@ final class NodeStorage implements EngineDisk {
         settings.memory().blockCacheBytes(),
         settings.memory().resources().compactionThreads(),
         StateSettings.openFilesFor(
-            Resources.fileDescriptors(), settings.memory().blockCacheBytes()),
+            settings.memory().resources().tableDescriptors(), settings.memory().blockCacheBytes()),
         settings.storage().blobThresholdBytes(),
         settings.storage().diskReserveBytes(),
         settings.ring().ranges() <= 1024);

@@ -16,63 +16,53 @@ import java.util.function.LongSupplier;
  * a queue for the rest. Running more requests than the CPU can handle would only make all of them
  * late. This class is thread-safe.
  *
+ * <p>The queue serves the oldest request first. While that request has used more than half of its
+ * timeout, the queue serves the newest first, so that not all requests start too late (Maurer,
+ * <em>Fail at Scale</em>, 2015, "adaptive LIFO"). It refuses a request that has used three quarters
+ * of its timeout.
+ *
  * <p>The limit follows the time that a probe task waits for a dispatcher thread. It grows while
  * that delay is short, up to a configured maximum, and shrinks when it is long. Below the maximum,
- * and outside a retry storm, a queue therefore forms only when the CPU is saturated, not when
- * requests wait for other nodes. Nichols and Jacobson, <em>Controlling Queue Delay</em>, 2012,
- * explain why delay is a better signal than length.
- *
- * <p>A queued request is refused when its maximum wait has passed. If the head of the queue is
- * already late, new requests are refused immediately, but only a few at a time. Otherwise clients
- * that retry without a pause would spend all CPU time on refusals.
- *
- * <p>The oldest request runs first for as long as that serves everyone. In a long queue, however,
- * every request would start shortly before its timeout and then fail, so the newest request runs
- * first: Maurer, <em>Fail at Scale</em>, 2015, "adaptive LIFO". The newest request also runs first
- * during a {@link RetryStorm}. The node then serves as many connections as it can, and lets the
- * other clients time out before it has set up their connections.
+ * a queue therefore forms only when the CPU is saturated, not when requests wait for other nodes.
+ * Nichols and Jacobson, <em>Controlling Queue Delay</em>, 2012, explain why delay is a better
+ * signal than length.
  */
 public final class AdmissionQueue {
   /**
    * A request's slot in the admission queue. It completes with true when the request may run, or
-   * with false if the request must be refused. The holder must call {@link #leave} in either case.
+   * with false if the request must be refused. An admitted request must call {@link #leave}.
    */
   public final class Slot extends CompletableFuture<Boolean> {
-    private final long sinceNanos;
-    private volatile boolean isAbandoned;
+    private final long arrivalNanos;
+    private final long timeoutNanos;
+    private final boolean isExpiredOnEntry;
     // The following fields are guarded by the queue's monitor.
-    private long maxWaitNanos = Long.MAX_VALUE;
-
-    private long admittedNanos;
     private State state = State.OVER;
     private int ownExtraSlots;
 
-    private Slot(long sinceNanos) {
-      this.sinceNanos = sinceNanos;
+    private Slot(long arrivalNanos, long timeoutNanos, long now) {
+      this.arrivalNanos = arrivalNanos;
+      this.timeoutNanos = timeoutNanos;
+      this.isExpiredOnEntry = isExpired(now);
     }
 
-    /** Returns the time since the request entered the queue. */
+    /** Returns the time from which the request's timeout counts, on the queue's clock. */
+    public long arrivalNanos() {
+      return arrivalNanos;
+    }
+
+    /** Returns the time since {@link #arrivalNanos}. */
     public long ageNanos() {
-      return nanos.getAsLong() - sinceNanos;
+      return nanos.getAsLong() - arrivalNanos;
     }
 
-    /**
-     * Sets the maximum wait, counted from when the request entered the queue. It has no effect on a
-     * completed slot.
-     */
-    public void refuseAfter(Duration maxWait) {
-      synchronized (AdmissionQueue.this) {
-        maxWaitNanos = TimeUnit.NANOSECONDS.convert(maxWait);
-      }
+    /** Returns whether a pause of the process had used up the request's time before it entered. */
+    public boolean isExpiredOnEntry() {
+      return isExpiredOnEntry;
     }
 
-    private boolean isOverdue(long now) {
-      return now - sinceNanos > maxWaitNanos;
-    }
-
-    /** Returns whether the request has used more than two thirds of its maximum wait. */
-    private boolean hasLittleTime() {
-      return ageNanos() > maxWaitNanos / 3 * 2;
+    private boolean isExpired(long now) {
+      return now - arrivalNanos > timeoutNanos / 4 * 3;
     }
 
     private void become(State next) {
@@ -81,27 +71,9 @@ public final class AdmissionQueue {
       count(next, 1);
     }
 
-    private void admit(long now) {
-      become(State.RUNNING);
-      admittedNanos = now;
-      storm.onAdmitted();
-    }
-
-    private boolean isQueued() {
-      return state == State.QUEUED;
-    }
-
-    /** Returns whether the request is neither queued nor running. */
-    public boolean isOver() {
-      synchronized (AdmissionQueue.this) {
-        return state != State.QUEUED && state != State.RUNNING;
-      }
-    }
-
     /**
-     * Takes a slot without waiting, for a further concurrent operation of an admitted request, or
-     * to continue after {@link #leave}. The slot counts only towards the configured maximum, and
-     * the next call of {@link #leave} releases it.
+     * Takes a slot without waiting, for a further concurrent operation of an admitted request. The
+     * slot counts only towards the configured maximum, and {@link #leave} releases it.
      *
      * @return false if the node is at that maximum
      */
@@ -122,68 +94,53 @@ public final class AdmissionQueue {
     }
 
     /**
-     * Reports that the client has stopped waiting for the response. A request that has not started
-     * is refused by the next sweep, so no dependent stage runs on the calling thread.
+     * Returns a new slot for a request that has left this one to wait for its body. The time of the
+     * upload does not count towards the timeout. The request was admitted before, so it is queued
+     * only if the node is at its configured maximum.
      *
-     * @return whether the request will never start because of this call
+     * @param waitedNanos the age of the request when it was admitted
      */
-    public boolean abandon() {
-      synchronized (AdmissionQueue.this) {
-        if (isOver() || isAbandoned) {
-          return false;
-        }
-        isAbandoned = true;
-        long now = nanos.getAsLong();
-        // A request that has mostly waited for other nodes says nothing about this queue.
-        if (isQueued() || admittedNanos - sinceNanos > now - admittedNanos) {
-          storm.onAbandoned(now - sinceNanos, now);
-        }
-        if (state == State.RUNNING) {
-          return !isDone();
-        }
-        become(State.OVER);
-        refused.add(this);
-        return true;
+    public Slot resume(long waitedNanos) {
+      long now = nanos.getAsLong();
+      long age = Math.min(now - arrivalNanos, unseenNanos() + waitedNanos);
+      Slot next = new Slot(now - age, timeoutNanos, now);
+      if (!next.isExpiredOnEntry && next.tryAddSlot()) {
+        next.complete(true);
+        return next;
+      }
+      return enter(next, now);
+    }
+
+    /** Refuses the request, unless it has been admitted already. */
+    public void refuse() {
+      if (complete(false)) {
+        leave();
       }
     }
 
-    /**
-     * Releases all slots of the request, because it is complete, was abandoned, or no longer needs
-     * the CPU. Idempotent.
-     */
+    /** Releases all slots of a request that is complete or no longer needs the CPU. Idempotent. */
     public void leave() {
       synchronized (AdmissionQueue.this) {
-        if (state == State.RUNNING && storm.hasBegun()) {
-          long now = nanos.getAsLong();
-          storm.onFinished(now - admittedNanos, running - 1, now);
-        }
         extraSlots -= ownExtraSlots;
         ownExtraSlots = 0;
         become(State.OVER);
       }
-      if (!isDone()) {
-        complete(false);
-      }
+      complete(false);
       admitQueued();
     }
-  }
 
-  /** How a request has reached the queue, which decides its priority during a retry storm. */
-  enum Arrival {
-    /** Its connection is ready to process it. */
-    ESTABLISHED,
-    /** Its connection must be set up first, which takes extra CPU time. */
-    NEW,
-    /**
-     * It has waited in the operating system's accept queue, so its client may be about to leave.
-     */
-    DELAYED
+    private void start() {
+      if (isExpired(nanos.getAsLong())) {
+        refuse();
+      } else {
+        complete(true);
+      }
+    }
   }
 
   private enum State {
     QUEUED,
     RUNNING,
-    REFUSING,
     OVER
   }
 
@@ -199,30 +156,8 @@ public final class AdmissionQueue {
   static final int USUAL = 64;
 
   /**
-   * The maximum number of overload refusals that may be in progress at once. Further requests are
-   * queued instead of being refused immediately. A quarter of the concurrency limit applies if that
-   * is lower.
-   */
-  static final int REFUSED = 16;
-
-  /**
-   * During a retry storm, one of this many admissions goes to the newest request, whatever its
-   * {@link Arrival}. Such a turn may cost a setup and displace an established connection.
-   */
-  static final int STORM_CYCLE = 32;
-
-  /**
-   * During a retry storm, a request that will probably be too late starts only if fewer than this
-   * many are running. The CPU time is better spent on accepting connections.
-   */
-  static final int DOUBTFUL = 2;
-
-  /** During a retry storm, one of this many admissions is reserved for patient clients. */
-  static final int PATIENT_CYCLE = 4;
-
-  /**
    * The sampling interval for measuring the dispatcher delay: one in this many immediately admitted
-   * requests triggers a measurement. Every queued or refused request triggers a measurement too.
+   * requests triggers a measurement. Every queued request triggers a measurement too.
    */
   private static final int MEASURED = 16;
 
@@ -239,22 +174,15 @@ public final class AdmissionQueue {
   private final Executor executor;
   private final Executor later;
   private final LongSupplier nanos;
-  private final long longestNanos;
+  private final LongSupplier unseenNanos;
   private final int maxSlots;
-  // All queued requests in the order of their arrival, and two subsets of them. Requests that are
-  // no longer queued are removed from the ends, or by the next sweep.
+  // Requests that have left are removed when they reach an end, or by the next sweep.
   private final Deque<Slot> waiting = new ArrayDeque<>();
-  private final Deque<Slot> established = new ArrayDeque<>();
-  private final Deque<Slot> undelayed = new ArrayDeque<>();
-  private List<Slot> refused = new ArrayList<>(); // the slots that the next sweep completes
   private final AtomicBoolean isMeasuring = new AtomicBoolean();
-  private final RetryStorm storm = new RetryStorm();
   private int limit = LEAST;
   private int queued;
   private int running;
   private int extraSlots;
-  private int refusing;
-  private int turn;
   private int entered;
   private boolean isSweepDue;
 
@@ -262,17 +190,17 @@ public final class AdmissionQueue {
    * Creates an empty queue.
    *
    * @param executor the dispatcher on which requests run
-   * @param nanos a monotonic clock
-   * @param longestNanos once the oldest queued request has waited this long, new requests may be
-   *     refused immediately
+   * @param nanos the monotonic clock on which the store checks deadlines
+   * @param unseenNanos see {@link PauseDetector#unseenNanos}
    * @param maxSlots the maximum number of requests in progress, at least 1
    */
-  public AdmissionQueue(Executor executor, LongSupplier nanos, long longestNanos, int maxSlots) {
+  public AdmissionQueue(
+      Executor executor, LongSupplier nanos, LongSupplier unseenNanos, int maxSlots) {
     this(
         executor,
         CompletableFuture.delayedExecutor(SWEEP_MILLIS, TimeUnit.MILLISECONDS, Runnable::run),
         nanos,
-        longestNanos,
+        unseenNanos,
         maxSlots);
   }
 
@@ -282,43 +210,42 @@ public final class AdmissionQueue {
    * @param later runs a task after a short delay, even if the dispatcher is saturated
    */
   AdmissionQueue(
-      Executor executor, Executor later, LongSupplier nanos, long longestNanos, int maxSlots) {
+      Executor executor,
+      Executor later,
+      LongSupplier nanos,
+      LongSupplier unseenNanos,
+      int maxSlots) {
     this.executor = executor;
     this.later = later;
     this.nanos = nanos;
-    this.longestNanos = longestNanos;
+    this.unseenNanos = unseenNanos;
     this.maxSlots = maxSlots;
   }
 
-  /** Enqueues a request. The slot is already complete unless the request has to wait. */
-  public Slot enter() {
-    return enter(Arrival.ESTABLISHED);
+  /** Returns the age with which a request enters now; see {@link PauseDetector#unseenNanos}. */
+  public long unseenNanos() {
+    return unseenNanos.getAsLong();
   }
 
-  Slot enter(Arrival arrival) {
+  /** Enqueues a request. The slot is already complete unless the request has to wait. */
+  public Slot enter(Duration timeout) {
     long now = nanos.getAsLong();
-    Slot slot = new Slot(now);
+    return enter(new Slot(now - unseenNanos(), TimeUnit.NANOSECONDS.convert(timeout), now), now);
+  }
+
+  private Slot enter(Slot slot, long now) {
     synchronized (this) {
-      if (hasRoom() && (arrival != Arrival.DELAYED || running < DOUBTFUL || !storm.isActive(now))) {
-        slot.admit(now);
-        entered++;
+      if (slot.isExpiredOnEntry) {
+        slot.complete(false);
+      } else if (hasRoom()) {
+        slot.become(State.RUNNING);
         slot.complete(true);
-        if (running <= LEAST || entered % MEASURED != 0) {
+        if (running <= LEAST || ++entered % MEASURED != 0) {
           return slot;
         }
-      } else if (refusing < Math.min(REFUSED, limit / 4) && isLate(now) && !storm.isActive(now)) {
-        slot.become(State.REFUSING);
-        slot.complete(false);
       } else {
         slot.become(State.QUEUED);
-        storm.onQueued(now, !isSweepDue);
         waiting.add(slot);
-        if (arrival != Arrival.DELAYED) {
-          undelayed.add(slot);
-        }
-        if (arrival == Arrival.ESTABLISHED) {
-          established.add(slot);
-        }
         if (!isSweepDue) {
           isSweepDue = true;
           later.execute(this::sweep);
@@ -330,56 +257,28 @@ public final class AdmissionQueue {
   }
 
   /**
-   * Refuses the queued requests whose maximum wait has passed. Also measures the dispatcher delay,
-   * because the CPU may have caught up while no request entered or left the queue. This method
-   * reschedules itself until the queue is empty.
+   * Refuses the queued requests that have expired. Also measures the dispatcher delay, because the
+   * CPU may have caught up while no request entered or left the queue. This method reschedules
+   * itself until the queue is empty.
    */
   private void sweep() {
     long now = nanos.getAsLong();
-    List<Slot> late;
+    List<Slot> expired = new ArrayList<>();
     synchronized (this) {
-      late = refused;
-      refused = new ArrayList<>();
       for (Slot slot : waiting) {
-        if (slot.isQueued() && slot.isOverdue(now)) {
+        if (slot.state == State.QUEUED && slot.isExpired(now)) {
           slot.become(State.OVER);
-          late.add(slot);
+          expired.add(slot);
         }
       }
-      waiting.removeIf(slot -> !slot.isQueued());
-      undelayed.removeIf(slot -> !slot.isQueued());
-      established.removeIf(slot -> !slot.isQueued());
+      waiting.removeIf(slot -> slot.state != State.QUEUED);
       isSweepDue = !waiting.isEmpty();
       if (isSweepDue) {
-        storm.onQueued(now, false);
         later.execute(this::sweep);
       }
     }
     measure(now);
-    late.forEach(slot -> slot.complete(false));
-  }
-
-  /**
-   * Returns whether the queue is long, which means that more than {@link #USUAL} requests are
-   * waiting.
-   */
-  synchronized boolean hasLongBacklog() {
-    return queued > USUAL;
-  }
-
-  /** Returns whether clients are giving up on their queued requests. */
-  public synchronized boolean isRetryStorm() {
-    return storm.isActive(nanos.getAsLong());
-  }
-
-  /**
-   * Records that a client gave up in the operating system's accept queue, after at most {@code
-   * maxAgeNanos}.
-   */
-  synchronized void onAbandonedUnseen(long maxAgeNanos) {
-    long now = nanos.getAsLong();
-    storm.onQueued(now, !isSweepDue);
-    storm.onAbandonedUnseen(maxAgeNanos, now);
+    expired.forEach(slot -> slot.complete(false));
   }
 
   /** Returns the number of requests that wait for admission. */
@@ -395,11 +294,10 @@ public final class AdmissionQueue {
   private void count(State state, int change) {
     queued += state == State.QUEUED ? change : 0;
     running += state == State.RUNNING ? change : 0;
-    refusing += state == State.REFUSING ? change : 0;
   }
 
   private boolean hasRoom() {
-    return running < Math.min(limit, storm.ceiling()) && running + extraSlots < maxSlots;
+    return running < limit && running + extraSlots < maxSlots;
   }
 
   /**
@@ -420,11 +318,6 @@ public final class AdmissionQueue {
     }
   }
 
-  private boolean isLate(long now) {
-    Slot first = firstWaiting();
-    return first != null && now - first.sinceNanos > longestNanos;
-  }
-
   /**
    * Adjusts the concurrency limit to the measured dispatcher delay, and returns whether another
    * queued request can now be admitted.
@@ -435,7 +328,7 @@ public final class AdmissionQueue {
       limit = Math.max(LEAST, inUse - inUse / 4);
     } else if (delayNanos >= SHORT_NANOS && limit >= USUAL) {
       limit = Math.max(USUAL, inUse - inUse / MEASURED);
-    } else if (firstWaiting() != null && usedSlots() < maxSlots && running < storm.ceiling()) {
+    } else if (queued > 0 && usedSlots() < maxSlots) {
       limit = Math.max(limit, running + 1);
       return true;
     }
@@ -446,66 +339,24 @@ public final class AdmissionQueue {
   private boolean admitQueued() {
     boolean hasAdmitted = false;
     for (Slot next = next(); next != null; next = next()) {
-      Slot slot = next;
-      executor.execute(() -> slot.complete(!slot.isAbandoned));
+      executor.execute(next::start);
       hasAdmitted = true;
     }
     return hasAdmitted;
   }
 
+  /** Takes the queued request that should run now, or returns null if none may. */
   private synchronized Slot next() {
-    if (!hasRoom() || firstWaiting() == null) {
-      return null;
-    }
-    long now = nanos.getAsLong();
-    Slot next = chooseNext(now);
-    if (next != null) {
-      next.admit(now);
-      turn = (turn + 1) % STORM_CYCLE;
-    }
-    return next;
-  }
-
-  /** Returns the queued request that should run now, or null if none should. */
-  private Slot chooseNext(long now) {
-    Slot oldest = waiting.getFirst();
-    if (!storm.isActive(now)) {
-      return hasLongBacklog() && oldest.hasLittleTime() ? newestOf(waiting) : oldest;
-    }
-    long timeout = storm.clientTimeoutNanos();
-
-    // A client is patient if it has waited clearly longer than the clients that leave.
-    boolean isPatient = now - oldest.sinceNanos > timeout + timeout / 4;
-    if (isPatient && turn % PATIENT_CYCLE == 0) {
-      return oldest;
-    }
-    if (turn == 1) {
-      return newestOf(waiting);
-    }
-    for (Deque<Slot> preferred : List.of(established, undelayed)) {
-      Slot newest = newestOf(preferred);
-      if (newest != null && now - newest.sinceNanos < timeout / 2) {
-        return newest;
+    while (queued > 0 && hasRoom()) {
+      Slot oldest = waiting.getFirst();
+      boolean isBehind =
+          oldest.state == State.QUEUED && oldest.ageNanos() > oldest.timeoutNanos / 2;
+      Slot next = isBehind ? waiting.removeLast() : waiting.removeFirst();
+      if (next.state == State.QUEUED) {
+        next.become(State.RUNNING);
+        return next;
       }
     }
-    if (isPatient) {
-      return oldest;
-    }
-    return running < DOUBTFUL ? newestOf(waiting) : null;
-  }
-
-  /** Returns the newest request that is still queued, or null if there is none. */
-  private static Slot newestOf(Deque<Slot> slots) {
-    while (!slots.isEmpty() && !slots.peekLast().isQueued()) {
-      slots.removeLast();
-    }
-    return slots.peekLast();
-  }
-
-  private Slot firstWaiting() {
-    while (!waiting.isEmpty() && !waiting.peek().isQueued()) {
-      waiting.poll();
-    }
-    return waiting.peek();
+    return null;
   }
 }

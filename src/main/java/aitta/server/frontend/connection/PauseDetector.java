@@ -1,69 +1,79 @@
 package aitta.server.frontend.connection;
 
-import aitta.server.support.config.TimeFactor;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.dispatch.ExecutionContexts;
 
 /**
  * Detects that this process was paused, for example by {@code SIGSTOP}, a long garbage collection
  * or a suspended machine. Input that is read right after a pause may have waited in its socket for
- * the whole pause. The selector thread calls {@link #tick}; any thread may call the other methods.
+ * the whole pause. This class is thread-safe.
  */
-final class PauseDetector {
-  /** The longest time between two calls of {@link #tick} in a process that is running normally. */
+public final class PauseDetector {
   static final Duration TICK = Duration.ofMillis(100);
 
   /** A gap of this length between two ticks is a pause. */
-  static final long PAUSE_NANOS = Duration.ofMillis(300).toNanos();
+  private static final long PAUSE_NANOS = Duration.ofMillis(300).toNanos();
 
-  /** A pause is long if it exceeds the default timeout of a request. */
-  private static final Duration LONG_PAUSE = Duration.ofSeconds(2);
+  /** The node gets as long as a pause lasted to read the input from it, but at most this time. */
+  private static final long MAX_CATCH_UP_NANOS = Duration.ofSeconds(1).toNanos();
 
-  /** The time that the selector thread is given to read the input that arrived during a pause. */
-  private static final long CATCH_UP_NANOS = Duration.ofMillis(500).toNanos();
+  private record Pause(long startNanos, long endNanos) {
+    boolean isRecent(long now) {
+      return now - endNanos < Math.min(endNanos - startNanos, MAX_CATCH_UP_NANOS);
+    }
+  }
 
   private final LongSupplier nanos;
-  private final long longPauseNanos;
   private volatile long tickNanos;
-  private volatile long caughtUpNanos; // when the last pause stops being recent
-  private volatile long caughtUpAfterLongNanos; // the same for the last long pause
+  private volatile List<Pause> pauses = List.of(); // oldest first
+
+  PauseDetector(LongSupplier nanos) {
+    this.nanos = nanos;
+    tickNanos = nanos.getAsLong();
+  }
 
   /**
-   * Creates a detector that has seen no pause.
+   * Starts a detector that runs until the actor system terminates.
    *
    * @param nanos a monotonic clock that keeps running while the machine is suspended
    */
-  PauseDetector(LongSupplier nanos, TimeFactor timeFactor) {
-    this.nanos = nanos;
-    longPauseNanos = timeFactor.dilate(LONG_PAUSE).toNanos();
-    tickNanos = nanos.getAsLong();
-    caughtUpNanos = tickNanos;
-    caughtUpAfterLongNanos = tickNanos;
+  public static PauseDetector start(ActorSystem<?> system, LongSupplier nanos) {
+    PauseDetector detector = new PauseDetector(nanos);
+    // The ticks run on the scheduler's own thread, because a busy dispatcher is not a pause.
+    system
+        .scheduler()
+        .scheduleWithFixedDelay(
+            TICK, TICK, detector::tick, ExecutionContexts.fromExecutor(Runnable::run));
+    return detector;
   }
 
   void tick() {
     long now = nanos.getAsLong();
     if (now - tickNanos >= PAUSE_NANOS) {
-      caughtUpNanos = now + CATCH_UP_NANOS;
-    }
-    if (now - tickNanos >= longPauseNanos) {
-      caughtUpAfterLongNanos = now + CATCH_UP_NANOS;
+      pauses =
+          Stream.concat(pauses.stream(), Stream.of(new Pause(tickNanos, now)))
+              .filter(pause -> pause.isRecent(now))
+              .toList();
     }
     tickNanos = now; // This is written last and read first, so that no reader misses a pause.
   }
 
   /**
-   * Returns whether the process has just resumed from a pause, even if the selector thread has not
-   * run since.
+   * Returns for how long input that is read now may have waited unseen, in nanoseconds: the time
+   * since the start of a recent pause, or 0 if there was none.
    */
-  boolean hasJustResumed() {
+  public long unseenNanos() {
     long now = nanos.getAsLong();
-    return now - tickNanos >= PAUSE_NANOS || now - caughtUpNanos < 0;
-  }
-
-  /** Like {@link #hasJustResumed}, but only for a pause that exceeded a request's timeout. */
-  boolean hasJustResumedFromLongPause() {
-    long now = nanos.getAsLong();
-    return now - tickNanos >= longPauseNanos || now - caughtUpAfterLongNanos < 0;
+    long sinceTick = now - tickNanos;
+    for (Pause pause : pauses) {
+      if (pause.isRecent(now)) {
+        return Math.max(0, now - pause.startNanos());
+      }
+    }
+    return sinceTick >= PAUSE_NANOS ? sinceTick : 0;
   }
 }

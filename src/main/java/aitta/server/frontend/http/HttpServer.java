@@ -1,9 +1,7 @@
 package aitta.server.frontend.http;
 
 import aitta.server.frontend.connection.AdmissionQueue;
-import aitta.server.frontend.connection.ConnectionServer;
-import aitta.server.frontend.connection.HttpLayerPool;
-import aitta.server.frontend.connection.SetupQueue;
+import aitta.server.frontend.connection.ClientPort;
 import aitta.server.frontend.http.bucket.AbortedStreamLog;
 import aitta.server.frontend.http.bucket.OpenFeeds;
 import aitta.server.frontend.http.limit.BodyMemory;
@@ -20,7 +18,6 @@ import aitta.server.support.memory.Accounts;
 import aitta.server.support.security.Protection;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
@@ -76,7 +73,7 @@ public final class HttpServer {
   private final ActorSystem system;
   private final RequestHandler handler;
   private final BodyMemory memory;
-  private final ConnectionServer server;
+  private final ClientPort server;
   private final TimeFactor timeFactor;
   private final AtomicReference<CompletableFuture<Done>> stopped = new AtomicReference<>();
 
@@ -84,7 +81,7 @@ public final class HttpServer {
       ActorSystem system,
       RequestHandler handler,
       BodyMemory memory,
-      ConnectionServer server,
+      ClientPort server,
       TimeFactor timeFactor) {
     this.system = system;
     this.handler = handler;
@@ -132,45 +129,27 @@ public final class HttpServer {
             settings);
     BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> layers =
         blueprint(system, settings, protection);
-    SetupQueue setups = new SetupQueue(system.dispatcher(), admission);
-    HttpLayerPool pool = new HttpLayerPool(layers, handler::handle, materializer);
-    ConnectionServer.Handler serve =
-        client ->
-            Flow.of(HttpRequest.class)
-                .mapAsync(1, request -> handler.handle(request, client))
-                .join(layers.join(client.bytes()))
-                .run(materializer);
-    try {
-      ConnectionServer server =
-          ConnectionServer.bind(
-              new InetSocketAddress(settings.host(), settings.port()),
-              new ConnectionServer.Limits(
-                  settings.maxConnections(),
-                  settings.headTimeout(),
-                  settings.idleTimeout(),
-                  settings.timeFactor(),
-                  admission),
-              settings.nanos(),
-              client -> {
-                if (protection.tls() == null) {
-                  client.queueIn(admission, () -> pool.lendTo(client), handler);
-                } else {
-                  // With TLS, the request is still encrypted here, so admission control can
-                  // inspect it only after the HTTP layer has been built.
-                  client.expectTls();
-                  setups.addOnInput(client, () -> serve.accept(client));
-                }
-              });
-      system.registerOnTermination(server::close);
-      return CompletableFuture.completedFuture(
-          new HttpServer(system, handler, memory, server, settings.timeFactor()));
-    } catch (IOException e) {
-      return CompletableFuture.failedFuture(e);
-    }
+    return ClientPort.bind(
+            system,
+            new InetSocketAddress(settings.host(), settings.port()),
+            new ClientPort.Limits(
+                settings.maxConnections(),
+                settings.headTimeout(),
+                settings.idleTimeout(),
+                settings.timeFactor(),
+                settings.nanos(),
+                admission::unseenNanos),
+            client -> {
+              client.closeOnReset();
+              return Flow.of(HttpRequest.class)
+                  .mapAsync(1, request -> handler.handle(request, client))
+                  .join(layers);
+            })
+        .thenApply(port -> new HttpServer(system, handler, memory, port, settings.timeFactor()));
   }
 
   /** Returns the layer between the bytes of a connection and its requests and responses. */
-  static BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> blueprint(
+  private static BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> blueprint(
       ActorSystem system, HttpServerSettings settings, Protection protection) {
     return Http.get(system)
         .serverLayer(
@@ -240,19 +219,11 @@ public final class HttpServer {
     }
     long deadline = System.nanoTime() + within.toNanos();
     handler.close();
-    try {
-      server.unbind();
-    } catch (IOException e) {
-      mine.completeExceptionally(e);
-      return mine;
-    }
+    server.unbind();
     drained(deadline)
         .thenCompose(done -> flushed(timeFactor.value()))
-        .thenRun(
-            () -> {
-              server.close();
-              mine.complete(Done.getInstance());
-            });
+        .thenCompose(done -> server.close())
+        .whenComplete((done, failure) -> mine.complete(Done.getInstance()));
     return mine;
   }
 

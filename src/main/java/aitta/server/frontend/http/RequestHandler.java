@@ -5,7 +5,6 @@ import aitta.api.ProblemType;
 import aitta.server.cluster.request.RequestTrace;
 import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.connection.ClientConnection;
-import aitta.server.frontend.connection.ConnectionAdmission;
 import aitta.server.frontend.http.limit.BodyMemory;
 import aitta.server.frontend.http.request.AccessGuard;
 import aitta.server.frontend.http.request.ApiCall;
@@ -32,7 +31,6 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.Connection;
 import org.apache.pekko.japi.function.Function;
-import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,15 +38,9 @@ import org.slf4j.LoggerFactory;
  * The entry point of every HTTP request: admits it, passes it to {@link ApiRoutes}, and records the
  * response in metrics and logs. Every request receives a response, whatever fails.
  */
-final class RequestHandler implements ConnectionAdmission.Heads {
+final class RequestHandler {
   private static final HttpHeader CLOSE = Connection.create("close");
   private static final String API = "/v1/";
-
-  /**
-   * A wait in the admission queue that is shorter than this is not deducted from the request's
-   * timeout.
-   */
-  private static final Duration NEGLIGIBLE_WAIT = Duration.ofMillis(100);
 
   /**
    * The number of header bytes allowed in addition to the longest URI and the longest context
@@ -59,11 +51,6 @@ final class RequestHandler implements ConnectionAdmission.Heads {
   private static final Refusal OVERLOADED = BodyMemory.overloaded("this node is overloaded");
 
   private final HttpResponse tooMany = Problems.response(OVERLOADED);
-  private final UnparsedRequest.Prepared overloadedResponse =
-      UnparsedRequest.Prepared.of(OVERLOADED);
-  private final UnparsedRequest.Prepared retry = UnparsedRequest.Prepared.of(EventStreams.retry());
-  private final UnparsedRequest.Prepared preflight =
-      UnparsedRequest.Prepared.of(CorsPolicy.PREFLIGHT);
   private final Function<HttpRequest, CompletionStage<HttpResponse>> routes;
   private final AccessGuard guard;
   private final CorsPolicy cors;
@@ -100,10 +87,10 @@ final class RequestHandler implements ConnectionAdmission.Heads {
 
   /** Handles a request. Never throws, and the returned stage never fails. */
   CompletionStage<HttpResponse> handle(HttpRequest request, ClientConnection client) {
-    AdmissionQueue.Slot slot = client.begun();
+    client.begun();
     long begunNanos = System.nanoTime();
     ApiCall call = new ApiCall(request, client, bodies.memory().forResponse());
-    CompletionStage<HttpResponse> answer = start(call, slot);
+    CompletionStage<HttpResponse> answer = start(call);
     if (!request.entity().isStrict()) {
       answer =
           answer.thenCompose(
@@ -120,13 +107,12 @@ final class RequestHandler implements ConnectionAdmission.Heads {
         response -> {
           if (closing) {
             lastResponses.incrementAndGet();
-            client.atEnd(lastResponses::decrementAndGet);
+            client.whenClosed(lastResponses::decrementAndGet);
           }
           open.remove(routed);
           client.answered();
           call.releaseSlot();
-          // A connection that already held the slot has waited before the head was parsed.
-          return leave(call, response, begunNanos, slot == null ? 0 : call.waited().toNanos());
+          return leave(call, response, begunNanos);
         });
   }
 
@@ -134,63 +120,16 @@ final class RequestHandler implements ConnectionAdmission.Heads {
    * Starts handling a request. Only requests under /v1/ are queued, so that health checks and
    * metrics still respond under overload. A CORS preflight request is not queued either, because a
    * browser would report its refusal to the page as a network failure.
-   *
-   * @param held the slot that the connection has already obtained, or null
    */
-  private CompletionStage<HttpResponse> start(ApiCall call, AdmissionQueue.Slot held) {
+  private CompletionStage<HttpResponse> start(ApiCall call) {
     if (cors.isAllowedPreflight(call)) {
-      if (held != null) {
-        held.leave();
-      }
       return CompletableFuture.completedFuture(CorsPolicy.PREFLIGHT);
     }
-    return held != null || call.target().path().startsWith(API) ? admit(call, held) : route(call);
-  }
-
-  /** Passes the request through the admission queue and then routes it. */
-  private CompletionStage<HttpResponse> admit(ApiCall call, AdmissionQueue.Slot held) {
-    AdmissionQueue.Slot slot = held == null ? enter(call) : held;
-    return slot.isDone() ? run(call, slot) : slot.thenCompose(mayRun -> run(call, slot));
-  }
-
-  private AdmissionQueue.Slot enter(ApiCall call) {
-    AdmissionQueue.Slot slot = call.enter(admission);
-    if (!slot.isDone()) {
-      slot.refuseAfter(call.maxWait(defaultTimeout));
+    if (!call.target().path().startsWith(API)) {
+      return route(call);
     }
-    return slot;
-  }
-
-  private CompletionStage<HttpResponse> run(ApiCall call, AdmissionQueue.Slot slot) {
-    Duration age = Duration.ofNanos(slot.ageNanos());
-    Duration waited = age.compareTo(NEGLIGIBLE_WAIT) < 0 ? Duration.ZERO : age;
-    if (!slot.join() || waited.compareTo(call.maxWait(defaultTimeout)) > 0) {
-      slot.leave();
-      return CompletableFuture.completedFuture(tooMany);
-    }
-    call.admitted(waited, slot, () -> enter(call));
-    return route(call);
-  }
-
-  @Override
-  public Duration maxWait(String head) {
-    Duration maxWait = new UnparsedRequest(head).maxWait(defaultTimeout);
-    return maxWait.compareTo(NEGLIGIBLE_WAIT) < 0 ? NEGLIGIBLE_WAIT : maxWait;
-  }
-
-  @Override
-  public ByteString refusal(String head, Duration waited, boolean isLast) {
-    UnparsedRequest request = new UnparsedRequest(head);
-    String origin = cors.isEnabled() ? request.origin() : null;
-    if (cors.allows(origin) && request.isPreflight()) {
-      telemetry.answered(RequestKind.OTHER, preflight.status(), waited.toNanos());
-      return request.answer(preflight, cors.headers(origin), isLast);
-    }
-    telemetry.answered(RequestKind.OTHER, overloadedResponse.status(), waited.toNanos());
-    return request.answer(
-        request.isEventStream() ? retry : overloadedResponse,
-        cors.headers(origin),
-        isLast || closing);
+    return call.enter(admission, defaultTimeout)
+        .thenCompose(mayRun -> mayRun ? route(call) : CompletableFuture.completedFuture(tooMany));
   }
 
   private CompletionStage<HttpResponse> route(ApiCall call) {
@@ -223,8 +162,7 @@ final class RequestHandler implements ConnectionAdmission.Heads {
     }
   }
 
-  private HttpResponse leave(
-      ApiCall call, HttpResponse routed, long begunNanos, long earlierNanos) {
+  private HttpResponse leave(ApiCall call, HttpResponse routed, long begunNanos) {
     HttpResponse counted = LargeResponses.counted(call, routed);
     // Remember the original status for logs and metrics. For a client of server-sent events, the
     // next statement replaces a 429 or 503 with a 200.
@@ -237,8 +175,11 @@ final class RequestHandler implements ConnectionAdmission.Heads {
     guard.answered(call, status);
     long nanos = System.nanoTime() - begunNanos;
     telemetry.answered(call.kind(), status, nanos);
+    if (!call.isRead() && call.slot() != null && !call.slot().getNow(true)) {
+      telemetry.droppedWrite();
+    }
     slow.answered(call, status, nanos);
-    recordActivity(call, status, earlierNanos + nanos);
+    recordActivity(call, status, nanos);
     return closing ? answer.addHeader(CLOSE) : answer;
   }
 
@@ -259,7 +200,7 @@ final class RequestHandler implements ConnectionAdmission.Heads {
               call.key(),
               call.clientName(),
               call.address().getPort(),
-              call.trace().times(nanos, status >= 400 ? nanos : call.waited().toNanos()));
+              call.trace().times(nanos, status >= 400 ? nanos : call.waitedNanos()));
     }
   }
 

@@ -12,6 +12,7 @@ import aitta.server.frontend.redis.command.CommandFamily;
 import aitta.server.support.metrics.MetricsHistory;
 import aitta.server.support.metrics.ScrapeBuilder;
 import aitta.server.support.security.Credentials;
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
@@ -43,6 +44,10 @@ public final class NodeMetrics implements Telemetry, RedisTraffic.Meter, AutoClo
   private final JvmGcMetrics gc = new JvmGcMetrics();
   private final RequestMeters requests = new RequestMeters(registry);
   private final CommandMeters commands = new CommandMeters(registry);
+  private final Counter droppedWrites =
+      Counter.builder("aitta.writes.dropped")
+          .description("Writes that admission control refused before they started")
+          .register(registry);
   private final MetricsHistory history = new MetricsHistory();
   private final Duration slowRequest;
   private volatile Supplier<ScrapeBuilder> readings = ScrapeBuilder::new;
@@ -102,6 +107,11 @@ public final class NodeMetrics implements Telemetry, RedisTraffic.Meter, AutoClo
   @Override
   public void ended(CommandFamily family, RedisTraffic.Result result, long nanos) {
     commands.ended(family, result, nanos);
+  }
+
+  @Override
+  public void droppedWrite() {
+    droppedWrites.increment();
   }
 
   @Override

@@ -24,7 +24,6 @@ final class BlockingState {
   private Store store; // null while the client is not blocked
   private Reason reason = Reason.TIME;
   private boolean hasClientEnded; // The client has closed its sending side.
-  private boolean isClientGone;
 
   /**
    * Returns a new {@link Waiter}, by which the range leader identifies the client's next blocking
@@ -39,7 +38,7 @@ final class BlockingState {
     store = submittedTo;
     reason = Reason.TIME;
     if (hasClientEnded) {
-      store.release(id, isClientGone);
+      store.release(id, true);
     }
   }
 
@@ -76,17 +75,13 @@ final class BlockingState {
   }
 
   /**
-   * Records that the client has closed its sending side. The current command is unblocked, and
-   * later commands do not block.
-   *
-   * @param isGone true if the client will not read a reply either. The command must then not pop an
-   *     element, because the element would be lost
+   * Records that the client has closed its sending side. A command that is blocked, or that blocks
+   * later, is cancelled.
    */
-  synchronized void clientEnded(boolean isGone) {
+  synchronized void clientEnded() {
     hasClientEnded = true;
-    isClientGone |= isGone;
     if (store != null) {
-      store.release(id, isClientGone);
+      store.release(id, true);
     }
   }
 }

@@ -32,8 +32,7 @@ import org.slf4j.LoggerFactory;
  * admission control and retries, and converts every failure into an error reply.
  *
  * @param admissionQueue the queue in which data commands wait while the CPU is saturated
- * @param timeout the time limit for each store request of a command, and also the time within which
- *     its retries must start
+ * @param timeout the time limit for a command, which restarts whenever a leader makes progress
  * @param nodes the topology shown to Redis Cluster clients; null on the non-cluster port
  * @param executor runs the retries
  */
@@ -153,9 +152,11 @@ record CommandRunner(
       call.join(pipeline); // The pipeline does admission control and retries for its commands.
       reply = start(handler);
     } else if (command.access().role() == null) {
-      reply = attempt(call, handler, System.nanoTime() + timeout.toNanos(), INITIAL_BACKOFF_MILLIS);
+      reply = attempt(call, handler, lastRetryNanos(), INITIAL_BACKOFF_MILLIS);
     } else {
-      reply = admit(call, handler);
+      reply =
+          admit(
+              call, command.access() == Access.READ || command.access() == Access.LISTEN, handler);
     }
     return reply.exceptionally(failure -> failed(command, call, Stages.cause(failure)));
   }
@@ -191,10 +192,7 @@ record CommandRunner(
               long next = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMillis);
               return next - untilNanos < 0 && isRetryable(call, cause)
                   ? CompletableFuture.supplyAsync(
-                          () -> {
-                            call.setDeadline(untilNanos);
-                            return attempt(call, work, untilNanos, 2 * pauseMillis);
-                          },
+                          () -> attempt(call, work, untilNanos, 2 * pauseMillis),
                           CompletableFuture.delayedExecutor(
                               pauseMillis, TimeUnit.MILLISECONDS, executor))
                       .thenCompose(again -> again)
@@ -234,31 +232,42 @@ record CommandRunner(
     return new Reply.Error("ERR internal error; see this node's log for details", true);
   }
 
-  /**
-   * Waits until admission control admits the command, and then runs {@code work}. Transient
-   * failures are retried until the timeout.
-   */
-  <T> CompletionStage<T> admit(Invocation call, Supplier<CompletionStage<T>> work) {
-    long untilNanos = System.nanoTime() + timeout.toNanos();
-    return admitOnce(call, () -> attempt(call, work, untilNanos, INITIAL_BACKOFF_MILLIS));
+  /** Like a queued request, a retry must start within three quarters of the timeout. */
+  private long lastRetryNanos() {
+    return System.nanoTime() - admissionQueue.unseenNanos() + timeout.toNanos() / 4 * 3;
+  }
+
+  /** Runs {@code work} once the command is admitted, and retries it after transient failures. */
+  <T> CompletionStage<T> admit(Invocation call, boolean isRead, Supplier<CompletionStage<T>> work) {
+    long untilNanos = lastRetryNanos();
+    return admitOnce(call, isRead, () -> attempt(call, work, untilNanos, INITIAL_BACKOFF_MILLIS));
   }
 
   /** Acts like {@link #admit}, but does not retry. */
-  <T> CompletionStage<T> admitOnce(Invocation call, Supplier<CompletionStage<T>> work) {
-    AdmissionQueue.Slot slot = call.session().enter(admissionQueue);
-    long maxWaitNanos = timeout.toNanos() / 4 * 3;
-    if (!slot.isDone()) {
-      slot.refuseAfter(Duration.ofNanos(maxWaitNanos));
+  <T> CompletionStage<T> admitOnce(
+      Invocation call, boolean isRead, Supplier<CompletionStage<T>> work) {
+    if (call.session().isExpired()) {
+      return drop(call, isRead);
+    }
+    AdmissionQueue.Slot slot = admissionQueue.enter(timeout);
+    if (slot.isExpiredOnEntry()) {
+      call.session().expire();
     }
     return slot.thenCompose(
         mayRun -> {
+          if (!mayRun) {
+            return drop(call, isRead);
+          }
           call.holdSlot(slot);
-          CompletionStage<T> result =
-              mayRun && slot.ageNanos() < maxWaitNanos
-                  ? start(work)
-                  : CompletableFuture.failedStage(OVERLOADED);
-          return result.whenComplete((done, failure) -> call.releaseSlot());
+          return start(work).whenComplete((done, failure) -> call.releaseSlot());
         });
+  }
+
+  private static <T> CompletionStage<T> drop(Invocation call, boolean isRead) {
+    if (!isRead) {
+      call.session().traffic().droppedWrite();
+    }
+    return CompletableFuture.failedStage(OVERLOADED);
   }
 
   /** Returns the error text that rejects the command, or null if the command may run. */

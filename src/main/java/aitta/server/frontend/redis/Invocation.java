@@ -19,6 +19,7 @@ import aitta.server.support.concurrent.Stages;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -33,12 +34,6 @@ import java.util.function.Supplier;
 final class Invocation extends Arguments {
   private static final byte[] ANY = "0".getBytes(StandardCharsets.US_ASCII);
 
-  /**
-   * The shortest timeout of a retry. A leader reports its progress only four times a second, so it
-   * would appear unresponsive to a retry with much less time.
-   */
-  private static final Duration MIN_RETRY_TIMEOUT = Duration.ofSeconds(1);
-
   private final Session session;
   private final CommandRunner runner;
   private final ConnectionMemory.Loan loan;
@@ -46,8 +41,9 @@ final class Invocation extends Arguments {
   private volatile Transactions.QueuedCommands transaction;
   private final AtomicReference<AdmissionQueue.Slot> slot =
       new AtomicReference<>(); // null unless admitted
+  private volatile OptionalLong startNanos = OptionalLong.empty();
   private volatile boolean hasWaited;
-  private volatile Duration timeout;
+  private final Duration timeout;
   private volatile RequestTrace trace = RequestTrace.NONE; // until the first request to a leader
   private volatile long replyBytes;
   private int batchSize = 1;
@@ -107,15 +103,6 @@ final class Invocation extends Arguments {
   }
 
   /**
-   * Shortens the request timeout so that it ends at the given {@link System#nanoTime} deadline, but
-   * not below {@link #MIN_RETRY_TIMEOUT}.
-   */
-  void setDeadline(long nanos) {
-    long leastNanos = Math.min(MIN_RETRY_TIMEOUT.toNanos(), runner.timeout().toNanos());
-    timeout = Duration.ofNanos(Math.max(leastNanos, nanos - System.nanoTime()));
-  }
-
-  /**
    * Returns the transaction that this {@code EXEC} has started to run, or null if there is none.
    */
   Transactions.QueuedCommands transaction() {
@@ -137,13 +124,19 @@ final class Invocation extends Arguments {
   }
 
   /** Runs the part of a command that needs admission, if the command as a whole bypasses it. */
-  <T> CompletionStage<T> admitted(Supplier<CompletionStage<T>> work) {
-    return runner.admitOnce(this, work);
+  <T> CompletionStage<T> admitted(boolean isRead, Supplier<CompletionStage<T>> work) {
+    return runner.admitOnce(this, isRead, work);
   }
 
-  /** Stores the admission slot under which the command runs. */
+  /** Stores the admission slot of the command. Its timeout counts from the first such slot. */
   void holdSlot(AdmissionQueue.Slot granted) {
     slot.set(granted);
+    startNanos = OptionalLong.of(startNanos.orElse(granted.arrivalNanos()));
+  }
+
+  /** Records that a leader has made progress, so that the next request gets a new timeout. */
+  void restartTimeout() {
+    startNanos = OptionalLong.empty();
   }
 
   /** Releases the command's admission slot. Idempotent. */
@@ -222,7 +215,7 @@ final class Invocation extends Arguments {
     if (trace == RequestTrace.NONE) {
       trace = RequestTrace.withoutSteps();
     }
-    return new RequestScope(trace, null);
+    return new RequestScope(startNanos, trace, null, null);
   }
 
   RequestTrace trace() {
@@ -362,6 +355,7 @@ final class Invocation extends Arguments {
       hasWritten.set(true);
     }
     if (outcome instanceof Outcome.CommandsDone done) {
+      restartTimeout();
       return hold(done.reply());
     }
     throw RedisError.of(outcome, isRead);

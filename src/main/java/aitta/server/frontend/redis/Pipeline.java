@@ -47,7 +47,6 @@ final class Pipeline {
       CompletableFuture<byte[]> reply) {}
 
   private final CommandRunner runner;
-  private final OpenCommands open;
   private final int range;
   private final Runnable wake;
   private final Deque<Step> steps = new ArrayDeque<>();
@@ -70,9 +69,8 @@ final class Pipeline {
    * @param range the range, as returned by {@link CommandRunner#rangeOf}
    * @param wake called on an arbitrary thread when a request has completed
    */
-  Pipeline(CommandRunner runner, OpenCommands open, int range, Runnable wake) {
+  Pipeline(CommandRunner runner, int range, Runnable wake) {
     this.runner = runner;
-    this.open = open;
     this.range = range;
     this.wake = wake;
   }
@@ -141,10 +139,10 @@ final class Pipeline {
     hasBegun = true;
     sent = batch.size();
     request =
-        open.count(
-            runner
-                .admit(first.call(), () -> submit(batch))
-                .whenComplete((done, failure) -> fail(List.of(first), failure)));
+        runner
+            .admit(first.call(), first.isRead(), () -> submit(batch))
+            .whenComplete((done, failure) -> fail(List.of(first), failure))
+            .toCompletableFuture();
     request.whenComplete((done, failure) -> wake.run());
   }
 

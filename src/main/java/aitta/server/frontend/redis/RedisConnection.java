@@ -1,7 +1,6 @@
 package aitta.server.frontend.redis;
 
 import aitta.server.frontend.connection.ClientConnection;
-import aitta.server.frontend.connection.Transport;
 import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.frontend.redis.protocol.RespReader;
 import aitta.server.frontend.redis.protocol.RespWriter;
@@ -14,9 +13,18 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.FlowShape;
+import org.apache.pekko.stream.Inlet;
+import org.apache.pekko.stream.Outlet;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.stage.AbstractInOutHandler;
+import org.apache.pekko.stream.stage.AsyncCallback;
+import org.apache.pekko.stream.stage.GraphStage;
+import org.apache.pekko.stream.stage.GraphStageLogic;
+import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -26,8 +34,11 @@ import org.apache.pekko.util.ByteString;
  * cannot be batched waits for all earlier commands, and later commands wait for it. The exception
  * is reads on the Redis Cluster port, which run concurrently. Replies that are ready at the same
  * time are sent in one socket write.
+ *
+ * <p>The commands that were received run even if the client has closed. A close cancels only a
+ * blocking command, together with the commands that wait for it, as in Redis.
  */
-final class RedisConnection implements Transport.Protocol {
+final class RedisConnection extends TimerGraphStageLogic {
   /**
    * A read may start concurrently with earlier commands only while fewer than this many are
    * running.
@@ -62,6 +73,36 @@ final class RedisConnection implements Transport.Protocol {
   /** The time that a new client has to authenticate before its connection is closed. */
   private static final Duration AUTH_TIMEOUT = Duration.ofSeconds(10);
 
+  /**
+   * While the node has memory to spare, the connection reads this many bytes ahead. If a client
+   * closes without reading its replies, TCP resets the connection and discards the unread input.
+   */
+  private static final int READ_AHEAD = 192 << 10;
+
+  private enum State {
+    /** Commands are parsed and started. */
+    SERVING,
+    /** The rest of a command for which there is no memory is being discarded. */
+    SKIPPING,
+    /** No further command starts, and the connection closes after the last reply. */
+    CLOSING
+  }
+
+  /** What the running commands allow the next command to do. */
+  private enum Concurrency {
+    /** One batch of reads runs. Any command may join it, and a read may run concurrently. */
+    READS,
+    /** Several batches of reads run, so only a read may start. */
+    CONCURRENT_READS,
+    /** A command that may write runs, so the next command must join its batch or wait. */
+    EXCLUSIVE
+  }
+
+  private enum Timer {
+    AUTHENTICATION,
+    UNREAD_REPLIES
+  }
+
   /** A command that has started and whose reply has not been written yet. */
   private record Running(CompletableFuture<Reply> reply, ConnectionMemory.Loan loan) {
     boolean isDone() {
@@ -72,17 +113,19 @@ final class RedisConnection implements Transport.Protocol {
   /** What all connections of one Redis port share. */
   record Port(
       CommandRunner runner,
-      OpenCommands open,
+      AtomicBoolean isStopping,
       RedisTraffic traffic,
       Protection protection,
       TimeFactor timeFactor) {}
 
   private final CommandRunner runner;
-  private final OpenCommands open;
+  private final AtomicBoolean isStopping;
   private final RedisTraffic traffic;
   private final TimeFactor timeFactor;
   private final ClientConnection client;
-  private final Transport transport;
+  private final Inlet<ByteString> in;
+  private final Outlet<ByteString> out;
+  private final AsyncCallback<Runnable> inStage = createAsyncCallback(Runnable::run);
   private final ConnectionMemory memory;
   private final Session session;
   private final IncomingCommands incoming = new IncomingCommands();
@@ -92,31 +135,40 @@ final class RedisConnection implements Transport.Protocol {
   private final Deque<Pipeline> pipelines = new ArrayDeque<>();
   private Pipeline joinable; // the pipeline of the last started command, or null
   private final AtomicBoolean isWoken = new AtomicBoolean();
-  private boolean isWorking; // A command is running, or the client has subscriptions.
-  private Future<?> authTimer; // null if the port requires no token
-  private boolean isUnreadCheckScheduled;
-  private boolean isInputRequested;
-  private boolean hasInputEnded;
-  private boolean isWritable;
-  private boolean hasOutputEnded;
-  private boolean needsMore; // All received bytes have been parsed.
-  private boolean readsAhead; // Input is buffered although the client reads no replies.
-  private boolean isExclusive; // The last started command may write.
-  private boolean overlaps; // The newest pipeline was created while other commands were running.
-  private boolean isClosing; // The connection is closing, so no further command starts.
-  private boolean lacksMemory; // The command being skipped was rejected for lack of memory.
-  private long sending; // the number of bytes passed to the transport but not yet sent
-  private long sentNanos = System.nanoTime(); // when the socket last accepted replies
-  private boolean hasAnswered; // A reply was written since the last call of resume().
-  private boolean isWatched; // The connection has told its socket about a permit.
+  private State state = State.SERVING;
+  private Concurrency concurrency = Concurrency.READS;
+  private long replies; // the number of replies that have been encoded
+  private long sending; // the number of bytes that were pushed but are not sent yet
+  private long pushedNanos = System.nanoTime();
 
-  RedisConnection(Port port, ClientConnection client, Transport transport) {
+  /** Returns the flow from a client's commands to its replies. Materialize it only once. */
+  static Flow<ByteString, ByteString, NotUsed> flow(Port port, ClientConnection client) {
+    FlowShape<ByteString, ByteString> ends =
+        FlowShape.of(Inlet.create("RedisConnection.in"), Outlet.create("RedisConnection.out"));
+    return Flow.fromGraph(
+        new GraphStage<FlowShape<ByteString, ByteString>>() {
+          @Override
+          public FlowShape<ByteString, ByteString> shape() {
+            return ends;
+          }
+
+          @Override
+          public GraphStageLogic createLogic(Attributes attributes) {
+            return new RedisConnection(ends, port, client);
+          }
+        });
+  }
+
+  private RedisConnection(
+      FlowShape<ByteString, ByteString> shape, Port port, ClientConnection client) {
+    super(shape);
+    this.in = shape.in();
+    this.out = shape.out();
     this.runner = port.runner();
-    this.open = port.open();
+    this.isStopping = port.isStopping();
     this.traffic = port.traffic();
     this.timeFactor = port.timeFactor();
     this.client = client;
-    this.transport = transport;
     this.memory = new ConnectionMemory(traffic, this::wake);
     this.session =
         new Session(
@@ -126,141 +178,134 @@ final class RedisConnection implements Transport.Protocol {
             traffic,
             () -> memory.new Loan(),
             this::wake);
+    Handler handler = new Handler();
+    setHandler(in, handler);
+    setHandler(out, handler);
   }
 
   @Override
-  public void onOpened() {
+  public void preStart() {
+    setKeepGoing(true); // Commands may still be waiting when both directions have ended.
     traffic.opened(session);
     if (session.requiresToken()) {
-      authTimer = schedule(timeFactor.dilate(AUTH_TIMEOUT), this::abortIfUnauthenticated);
+      scheduleOnce(Timer.AUTHENTICATION, timeFactor.dilate(AUTH_TIMEOUT));
     }
-    client.atEnd(
-        () -> {
-          if (open.isClosing()) {
-            transport.execute(transport::abort);
-          } else if (client.wasTooSlow()) {
-            wake();
-          }
-        });
-    // This also fires while no input is requested.
-    client.whenClientEnds(() -> transport.execute(this::onClientEnded));
-    requestInput();
+    client.whenInputEnds(() -> inStage.invoke(this::onClientEnded));
+    client.whenClosed(this::wake);
+    pull(in);
   }
 
-  @Override
-  public void onInput(ByteString bytes) {
-    isInputRequested = false;
-    traffic.received(bytes.size());
-    incoming.add(bytes);
-    resume();
-  }
-
-  @Override
-  public void onInputEnded() {
-    hasInputEnded = true;
-    onClientEnded();
-  }
-
-  @Override
-  public void onWritable() {
-    isWritable = true;
-    sending = 0;
-    readsAhead = false;
-    sentNanos = System.nanoTime();
-    resume();
-  }
-
-  @Override
-  public void onOutputEnded() {
-    isWritable = false;
-    hasOutputEnded = true;
-    if (!client.hasNotGivenUp()) {
-      transport.close();
-      return;
+  private final class Handler extends AbstractInOutHandler {
+    @Override
+    public void onPush() {
+      ByteString bytes = grab(in);
+      traffic.received(bytes.size());
+      incoming.add(bytes);
+      resume();
     }
-    writer.take(); // The received commands still run, but the client will not read their replies.
-    sending = 0;
-    resume();
+
+    @Override
+    public void onUpstreamFinish() {
+      onClientEnded();
+    }
+
+    @Override
+    public void onUpstreamFailure(Throwable tlsFailure) {
+      onClientEnded();
+    }
+
+    @Override
+    public void onPull() {
+      sending = 0;
+      resume();
+    }
+
+    @Override
+    public void onDownstreamFinish(Throwable cause) {
+      writer.take(); // The client will not read these replies.
+      onPull();
+    }
   }
 
   private void onClientEnded() {
-    if (client.isAbandoned()) {
-      transport.close();
-      return;
-    }
-    session.blockingState().clientEnded(!client.hasNotGivenUp());
-    resume(); // Continue with the commands that arrived before the client closed.
-  }
-
-  private Future<?> schedule(Duration delay, Runnable task) {
-    CompletableFuture<Void> timer = new CompletableFuture<>();
-    timer.thenRun(() -> transport.execute(task));
-    return timer.completeOnTimeout(null, delay.toNanos(), TimeUnit.NANOSECONDS);
-  }
-
-  private void abortIfUnauthenticated() {
-    if (session.principal() == null) {
-      transport.abort();
-    }
-  }
-
-  private void checkUnreadReplies() {
-    isUnreadCheckScheduled = false;
-    readsAhead = !isWritable && sinceSent() >= READ_AHEAD_DELAY.toNanos();
+    session.blockingState().clientEnded();
     resume();
   }
 
-  private long sinceSent() {
-    return System.nanoTime() - sentNanos;
+  @Override
+  public void onTimer(Object timer) {
+    if (timer == Timer.AUTHENTICATION && session.principal() == null) {
+      abort();
+    } else {
+      resume();
+    }
+  }
+
+  /** Closes the connection without waiting for running commands or unsent replies. */
+  private void abort() {
+    client.close();
+    completeStage();
   }
 
   private void closeForLackOfMemory() {
     traffic.closedForLackOfMemory(client.address());
-    transport.abort();
+    abort();
   }
 
+  /** Does whatever has become possible. Every event ends in this method. */
   private void resume() {
     if (client.wasTooSlow() || session.subscriptions().isLost()) {
       closeForLackOfMemory();
       return;
     }
     if (session.isKilled() || session.isUnauthorizedSubscriber()) {
-      transport.close();
+      abort();
       return;
     }
-    isClosing |= session.isDismissed();
-    hasAnswered = false;
-    begin();
-    if (writer.size() > 0 && isWritable) {
+    if (session.isDismissed() || isStopping.get()) {
+      state = State.CLOSING;
+    }
+    long earlierReplies = replies;
+    boolean needsInput = begin();
+    if (writer.size() > 0 && isAvailable(out)) {
       sending = writer.size();
+      pushedNanos = System.nanoTime();
       traffic.sent(sending);
-      isWritable = false;
-      transport.send(takeReplies());
+      push(out, takeReplies());
     }
     count();
     if (hasUnaffordableMessages()) {
       closeForLackOfMemory();
       return;
     }
-    endTurnIfDone();
+    endTurnIfDone(replies > earlierReplies);
+    reportActivity();
+    if (isDone()
+        && (state == State.CLOSING || (needsInput && (isClosed(in) || session.isExpired())))) {
+      completeStage();
+    } else if (state != State.CLOSING && !isClosed(in) && !hasBeenPulled(in)) {
+      pullIfNeeded(needsInput);
+    }
+  }
+
+  /** Returns whether all replies are sent. A stopping node gives up the rest of a pipeline. */
+  private boolean isDone() {
+    return writer.size() + sending == 0
+        && (running.isEmpty() || (isStopping.get() && !pipelines.isEmpty() && isIdle()));
+  }
+
+  /** Lets the port decide whether the client is idle, or holds memory that others need. */
+  private void reportActivity() {
     boolean isIdle = isIdle();
-    boolean works = !isIdle || !session.subscriptions().isEmpty();
-    if (works != isWorking) {
-      isWorking = works;
-      markBusy(works);
+    if (isIdle && session.subscriptions().isEmpty()) {
+      client.answered();
+    } else {
+      client.begun();
     }
-    if (isWatched || memory.isCharged()) {
-      isWatched = memory.isCharged();
-      boolean awaitsClient = isIdle || session.blockingState().isBlocked();
-      client.setAwaiting(memory.requestPermit(), isWatched && awaitsClient);
-      client.setAwaiting(memory.replyPermit(), isWatched && sending > 0);
-    }
-    boolean isDone = running.isEmpty() && writer.size() == 0;
-    if (isDone && (isClosing || needsMore && hasInputEnded)) {
-      transport.close();
-    } else if (!isClosing && !hasInputEnded && !isInputRequested) {
-      requestInputIfNeeded();
-    }
+    boolean isCharged = memory.isCharged();
+    client.setAwaiting(
+        memory.requestPermit(), isCharged && (isIdle || session.blockingState().isBlocked()));
+    client.setAwaiting(memory.replyPermit(), isCharged && sending > 0);
   }
 
   private ByteString takeReplies() {
@@ -285,37 +330,25 @@ final class RedisConnection implements Transport.Protocol {
   }
 
   /**
-   * Reads more input in two cases: when all received commands have started, and when the client
-   * seems to be blocked in writing a long pipeline, so that it cannot read its replies.
+   * Reads more input if all received commands have started, if reading ahead is cheap, or if the
+   * client seems to be blocked in writing a long pipeline, so that it cannot read its replies.
    */
-  private void requestInputIfNeeded() {
-    boolean isStuck = readsAhead && !isWritable;
-    if (needsMore) {
+  private void pullIfNeeded(boolean needsInput) {
+    long unreadNanos = sending > 0 ? System.nanoTime() - pushedNanos : 0;
+    if (needsInput) {
       // A connection that has the turn finishes its commands first, so that the turn can end.
       if ((running.isEmpty() || !memory.hasTurn()) && mayTakeInput()) {
-        requestInput();
+        pull(in);
       }
-    } else if (isStuck && memory.continueOrWait() == Permit.Progress.CONTINUE) {
-      requestInput();
-    } else if (isStuck && sinceSent() >= timeFactor.dilate(UNREAD_REPLY_TIMEOUT).toNanos()) {
+    } else if (incoming.bytes() < READ_AHEAD && memory.hasSpareRoom()) {
+      pull(in);
+    } else if (unreadNanos >= READ_AHEAD_DELAY.toNanos()
+        && memory.continueOrWait() == Permit.Progress.CONTINUE) {
+      pull(in);
+    } else if (unreadNanos >= timeFactor.dilate(UNREAD_REPLY_TIMEOUT).toNanos()) {
       closeForLackOfMemory();
-    } else if (!isWritable && !isUnreadCheckScheduled) {
-      isUnreadCheckScheduled = true;
-      schedule(READ_AHEAD_DELAY, this::checkUnreadReplies);
-    }
-  }
-
-  private void requestInput() {
-    isInputRequested = true;
-    transport.requestInput();
-  }
-
-  /** Marks the connection as busy or idle. An idle connection may be closed to admit a new one. */
-  private void markBusy(boolean works) {
-    if (works) {
-      client.begun();
-    } else {
-      client.answered();
+    } else if (sending > 0 && !isTimerActive(Timer.UNREAD_REPLIES)) {
+      scheduleOnce(Timer.UNREAD_REPLIES, READ_AHEAD_DELAY);
     }
   }
 
@@ -338,14 +371,14 @@ final class RedisConnection implements Transport.Protocol {
         incoming.bytes() > ConnectionMemory.SMALL || session.queuedCommands() != null;
     Permit.Progress progress = isGrowing ? memory.continueOrWait() : Permit.Progress.CONTINUE;
     if (progress == Permit.Progress.REFUSED && incoming.skipLarge()) {
-      lacksMemory = true;
+      state = State.SKIPPING;
       wake(); // The next round discards the received part.
     }
     return progress != Permit.Progress.WAIT;
   }
 
   /** Lets the next connection finish its large command once this one has finished its own. */
-  private void endTurnIfDone() {
+  private void endTurnIfDone(boolean hasAnswered) {
     int mayKeep = hasAnswered ? MAX_INPUT_WITHOUT_TURN : ConnectionMemory.SMALL;
     if (running.isEmpty()
         && session.queuedCommands() == null
@@ -363,14 +396,20 @@ final class RedisConnection implements Transport.Protocol {
         && session.subscriptions().waitingBytes() > TOLERATED_MESSAGES;
   }
 
-  /** Starts every command that may run now, and writes the replies that are ready. */
-  private void begin() {
+  /**
+   * Starts every command that may run now, and writes the replies that are ready.
+   *
+   * @return whether all received bytes have been parsed
+   */
+  private boolean begin() {
     pipelines.removeIf(Pipeline::removeAnswered);
     write();
-    needsMore = false;
-    while (!isClosing && running.size() < Pipeline.MAX_COMMANDS && mayProduceReplies()) {
+    boolean needsInput = false;
+    while (state != State.CLOSING
+        && running.size() < Pipeline.MAX_COMMANDS
+        && mayProduceReplies()) {
       if (!read()) {
-        needsMore = !isClosing && !incoming.isAhead();
+        needsInput = !incoming.isAhead();
         break;
       }
       Permit.Progress progress = incoming.isNextLarge() ? progress() : Permit.Progress.CONTINUE;
@@ -391,10 +430,11 @@ final class RedisConnection implements Transport.Protocol {
         pipeline.sendNext();
       }
     }
+    return needsInput;
   }
 
   private boolean mayProduceReplies() {
-    return writer.size() < MAX_UNSENT && !open.isClosing();
+    return writer.size() < MAX_UNSENT && !isStopping.get();
   }
 
   /**
@@ -405,17 +445,20 @@ final class RedisConnection implements Transport.Protocol {
     int range = runner.rangeOf(session, incoming.next());
     if (joinable != null
         && joinable == pipelines.peekLast()
-        && (mayOverlap || !overlaps)
+        && (mayOverlap || concurrency != Concurrency.CONCURRENT_READS)
         && memory.hasSpareRoom()
         && joinable.accepts(range, incoming.next())) {
-      isExclusive |= !mayOverlap;
+      concurrency = mayOverlap ? concurrency : Concurrency.EXCLUSIVE;
     } else if (running.isEmpty()
-        || mayOverlap && !isExclusive && running.size() < MAX_RUNNING && memory.hasSpareRoom()) {
-      isExclusive = !mayOverlap;
-      overlaps = !running.isEmpty();
+        || mayOverlap
+            && concurrency != Concurrency.EXCLUSIVE
+            && running.size() < MAX_RUNNING
+            && memory.hasSpareRoom()) {
+      Concurrency ofRead = running.isEmpty() ? Concurrency.READS : Concurrency.CONCURRENT_READS;
+      concurrency = mayOverlap ? ofRead : Concurrency.EXCLUSIVE;
       joinable = null;
       if (range != CommandRunner.NOT_PIPELINED) {
-        joinable = new Pipeline(runner, open, range, this::wake);
+        joinable = new Pipeline(runner, range, this::wake);
         pipelines.add(joinable);
       }
     } else {
@@ -427,7 +470,7 @@ final class RedisConnection implements Transport.Protocol {
     CompletableFuture<Reply> reply =
         runner.run(session, command, loan, joinable).toCompletableFuture();
     if (joinable == null && !reply.isDone()) {
-      open.count(reply).whenComplete((done, failure) -> wake());
+      reply.whenComplete((done, failure) -> wake());
     }
     running.add(new Running(reply, loan));
     return true;
@@ -435,7 +478,7 @@ final class RedisConnection implements Transport.Protocol {
 
   private void wake() {
     if (isWoken.compareAndSet(false, true)) {
-      transport.execute(
+      inStage.invoke(
           () -> {
             isWoken.set(false);
             resume();
@@ -450,7 +493,7 @@ final class RedisConnection implements Transport.Protocol {
   private void write() {
     while (writer.size() < MAX_UNSENT) {
       writer.version(session.protocol());
-      if (session.subscriptions().writeTo(writer)) {
+      if (!isClosed(out) && session.subscriptions().writeTo(writer)) {
         continue;
       }
       if (running.isEmpty() || !running.peek().isDone()) {
@@ -458,12 +501,14 @@ final class RedisConnection implements Transport.Protocol {
       }
       Running first = running.poll();
       first.reply().join().writeTo(writer);
-      if (hasOutputEnded) {
+      if (isClosed(out)) {
         writer.take();
       }
       first.loan().release();
-      hasAnswered = true;
-      isClosing |= session.isOver();
+      replies++;
+      if (session.isOver()) {
+        state = State.CLOSING;
+      }
     }
   }
 
@@ -485,17 +530,18 @@ final class RedisConnection implements Transport.Protocol {
         }
         isRead = true;
       } catch (RespReader.TooLongException e) {
-        fail(lacksMemory ? memory.refusal().getMessage() : tooLong());
-        lacksMemory = false;
+        String error = state == State.SKIPPING ? memory.refusal().getMessage() : tooLong();
+        state = State.SERVING;
+        fail(error);
       } catch (RespReader.MalformedException e) {
-        isClosing = true;
+        state = State.CLOSING;
         fail("ERR Protocol error: " + e.getMessage());
         return false;
       }
     }
     if (incoming.isHttp()) {
       // Drop HTTP requests, because a web page could use them to send commands to this port.
-      isClosing = true;
+      state = State.CLOSING;
       forget();
       return false;
     }
@@ -515,13 +561,11 @@ final class RedisConnection implements Transport.Protocol {
   }
 
   @Override
-  public void onClosed() {
-    if (authTimer != null) {
-      authTimer.cancel(false);
-    }
+  public void postStop() {
+    client.answered();
     traffic.closed(session);
     session.subscriptions().clear();
-    session.blockingState().clientEnded(true);
+    session.blockingState().clientEnded();
     forget();
     memory.close();
   }

@@ -12,8 +12,6 @@ import aitta.server.support.config.HostPort;
 import aitta.server.support.config.Settings;
 import aitta.server.support.memory.Accounts;
 import aitta.server.support.security.Protection;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,12 +65,12 @@ public final class RedisPorts {
   }
 
   /**
-   * Binds the Redis ports that the settings enable.
+   * Binds the Redis ports that the settings enable. The stage fails if one cannot be bound.
    *
    * @param admission the queue that all client ports of the node share
    * @param leaders the node that is believed to lead each key range; empty until the ring exists
    */
-  public static RedisPorts bind(
+  public static CompletionStage<RedisPorts> bind(
       ActorSystem<?> system,
       Settings settings,
       Accounts accounts,
@@ -98,27 +96,24 @@ public final class RedisPorts {
             () -> sentinelView(view.get(), cluster),
             message -> channels.get().announceMaster(message));
     RedisPorts bound = new RedisPorts(new RedisTraffic(settings.memory(), accounts, meter));
-    ports.forEach(
-        (port, nodes) -> {
-          InetSocketAddress address = new InetSocketAddress(settings.cluster().bind(), port);
-          try {
-            bound.servers.add(
-                RedisServer.bind(
-                    system,
-                    address,
-                    settings,
-                    store,
-                    admission,
-                    channels,
-                    protection,
-                    nodes,
-                    sentinel,
-                    bound.traffic));
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        });
-    return bound;
+    CompletionStage<?> all = CompletableFuture.completedStage(null);
+    for (int port : ports.keySet()) {
+      InetSocketAddress address = new InetSocketAddress(settings.cluster().bind(), port);
+      CompletionStage<RedisServer> next =
+          RedisServer.bind(
+              system,
+              address,
+              settings,
+              store,
+              admission,
+              channels,
+              protection,
+              ports.get(port),
+              sentinel,
+              bound.traffic);
+      all = all.thenCompose(earlier -> next).thenAccept(bound.servers::add);
+    }
+    return all.thenApply(done -> bound);
   }
 
   private static ClusterNodes nodes(

@@ -2,31 +2,26 @@ package aitta.server.frontend.redis;
 
 import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.connection.ClientConnection;
-import aitta.server.frontend.connection.ConnectionServer;
-import aitta.server.frontend.connection.SetupQueue;
-import aitta.server.frontend.connection.SocketTransport;
-import aitta.server.frontend.connection.StreamTransport;
-import aitta.server.frontend.connection.Transport;
+import aitta.server.frontend.connection.ClientPort;
 import aitta.server.frontend.redis.channel.Channels;
 import aitta.server.frontend.redis.sentinel.Sentinel;
 import aitta.server.store.Store;
 import aitta.server.support.config.Settings;
 import aitta.server.support.security.Protection;
 import aitta.server.support.security.TokenTable;
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
-import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.stream.TLSClosing;
 import org.apache.pekko.stream.TLSProtocol.SendBytes;
 import org.apache.pekko.stream.TLSProtocol.SessionBytes;
@@ -34,32 +29,23 @@ import org.apache.pekko.stream.TLSProtocol.SslTlsInbound;
 import org.apache.pekko.stream.TLSProtocol.SslTlsOutbound;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.TLS;
+import org.apache.pekko.util.ByteString;
+import scala.jdk.javaapi.CollectionConverters;
 
 /** The server for one Redis port. It accepts connections and shuts down gracefully. */
 public final class RedisServer {
-  private static final Duration POLL = Duration.ofMillis(20);
-
-  /** How long shutdown waits for the last replies to be written to their sockets. */
-  private static final Duration FLUSH = Duration.ofMillis(100);
-
   private static final Duration SAMPLED = Duration.ofMillis(500);
 
-  private final ActorSystem system;
-  private final ConnectionServer server;
-  private final OpenCommands open;
-  private final RedisTraffic traffic;
+  /** TLS buffers several elements, so large replies reach it in pieces of this many bytes. */
+  private static final int TLS_PIECE = 16 << 10;
+
+  private final ClientPort server;
+  private final RedisConnection.Port port;
   private final Cancellable sampling;
 
-  private RedisServer(
-      ActorSystem system,
-      ConnectionServer server,
-      OpenCommands open,
-      RedisTraffic traffic,
-      Cancellable sampling) {
-    this.system = system;
+  private RedisServer(ClientPort server, RedisConnection.Port port, Cancellable sampling) {
     this.server = server;
-    this.open = open;
-    this.traffic = traffic;
+    this.port = port;
     this.sampling = sampling;
   }
 
@@ -70,9 +56,9 @@ public final class RedisServer {
    * @param admission the queue that all client ports of the node share
    * @param nodes the topology shown to Redis Cluster clients; null for the non-cluster port
    * @param traffic the connections and counters shared by all Redis ports of the node
-   * @throws IOException if the address cannot be bound
+   * @return the running server; the stage fails if the address cannot be bound
    */
-  public static RedisServer bind(
+  public static CompletionStage<RedisServer> bind(
       ClassicActorSystemProvider provider,
       InetSocketAddress address,
       Settings settings,
@@ -82,8 +68,7 @@ public final class RedisServer {
       Protection protection,
       Supplier<ClusterNodes> nodes,
       Sentinel sentinel,
-      RedisTraffic traffic)
-      throws IOException {
+      RedisTraffic traffic) {
     ActorSystem system = provider.classicSystem();
 
     Duration timeout = settings.request().timeout();
@@ -98,29 +83,18 @@ public final class RedisServer {
             nodes,
             sentinel,
             system.dispatcher());
-    OpenCommands open = new OpenCommands();
     RedisConnection.Port port =
         new RedisConnection.Port(
-            runner, open, traffic, protection, settings.request().timeFactor());
-    SetupQueue setups = new SetupQueue(system.dispatcher(), admission);
-    ConnectionServer server =
-        ConnectionServer.bind(
-            address,
-            new ConnectionServer.Limits(
-                settings.memory().maxConnections(),
-                settings.http().idleTimeout(),
-                settings.http().idleTimeout(),
-                settings.request().timeFactor(),
-                admission),
-            client -> {
-              // Redis connection pools expect idle connections to stay open.
-              client.disableTimeouts();
-              if (protection.tls() != null) {
-                client.expectTls();
-              }
-              // CLIENT LIST also shows a client that has sent nothing yet.
-              setups.addEagerly(client, () -> serve(system, port, client));
-            });
+            runner, new AtomicBoolean(), traffic, protection, settings.request().timeFactor());
+    // Redis connection pools expect idle connections to stay open.
+    ClientPort.Limits limits =
+        new ClientPort.Limits(
+            settings.memory().maxConnections(),
+            ClientPort.Limits.NEVER,
+            ClientPort.Limits.NEVER,
+            port.timeFactor(),
+            System::nanoTime,
+            admission::unseenNanos);
     Supplier<TokenTable> tokens = protection.tokens();
     AtomicReference<TokenTable> known = new AtomicReference<>();
     Runnable sample =
@@ -132,14 +106,18 @@ public final class RedisServer {
           }
           if (tokens != null && known.getAndSet(tokens.get()) != known.get()) {
             // The tokens have changed, so a subscriber may have lost its permission.
-            traffic.sessions().forEach(Session::recheckPermissions);
+            traffic.sessions().forEach(Session::wake);
           }
         };
-    Cancellable sampling =
-        system.scheduler().scheduleWithFixedDelay(SAMPLED, SAMPLED, sample, system.dispatcher());
-    RedisServer bound = new RedisServer(system, server, open, traffic, sampling);
-    system.registerOnTermination(bound::close);
-    return bound;
+    return ClientPort.bind(system, address, limits, client -> protocol(port, client))
+        .thenApply(
+            bound ->
+                new RedisServer(
+                    bound,
+                    port,
+                    system
+                        .scheduler()
+                        .scheduleWithFixedDelay(SAMPLED, SAMPLED, sample, system.dispatcher())));
   }
 
   /**
@@ -160,25 +138,19 @@ public final class RedisServer {
     }
   }
 
-  /** Starts the protocol on a connection. Only TLS needs a Pekko stream. */
-  static void serve(ActorSystem system, RedisConnection.Port port, ClientConnection client) {
-    Function<Transport, Transport.Protocol> protocol =
-        transport -> new RedisConnection(port, client, transport);
+  private static Flow<ByteString, ByteString, NotUsed> protocol(
+      RedisConnection.Port port, ClientConnection client) {
+    Flow<ByteString, ByteString, NotUsed> commands = RedisConnection.flow(port, client);
     if (port.protection().tls() == null) {
-      SocketTransport.serve(client, system.dispatcher(), protocol);
-      return;
+      return commands;
     }
-    Flow<SslTlsInbound, SslTlsOutbound, NotUsed> inside =
-        Flow.of(SslTlsInbound.class)
-            .collectType(SessionBytes.class)
-            .map(SessionBytes::bytes)
-            .via(StreamTransport.flow(protocol))
-            .map(SendBytes::new);
-    TLS.create(port.protection().tls()::get, TLSClosing.eagerClose())
-        .reversed()
-        .join(inside)
-        .join(client.bytes())
-        .run(system);
+    return Flow.of(SslTlsInbound.class)
+        .collectType(SessionBytes.class)
+        .map(SessionBytes::bytes)
+        .via(commands)
+        .<ByteString>mapConcat(bytes -> () -> CollectionConverters.asJava(bytes.grouped(TLS_PIECE)))
+        .<SslTlsOutbound>map(SendBytes::new)
+        .join(TLS.create(port.protection().tls()::get, TLSClosing.eagerClose()));
   }
 
   /** Returns the address and port that the server listens on. */
@@ -193,38 +165,21 @@ public final class RedisServer {
    * @param within the grace period, after which connections close even if commands are in flight
    */
   public CompletionStage<Done> stop(Duration within) {
-    long deadlineNanos = System.nanoTime() + within.toNanos();
-    open.close();
-    traffic.sessions().forEach(session -> session.blockingState().end(BlockingState.Reason.STOP));
+    port.isStopping().set(true);
     sampling.cancel();
-    try {
-      server.unbind();
-    } catch (IOException e) {
-      return CompletableFuture.failedStage(e);
+    for (Session session : port.traffic().sessions()) {
+      session.blockingState().end(BlockingState.Reason.STOP);
+      session.wake();
     }
-    return answered(deadlineNanos)
-        .thenCompose(done -> after(FLUSH))
-        .thenApply(
-            done -> {
-              server.close();
-              return done;
-            });
+    CompletableFuture<Done> drained = new CompletableFuture<>();
+    server.unbind().thenAccept(drained::complete);
+    return drained
+        .completeOnTimeout(Done.getInstance(), within.toNanos(), TimeUnit.NANOSECONDS)
+        .thenCompose(done -> server.close());
   }
 
   /** Closes the port and all connections, without a grace period. Idempotent. */
   public void close() {
-    open.close();
-    server.close();
-  }
-
-  private CompletionStage<Done> answered(long deadlineNanos) {
-    return open.running() == 0 || System.nanoTime() - deadlineNanos >= 0
-        ? after(Duration.ZERO)
-        : after(POLL).thenCompose(done -> answered(deadlineNanos));
-  }
-
-  private CompletionStage<Done> after(Duration time) {
-    return Patterns.after(
-        time, system, () -> CompletableFuture.completedFuture(Done.getInstance()));
+    stop(Duration.ZERO);
   }
 }

@@ -34,6 +34,9 @@ public final class RedisTraffic {
   /** Records each completed command. Implementations must be cheap and must not block. */
   public interface Meter {
     void ended(CommandFamily family, Result result, long nanos);
+
+    /** Records a write that was refused without having started, because it was too late. */
+    void droppedWrite();
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(RedisTraffic.class);
@@ -163,6 +166,10 @@ public final class RedisTraffic {
           client,
           heldBytes());
     }
+  }
+
+  void droppedWrite() {
+    meter.droppedWrite();
   }
 
   void received(long bytes) {

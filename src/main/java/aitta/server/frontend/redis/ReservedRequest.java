@@ -100,6 +100,7 @@ final class ReservedRequest {
   }
 
   private CompletionStage<Outcome> sendWith(long bytes) {
+    call.restartTimeout();
     permit.shrinkTo(0);
     CompletableFuture<Void> wait = new CompletableFuture<>();
     ConnectionMemory connection = call.memory();

@@ -2,7 +2,6 @@ package aitta.server.frontend.redis;
 
 import aitta.api.ClientName;
 import aitta.server.cluster.settings.BucketProperties;
-import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.connection.ClientConnection;
 import aitta.server.frontend.redis.channel.Topic.Kind;
 import aitta.server.frontend.redis.command.CommandRequest.Watched;
@@ -34,7 +33,6 @@ final class Session {
 
   private final long id = LAST_ID.incrementAndGet();
   private final long openedNanos = System.nanoTime();
-  private final ClientConnection client;
   private final InetSocketAddress address;
   private final InetSocketAddress localAddress;
   private final RedisTraffic traffic;
@@ -62,6 +60,7 @@ final class Session {
   private String watchedBucket; // the bucket of all watched keys
   private volatile Transactions.QueuedCommands queuedCommands; // null outside of a transaction
   private volatile boolean isOver;
+  private volatile boolean isExpired;
   private final BlockingState blockingState = new BlockingState();
 
   /**
@@ -79,7 +78,6 @@ final class Session {
       RedisTraffic traffic,
       Supplier<ConnectionMemory.Loan> loans,
       Runnable wake) {
-    this.client = client;
     this.address = client.address();
     this.localAddress = client.localAddress();
     this.traffic = traffic;
@@ -110,9 +108,16 @@ final class Session {
     return id;
   }
 
-  /** Enters a command into the admission queue, which it leaves if the client gives up. */
-  AdmissionQueue.Slot enter(AdmissionQueue queue) {
-    return client.enter(queue);
+  /**
+   * Records that a command has expired during a pause of the process. The commands that follow it
+   * may be just as old, so they are refused too, and the connection then closes.
+   */
+  void expire() {
+    isExpired = true;
+  }
+
+  boolean isExpired() {
+    return isExpired;
   }
 
   RedisTraffic traffic() {
@@ -201,8 +206,8 @@ final class Session {
     return isKilled;
   }
 
-  /** Makes the connection check the client's permissions again. May be called from any thread. */
-  void recheckPermissions() {
+  /** Makes the connection check its state and permissions again. Any thread may call this. */
+  void wake() {
     wake.run();
   }
 

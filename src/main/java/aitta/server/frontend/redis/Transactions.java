@@ -238,7 +238,7 @@ final class Transactions {
     byte[] routingKey = call.routingKeyOf(keys);
     boolean isOnlyReading = isRead;
     // EXEC is admitted only here, because it must end the transaction even if it is refused.
-    return call.admitted(() -> call.ask(bucket, routingKey, isOnlyReading, request));
+    return call.admitted(isRead, () -> call.ask(bucket, routingKey, isOnlyReading, request));
   }
 
   /**

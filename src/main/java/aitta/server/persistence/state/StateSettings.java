@@ -50,13 +50,13 @@ public record StateSettings(
   }
 
   /**
-   * Returns how many files a node keeps open. They get half of its file descriptors, because
-   * connections need the rest. Each open file also takes native memory, so the number grows with
-   * the block cache: a cache of 192 MiB allows about 12,000 files.
+   * Returns how many files a node keeps open, given their share of the file descriptors. Each open
+   * file also takes native memory, so the number grows with the block cache: a cache of 192 MiB
+   * allows about 12,000 files.
    */
   public static int openFilesFor(long fileDescriptors, long blockCacheBytes) {
     long byMemory = Math.max(1024, blockCacheBytes / CACHE_BYTES_PER_OPEN_FILE);
-    return (int) Math.max(64, Math.min(fileDescriptors / 2, byMemory));
+    return (int) Math.max(64, Math.min(fileDescriptors, byMemory));
   }
 
   public StateSettings withMemtableBytes(long bytes) {

@@ -58,8 +58,8 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
    * Unblocks a client before its timeout.
    *
    * @param client id of the {@link Request.Waiter}
-   * @param isGone whether the client has disconnected, in which case no element may be popped for
-   *     it
+   * @param isGone whether the client has closed, which cancels the command. Only its first attempt
+   *     still completes, because a client that has closed just its sending side reads the reply
    */
   public record Release(long client, boolean isGone) implements Command {}
 
@@ -112,6 +112,7 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
     // lost
     boolean mayBeServed;
     boolean isDue; // whether the client has timed out or was unblocked
+    boolean isGone; // whether the client has closed
     boolean isLast; // whether the final, non-blocking attempt was sent
     long failedNanos; // start of the current series of failed attempts
     boolean hasFailed;
@@ -262,7 +263,9 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
     }
     blocked.isAsking = false;
     blocked.mayBeServed |= outcome instanceof Outcome.Blocked || outcome.failedWithPossibleEffect();
-    if (outcome instanceof Outcome.Blocked blockedOutcome) {
+    if (blocked.isGone && !(outcome instanceof Outcome.CommandsDone)) {
+      giveUp(blocked);
+    } else if (outcome instanceof Outcome.Blocked blockedOutcome) {
       blocked.hasWaited = true;
       blocked.hasFailed = false;
       blocked.request = blocked.request.with(blockedOutcome.commands());
@@ -388,7 +391,10 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
       return this;
     }
     if (message.isGone()) {
-      giveUp(blocked);
+      blocked.isGone = true;
+      if (blocked.hasWaited || blocked.hasFailed) {
+        giveUp(blocked);
+      }
     } else if (!blocked.isDue) {
       blocked.isDue = true;
       if (!blocked.isAsking) {

@@ -132,13 +132,7 @@ public record MemoryBudget(
             reader.isAuto(LimitSettings.SIBLINGS_SIZE)
                 ? Math.max(limits.maxValueBytes(), scaled(heap, 4 * MIB, limits.maxSiblingsBytes()))
                 : limits.maxSiblingsBytes(),
-            reader.isAuto(CONNECTIONS)
-                ? (int)
-                    within(
-                        forConnections / connectionBytes(redisPorts),
-                        FEWEST_CONNECTIONS,
-                        MOST_CONNECTIONS)
-                : reader.integer(CONNECTIONS, 1, 100_000),
+            connections(reader, resources, forConnections, redisPorts),
             redisPorts,
             reader.isAuto(FEEDS)
                 ? (int) scaled(heap, 200, 2000)
@@ -146,6 +140,28 @@ public record MemoryBudget(
     budget.requireStorageFits(reader, forStorage);
     budget.requireHeapLimitsFit();
     return budget;
+  }
+
+  /** Returns the connections per port that fit both the heap and the file descriptors. */
+  private static int connections(
+      SettingReader reader, Resources resources, long heap, int redisPorts) {
+    long byDescriptors = resources.clientDescriptors() / (1 + redisPorts);
+    if (reader.isAuto(CONNECTIONS)) {
+      return (int)
+          Math.min(
+              byDescriptors,
+              within(heap / connectionBytes(redisPorts), FEWEST_CONNECTIONS, MOST_CONNECTIONS));
+    }
+    int wanted = reader.integer(CONNECTIONS, 1, 100_000);
+    InvalidSettingException.unless(
+        wanted <= byDescriptors,
+        CONNECTIONS,
+        reader.text(CONNECTIONS),
+        String.format(
+            "must be at most %s or auto, because storage and peers need the rest of the node's %s"
+                + " file descriptors. To allow more, raise the hard limit on open files (ulimit -Hn)",
+            byDescriptors, resources.fileDescriptors()));
+    return wanted;
   }
 
   /** Returns an eleventh of the heap, but at least 16 MiB, and 128 MiB on a heap of 1 GiB. */

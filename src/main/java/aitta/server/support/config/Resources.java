@@ -5,13 +5,15 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 
 /**
- * The memory and cores that a process may use, and the sizes of the thread pools that follow from
- * the cores. The dispatchers derive their own sizes; see pekko.conf and reference.conf.
+ * The memory, cores and file descriptors that a process may use, and the sizes of the thread pools
+ * that follow from the cores. The dispatchers derive their own sizes; see pekko.conf and
+ * reference.conf.
  *
  * @param memoryBytes the container's memory limit, or the machine's memory if there is no limit
  * @param heapBytes the usable size of the Java heap, which can be slightly less than {@code -Xmx}
+ * @param fileDescriptors the number of files and sockets that the process may have open
  */
-public record Resources(long memoryBytes, long heapBytes, int cores) {
+public record Resources(long memoryBytes, long heapBytes, int cores, long fileDescriptors) {
   private static final long UNKNOWN_FILE_DESCRIPTORS = 2048;
 
   public static Resources ofThisProcess() {
@@ -19,19 +21,25 @@ public record Resources(long memoryBytes, long heapBytes, int cores) {
     OperatingSystemMXBean system =
         (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
     return new Resources(
-        system.getTotalMemorySize(), runtime.maxMemory(), runtime.availableProcessors());
+        system.getTotalMemorySize(),
+        runtime.maxMemory(),
+        runtime.availableProcessors(),
+        system instanceof UnixOperatingSystemMXBean unix
+            ? unix.getMaxFileDescriptorCount()
+            : UNKNOWN_FILE_DESCRIPTORS);
   }
 
-  /** Returns the number of files and sockets that this process may have open. */
-  public static long fileDescriptors() {
-    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
-        ? unix.getMaxFileDescriptorCount()
-        : UNKNOWN_FILE_DESCRIPTORS;
+  /** Returns the file descriptors that the tables of RocksDB may use, which is half of them. */
+  public long tableDescriptors() {
+    return fileDescriptors / 2;
   }
 
-  /** Returns the number of selector threads for each client port. */
-  public int socketThreads() {
-    return within(cores / 4, 1, 4);
+  /**
+   * Returns the file descriptors that are left for clients. Peers, the event journal, backups and
+   * the JVM keep a quarter of all descriptors, or 2,048 if that is less.
+   */
+  public long clientDescriptors() {
+    return fileDescriptors - tableDescriptors() - Math.min(2048, fileDescriptors / 4);
   }
 
   /**

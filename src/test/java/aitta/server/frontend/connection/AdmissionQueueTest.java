@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Test;
 
 /** Tests admission control with a manual clock and a dispatcher that runs tasks only on demand. */
 class AdmissionQueueTest {
-  private static final long LONGEST = TimeUnit.SECONDS.toNanos(1);
+  private static final Duration DAY = Duration.ofDays(1);
 
   private final Queue<Runnable> tasks = new ArrayDeque<>();
   private final Queue<Runnable> sweeps = new ArrayDeque<>();
   private long now;
   private final AdmissionQueue queue =
-      new AdmissionQueue(tasks::add, sweeps::add, () -> now, LONGEST, Integer.MAX_VALUE);
+      new AdmissionQueue(tasks::add, sweeps::add, () -> now, () -> 0, Integer.MAX_VALUE);
 
   private void work(long delayMillis) {
     now += TimeUnit.MILLISECONDS.toNanos(delayMillis);
@@ -36,7 +36,7 @@ class AdmissionQueueTest {
   private Deque<AdmissionQueue.Slot> fill() {
     Deque<AdmissionQueue.Slot> running = new ArrayDeque<>();
     for (int i = 0; i < AdmissionQueue.LEAST; i++) {
-      running.add(queue.enter());
+      running.add(queue.enter(DAY));
     }
     assertThat(running).allMatch(AdmissionQueueTest::runs);
     return running;
@@ -50,7 +50,7 @@ class AdmissionQueueTest {
   void admitsInFifoOrderWhenCpuIsSaturated() {
     Deque<AdmissionQueue.Slot> running = fill();
     List<AdmissionQueue.Slot> slots =
-        new ArrayList<>(List.of(queue.enter(), queue.enter(), queue.enter()));
+        new ArrayList<>(List.of(queue.enter(DAY), queue.enter(DAY), queue.enter(DAY)));
     work(50);
     assertThat(slots).noneMatch(AdmissionQueue.Slot::isDone);
     running.poll().leave();
@@ -70,7 +70,7 @@ class AdmissionQueueTest {
   private Deque<AdmissionQueue.Slot> manyThatNeedNotWait() {
     Deque<AdmissionQueue.Slot> running = fill();
     for (int i = 0; i < 1000; i++) {
-      running.add(queue.enter());
+      running.add(queue.enter(DAY));
       work(1);
     }
     return running;
@@ -81,7 +81,7 @@ class AdmissionQueueTest {
     Deque<AdmissionQueue.Slot> running = manyThatNeedNotWait();
     for (int i = 0; i < 1000; i++) {
       running.poll().leave();
-      AdmissionQueue.Slot next = queue.enter();
+      AdmissionQueue.Slot next = queue.enter(DAY);
       work(50);
       // If the request is still queued, the concurrency limit has dropped. Abandon the request and
       // stop.
@@ -90,17 +90,17 @@ class AdmissionQueueTest {
       }
       running.add(next);
     }
-    assertThat(queue.enter().isDone()).isFalse();
+    assertThat(queue.enter(DAY).isDone()).isFalse();
     running.forEach(AdmissionQueue.Slot::leave);
     work(0);
-    assertThat(runs(queue.enter())).isTrue();
+    assertThat(runs(queue.enter(DAY))).isTrue();
   }
 
   @Test
   void concurrencyLimitDropsFurtherWhenThreadPoolSchedulingDelayIsLonger() {
     Deque<AdmissionQueue.Slot> running = manyThatNeedNotWait();
     for (int i = 0; i < 2000; i++) {
-      running.add(queue.enter());
+      running.add(queue.enter(DAY));
     }
     assertThat(runAfterMany(running, 10)).isEqualTo(AdmissionQueue.USUAL);
     assertThat(runAfterMany(running, 100)).isEqualTo(AdmissionQueue.LEAST);
@@ -121,81 +121,43 @@ class AdmissionQueueTest {
   @Test
   void burstOfCpuIntensiveRequestsIsNotAdmittedAllAtOnce() {
     fill();
-    List<AdmissionQueue.Slot> burst = Stream.generate(queue::enter).limit(100).toList();
+    List<AdmissionQueue.Slot> burst = Stream.generate(() -> queue.enter(DAY)).limit(100).toList();
     burst.forEach(slot -> slot.thenRun(() -> now += TimeUnit.MILLISECONDS.toNanos(60)));
     work(0);
     assertThat(burst).filteredOn(AdmissionQueueTest::runs).hasSize(1);
   }
 
   @Test
-  void longQueueSwitchesToLifoWhenTheOldestRequestIsAboutToTimeOut() {
+  void servesTheNewestFirstWhileTheOldestHasUsedHalfOfItsTimeout() {
     Deque<AdmissionQueue.Slot> running = fill();
-    List<AdmissionQueue.Slot> burst = waitFor(AdmissionQueue.USUAL + 3, Duration.ofMillis(900));
+    List<AdmissionQueue.Slot> burst =
+        Stream.generate(() -> queue.enter(Duration.ofSeconds(2))).limit(4).toList();
+    work(1000);
     running.poll().leave();
-    work(500);
-    assertThat(runs(burst.get(0)))
-        .as("the oldest request runs first while it has time left")
-        .isTrue();
-    work(101);
-    burst.get(burst.size() - 1).leave();
+    work(1);
+    burst.get(3).refuse();
     running.poll().leave();
-    work(50);
+    work(0);
     assertThat(burst)
         .filteredOn(AdmissionQueueTest::runs)
-        .containsExactly(burst.get(0), burst.get(burst.size() - 2));
-  }
-
-  @Test
-  void shortQueueStaysFifoWhenTheOldestRequestIsAboutToTimeOut() {
-    Deque<AdmissionQueue.Slot> running = fill();
-    List<AdmissionQueue.Slot> few = waitFor(AdmissionQueue.USUAL, Duration.ofMillis(900));
-    work(800);
-    running.poll().leave();
-    work(50);
-    assertThat(few).filteredOn(AdmissionQueueTest::runs).containsExactly(few.get(0));
-  }
-
-  private List<AdmissionQueue.Slot> waitFor(int count, Duration maxWait) {
-    List<AdmissionQueue.Slot> slots = Stream.generate(queue::enter).limit(count).toList();
-    slots.forEach(slot -> slot.refuseAfter(maxWait));
-    return slots;
-  }
-
-  @Test
-  void someNewRequestsAreShedImmediatelyWhenTheOldestQueuedRequestHasWaitedTooLong() {
-    Deque<AdmissionQueue.Slot> running = fill();
-    queue.enter();
-    work(1001);
-    List<AdmissionQueue.Slot> refused = new ArrayList<>();
-    for (int i = 0; i < AdmissionQueue.LEAST / 4; i++) {
-      refused.add(queue.enter());
-    }
-    assertThat(refused).allMatch(slot -> slot.isDone() && !slot.join());
-    assertThat(queue.enter().isDone()).isFalse();
-    refused.get(0).leave();
-    assertThat(queue.enter().isDone()).isTrue();
-    running.poll().leave();
-    running.poll().leave();
-    work(50);
-    // The oldest queued request has now waited only briefly.
-    assertThat(queue.enter().isDone()).isFalse();
+        .containsExactly(burst.get(0), burst.get(2));
   }
 
   @Test
   void requestCancelledWhileBeingAdmittedReleasesItsConcurrencySlot() {
     Deque<AdmissionQueue.Slot> running = fill();
-    AdmissionQueue.Slot slot = queue.enter();
+    AdmissionQueue.Slot slot = queue.enter(DAY);
     work(50);
     running.poll().leave(); // The queued request is admitted by the next dispatcher task.
     slot.leave();
     work(0);
-    assertThat(runs(queue.enter())).isTrue();
+    assertThat(runs(queue.enter(DAY))).isTrue();
   }
 
   @Test
   void queuedRequestsAreAdmittedAfterCpuLoadDropsEvenIfNoNewRequestArrives() {
     fill();
-    AdmissionQueue.Slot slot = queue.enter();
+    AdmissionQueue.Slot slot = queue.enter(DAY);
     work(50);
     assertThat(slot).isNotDone();
     sweeps.remove().run();
@@ -206,13 +168,11 @@ class AdmissionQueueTest {
   }
 
   @Test
-  void refusesQueuedRequestAfterItsMaximumWait() {
+  void refusesQueuedRequestAfterThreeQuartersOfItsTimeout() {
     fill();
-    AdmissionQueue.Slot longWait = queue.enter();
-    longWait.refuseAfter(Duration.ofSeconds(45));
-    AdmissionQueue.Slot shortWait = queue.enter();
-    shortWait.refuseAfter(Duration.ofMillis(100));
-    work(100);
+    AdmissionQueue.Slot longWait = queue.enter(DAY);
+    AdmissionQueue.Slot shortWait = queue.enter(Duration.ofMillis(400));
+    work(300);
     sweeps.remove().run();
     assertThat(shortWait).isNotDone();
     work(50);
@@ -224,23 +184,23 @@ class AdmissionQueueTest {
   }
 
   @Test
-  void sheddingARequestMakesTheQueueRecheckWhetherTheCpuIsStillSaturated() {
-    fill();
-    AdmissionQueue.Slot first = queue.enter();
-    work(1001);
-    assertThat(queue.enter().join()).isFalse();
-    work(0);
-    assertThat(runs(first)).isTrue();
+  void requestThatExpiresWhileItIsBeingAdmittedIsRefused() {
+    Deque<AdmissionQueue.Slot> running = fill();
+    AdmissionQueue.Slot slot = queue.enter(Duration.ofSeconds(2));
+    running.poll().leave();
+    work(6000);
+    assertThat(slot).isCompletedWithValue(false);
+    assertThat(queue.usedSlots()).isEqualTo(running.size());
   }
 
   @Test
   void configuredMaximumCoversRequestsAndTheirExtraSlots() {
-    AdmissionQueue small = new AdmissionQueue(tasks::add, sweeps::add, () -> now, LONGEST, 3);
-    AdmissionQueue.Slot batch = small.enter();
+    AdmissionQueue small = new AdmissionQueue(tasks::add, sweeps::add, () -> now, () -> 0, 3);
+    AdmissionQueue.Slot batch = small.enter(DAY);
     assertThat(batch.tryAddSlot()).isTrue();
-    assertThat(runs(small.enter())).isTrue();
+    assertThat(runs(small.enter(DAY))).isTrue();
     assertThat(batch.tryAddSlot()).isFalse();
-    List<AdmissionQueue.Slot> more = Stream.generate(small::enter).limit(3).toList();
+    List<AdmissionQueue.Slot> more = Stream.generate(() -> small.enter(DAY)).limit(3).toList();
     work(0);
     assertThat(more).noneMatch(AdmissionQueue.Slot::isDone);
     batch.leave();

@@ -39,6 +39,15 @@ class ConnectionTest {
     }
   }
 
+  /** Pekko's parser caches header values, and treats a folded one differently if it is cached. */
+  @Test
+  void responseDoesNotRevealWhichContentTypesOtherClientsHaveSent() throws Exception {
+    String put = "PUT /v1/buckets/b/keys/k";
+    assertThat(http.sendWithBody(put, "v", "Content-Type: text/used").status()).isEqualTo(204);
+    assertThat(http.sendWithBody(put, "v", "Content-Type: text/used\r\n ;a=b").status())
+        .isEqualTo(http.sendWithBody(put, "v", "Content-Type: text/other\r\n ;a=b").status());
+  }
+
   @Tag("extended")
   @Test
   void headerTimeoutAppliesOnlyToPartiallyReceivedRequests() throws Exception {
@@ -55,24 +64,6 @@ class ConnectionTest {
       assertThat(silent.send(LIVE).read().status()).isEqualTo(200);
     } finally {
       server.afterAll(null);
-    }
-  }
-
-  @Tag("extended")
-  @Test
-  void newConnectionWaitsAtTheConnectionLimitIfNoOpenConnectionIsIdle() throws Exception {
-    TestHttpServer small = TestHttpServer.start(TestHttpServer.options().maxConnections(1).build());
-    CompletableFuture<Outcome> first = new CompletableFuture<>();
-    small.backend.script = request -> first;
-    try (RawConnection busy = small.connect().send(GET)) {
-      Awaitility.await().until(() -> small.admission.usedSlots() == 1);
-      try (RawConnection waiting = small.connect().send(LIVE)) {
-        first.complete(new Outcome.Overloaded("busy"));
-        assertThat(busy.read().text()).contains("busy");
-        assertThat(small.advanceUntilResponse(waiting).status()).isEqualTo(200);
-      }
-    } finally {
-      small.afterAll(null);
     }
   }
 }

@@ -164,31 +164,10 @@ class CorsTest {
   }
 
   @Test
-  void overloadedNodeAnswersThePreflightSoThatThePageSeesThe429() {
-    String allowed = "Access-Control-Allow-Origin: " + SHOP;
-    assertThat(refusalBeforeParsing("OPTIONS " + KEY, FROM_SHOP, ASKS_TO_PUT))
-        .startsWith("HTTP/1.1 204 No Content")
-        .contains(allowed)
-        .noneMatch(line -> line.startsWith("Content-"));
-    assertThat(refusalBeforeParsing("PUT " + KEY, FROM_SHOP))
-        .startsWith("HTTP/1.1 429 Too Many Requests")
-        .contains(allowed, "Vary: Origin");
-    assertThat(refusalBeforeParsing("OPTIONS " + KEY, "Origin: https://evil.example", ASKS_TO_PUT))
-        .startsWith("HTTP/1.1 429 Too Many Requests")
-        .noneMatch(line -> line.startsWith("Access-Control-"));
-  }
-
-  private static List<String> refusalBeforeParsing(String head, String... headers) {
-    RequestHandler handler =
-        new RequestHandler(
-            null,
-            null,
-            null,
-            TestHttpServer.NO_TELEMETRY,
-            null,
-            null,
-            TestHttpServer.options().allowedOrigins(SHOP).build());
-    String request = TestHttpServer.request(head, "", headers);
-    return handler.refusal(request, Duration.ZERO, true).utf8String().lines().toList();
+  void overloadedNodeAnswersThePreflightSoThatThePageSeesThe429() throws Exception {
+    open.unseen = Duration.ofHours(1);
+    expectReadableByShop(204, open.send("OPTIONS " + KEY, FROM_SHOP, ASKS_TO_PUT));
+    expectReadableByShop(429, open.send("PUT " + KEY, FROM_SHOP));
+    expectUnreadable(429, open.send("OPTIONS " + KEY, "Origin: https://evil.example", ASKS_TO_PUT));
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.server.frontend.connection.AdmissionQueue;
+import aitta.testing.TestLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,8 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests load shedding when the limits on concurrent requests and on memory are reached. */
 class OverloadTest {
@@ -84,19 +87,62 @@ class OverloadTest {
   @Test
   void queuedRequestRunsOnlyIfItsClientIsStillWaiting() throws Exception {
     List<AdmissionQueue.Slot> running =
-        Stream.generate(http.admission::enter).limit(REQUESTS).toList();
+        Stream.generate(() -> http.admission.enter(TestLimits.REQUEST)).limit(REQUESTS).toList();
     String patientGet = TestHttpServer.request("GET /v1/buckets/b/keys/k?timeout=60s", "");
     try (RawConnection staying = http.connect().send(patientGet)) {
       RawConnection leaving = http.connect().send(patientGet);
       Awaitility.await().until(() -> http.admission.queued() == 2);
-      // An immediate close would not count as giving up.
-      Awaitility.await().pollDelay(Duration.ofMillis(100)).until(() -> true);
       leaving.close();
       Awaitility.await().until(() -> http.admission.queued() == 1);
       running.forEach(AdmissionQueue.Slot::leave);
       assertThat(staying.read().status()).isEqualTo(404);
     }
     assertThat(http.backend.requests).hasSize(1);
+  }
+
+  @Test
+  void busyNodeNeverRunsTheBodyOfAnAmbiguousRequest() throws Exception {
+    List<AdmissionQueue.Slot> running =
+        Stream.generate(() -> http.admission.enter(TestLimits.REQUEST)).limit(REQUESTS).toList();
+    String hidden = TestHttpServer.request("DELETE /v1/buckets/b/keys/k", "");
+    try (RawConnection client = http.connect()) {
+      client.send(
+          TestHttpServer.request(
+              "PUT /v1/buckets/b/keys/k?timeout=100ms",
+              "",
+              "X: y\rContent-Length: " + hidden.length()));
+      RawConnection.Response response = client.read();
+      assertThat(response.status()).isEqualTo(400);
+      assertThat(response.header("connection")).isEqualTo("close");
+      running.forEach(AdmissionQueue.Slot::leave);
+      assertThat(client.send(hidden).readToEnd()).doesNotContain("HTTP/1.1");
+    }
+    assertThat(http.backend.requests).isEmpty();
+  }
+
+  @Test
+  void writeThatMayHaveWaitedOutItsTimeoutInAPauseIsRefused() throws Exception {
+    http.unseen = Duration.ofSeconds(6);
+    isOverloaded(http.sendWithBody("PUT /v1/buckets/b/keys/k?timeout=2s", "old"));
+    assertThat(http.backend.requests).isEmpty();
+    assertThat(http.sendWithBody("PUT /v1/buckets/b/keys/k?timeout=9s", "patient").status())
+        .isEqualTo(204);
+    assertThat(http.backend.scope.startNanos()).hasValue(http.nanos() - http.unseen.toNanos());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 204", "6, 429"})
+  void timeoutOfAnUploadCountsFromWhenItsLastByteMayHaveArrived(int pauseSeconds, int status)
+      throws Exception {
+    try (RawConnection upload = http.connect()) {
+      upload.send(
+          TestHttpServer.request("PUT /v1/buckets/b/keys/k?timeout=2s", "", "Content-Length: 2")
+              + "a");
+      Awaitility.await().until(() -> http.server.bodyBytes() > 0);
+      http.advance(Duration.ofSeconds(6));
+      http.unseen = Duration.ofSeconds(pauseSeconds);
+      assertThat(upload.send("b").read().status()).isEqualTo(status);
+    }
   }
 
   @Test
@@ -107,7 +153,7 @@ class OverloadTest {
       upload.send("a");
       Awaitility.await().until(() -> http.server.open() == 1 && http.admission.usedSlots() == 0);
       List<AdmissionQueue.Slot> running =
-          Stream.generate(http.admission::enter).limit(REQUESTS).toList();
+          Stream.generate(() -> http.admission.enter(TestLimits.REQUEST)).limit(REQUESTS).toList();
       upload.send("b");
       Awaitility.await().until(() -> http.admission.queued() == 1);
       assertThat(http.backend.requests).isEmpty();

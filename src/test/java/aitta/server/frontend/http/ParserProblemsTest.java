@@ -137,10 +137,13 @@ class ParserProblemsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"hello\r\n", "GET\n"})
-  void nonHttpRequestLineReturns400Immediately(String line) throws Exception {
-
-    try (RawConnection connection = http.connect()) {
-      isProblem(connection.send(line).read(), 400, "invalid-request");
+  void nonHttpRequestLineReturns400AtTheHeadTimeout(String line) throws Exception {
+    TestHttpServer server =
+        TestHttpServer.start(TestHttpServer.options().headTimeout(Duration.ofSeconds(3)).build());
+    try (RawConnection connection = server.connect()) {
+      isProblem(server.advanceUntilResponse(connection.send(line)), 400, "invalid-request");
+    } finally {
+      server.afterAll(null);
     }
   }
 

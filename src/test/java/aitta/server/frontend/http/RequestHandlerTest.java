@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.connection.ClientConnection;
-import aitta.server.frontend.connection.ConnectionServer;
+import aitta.server.frontend.connection.ClientPort;
 import aitta.server.frontend.http.limit.BodyMemory;
 import aitta.server.frontend.http.request.BodyReader;
 import aitta.server.frontend.http.settings.HttpServerSettings;
@@ -12,9 +12,6 @@ import aitta.server.support.memory.Accounts;
 import aitta.testing.TestLimits;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -26,14 +23,6 @@ import org.junit.jupiter.api.Test;
 class RequestHandlerTest {
   private static final Duration HOUR = Duration.ofHours(1);
 
-  private static AdmissionQueue stalledQueue() {
-    return new AdmissionQueue(task -> {}, () -> 0, HOUR.toNanos(), Integer.MAX_VALUE);
-  }
-
-  private static long freeSlots(AdmissionQueue queue) {
-    return Stream.generate(queue::enter).takeWhile(AdmissionQueue.Slot::isDone).count();
-  }
-
   @Test
   void rejectedRequestReleasesItsAdmissionSlotWithoutWaitingForItsBody() throws Exception {
     HttpServerSettings settings = TestHttpServer.options().build();
@@ -42,7 +31,7 @@ class RequestHandlerTest {
             SystemMaterializer.get(TestHttpServer.SYSTEM).materializer(),
             new BodyMemory(Accounts.of(new Accounts.Shares(1000, 1000, 1, 1, 1, 1, 1))),
             settings);
-    AdmissionQueue queue = stalledQueue();
+    AdmissionQueue queue = new AdmissionQueue(task -> {}, () -> 0, () -> 0, 1);
     RequestHandler handler =
         new RequestHandler(
             null,
@@ -57,19 +46,13 @@ class RequestHandlerTest {
             .addHeader(RawRequestURI.create("/v1/" + "a".repeat(1 << 20)))
             .withEntity(
                 HttpEntities.create(ContentTypes.APPLICATION_OCTET_STREAM, 5, Source.never()));
-    CompletableFuture<ClientConnection> client = new CompletableFuture<>();
-    ConnectionServer server =
-        ConnectionServer.bind(
-            new InetSocketAddress("127.0.0.1", 0),
-            new ConnectionServer.Limits(
-                9, HOUR, HOUR, TestLimits.FACTOR, new AdmissionQueue(Runnable::run, () -> 0, 1, 1)),
-            client::complete);
-    try {
-      new RawConnection(server.address()).close();
-      handler.handle(tooLong, client.get(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS));
-      assertThat(freeSlots(queue)).isEqualTo(freeSlots(stalledQueue()));
-    } finally {
-      server.close();
-    }
+    InetSocketAddress address = new InetSocketAddress("127.0.0.1", 1);
+    handler.handle(
+        tooLong,
+        new ClientConnection(
+            address,
+            address,
+            new ClientPort.Limits(9, HOUR, HOUR, TestLimits.FACTOR, () -> 0, () -> 0)));
+    assertThat(queue.usedSlots()).isZero();
   }
 }

@@ -145,6 +145,17 @@ class TelemetryTest {
     assertThat(RequestTrace.NONE.toString()).isEmpty();
   }
 
+  @Test
+  void countsOnlyExpiredWritesAsDropped() throws Exception {
+    start();
+    running.send("DELETE /v1/buckets/b/keys/k");
+    running.unseen = Duration.ofHours(1);
+    running.send("GET /v1/buckets/b/keys/k");
+    assertThat(counted).doesNotContain("dropped");
+    running.send("DELETE /v1/buckets/b/keys/k");
+    assertThat(counted).containsOnlyOnce("dropped");
+  }
+
   private void start() {
     running =
         TestHttpServer.start(
@@ -154,6 +165,11 @@ class TelemetryTest {
               public void answered(RequestKind kind, int status, long nanos) {
                 assertThat(nanos).isPositive();
                 counted.add(kind + " " + status);
+              }
+
+              @Override
+              public void droppedWrite() {
+                counted.add("dropped");
               }
 
               @Override

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * before each test. If the extension is in a static field, one server serves the whole test class.
  * If it is in an instance field, call {@link #forOneTest} so that the server stops after each test.
  *
- * <p>The clock of the server stands still unless the test advances it.
+ * <p>The clock of the server moves only when the test advances it.
  */
 public final class TestHttpServer
     implements BeforeEachCallback, AfterEachCallback, AfterAllCallback {
@@ -45,6 +45,9 @@ public final class TestHttpServer
       new Telemetry() {
         @Override
         public void answered(RequestKind kind, int status, long nanos) {}
+
+        @Override
+        public void droppedWrite() {}
 
         @Override
         public CompletionStage<String> text() {
@@ -70,6 +73,7 @@ public final class TestHttpServer
           ConfigFactory.parseString(
                   "pekko { daemonic = on, loglevel = ERROR, actor.default-dispatcher"
                       + ".fork-join-executor { parallelism-min = 2, parallelism-max = 2 } }")
+              .withFallback(ConfigFactory.parseResources("pekko.conf").withOnlyPath("pekko.io"))
               .withFallback(ConfigFactory.load()));
 
   public final FakeStore backend = new FakeStore();
@@ -83,16 +87,16 @@ public final class TestHttpServer
   private final ManualClock clock;
   private boolean forOneTest;
 
+  /** The time since the start of a simulated pause, from which the server has just resumed. */
+  volatile Duration unseen = Duration.ZERO;
+
   private TestHttpServer(
       HttpServerSettings settings, Telemetry telemetry, Protection protection, long bytes) {
     clock = (ManualClock) settings.nanos();
     accounts = Accounts.of(new Accounts.Shares(bytes + bytes / 2, bytes, 1, 1, 1, 1, 1));
     admission =
         new AdmissionQueue(
-            SYSTEM.dispatcher(),
-            clock,
-            settings.defaultTimeout().toNanos() / 2,
-            settings.maxRequests());
+            SYSTEM.dispatcher(), clock, () -> unseen.toNanos(), settings.maxRequests());
     server =
         HttpServer.bind(
                 SYSTEM,
@@ -249,6 +253,10 @@ public final class TestHttpServer
     }
   }
 
+  long nanos() {
+    return clock.getAsLong();
+  }
+
   public void advance(Duration time) {
     clock.nanos.addAndGet(time.toNanos());
   }
@@ -271,6 +279,7 @@ public final class TestHttpServer
   public void beforeEach(ExtensionContext context) {
     backend.reset();
     storeCalls.clear();
+    unseen = Duration.ZERO;
   }
 
   @Override

@@ -124,7 +124,6 @@ class BlockingCommandsTest {
   @Test
   void blockedClientThatClosesItsSendingSideIsDisconnectedWithoutAReply() {
     try (RespClient client = REDIS.connect()) {
-      client.ask("PING"); // A client that closes while it waits to be accepted may be dropped.
       client.pipeline(List.of("SET before 1", "BLPOP a 0", "SET after 1")).finish();
       assertThat(client.read(2)).containsExactly("+OK", "end");
     }

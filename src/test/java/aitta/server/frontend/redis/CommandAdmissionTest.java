@@ -4,19 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.server.frontend.connection.AdmissionQueue;
-import aitta.server.frontend.connection.ConnectionServer;
-import aitta.server.frontend.http.TestHttpServer;
-import aitta.server.support.security.Protection;
-import aitta.testing.TestLimits;
 import java.io.IOException;
-import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests Redis commands that wait in the admission queue of an overloaded node. The test decides
@@ -24,109 +23,120 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 class CommandAdmissionTest {
   private static final Duration HOUR = Duration.ofHours(1);
+  private static final AtomicLong CLOCK = new AtomicLong();
+  private static final byte[] TRANSACTIONS =
+      "MULTI\r\nINCR n\r\nEXEC\r\n".repeat(1000).getBytes(StandardCharsets.US_ASCII);
 
-  @RegisterExtension static final RunningRedis REDIS = new RunningRedis(Protection.NONE);
+  @RegisterExtension static final RunningRedis REDIS = RunningRedis.withOneSlot(CLOCK::get);
 
-  private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-  private final AdmissionQueue queue =
-      new AdmissionQueue(tasks::add, System::nanoTime, HOUR.toNanos(), Integer.MAX_VALUE);
-  private final AdmissionQueue.Slot running = queue.enter();
-  private ConnectionServer server;
+  private AdmissionQueue.Slot running;
 
-  private RespClient connect(Duration timeout) throws IOException {
-    AdmissionQueue.Slot last = running;
-    while (last.isDone()) {
-      last = queue.enter();
-    }
-    last.leave();
-    CommandRunner runner =
-        new CommandRunner(
-            CommandTable.all(),
-            REDIS.backend,
-            () -> REDIS.channels.of(0),
-            queue,
-            timeout,
-            1000,
-            null,
-            REDIS.sentinel,
-            Runnable::run);
-    server =
-        ConnectionServer.bind(
-            new InetSocketAddress("127.0.0.1", 0),
-            new ConnectionServer.Limits(
-                9, HOUR, HOUR, TestLimits.FACTOR, new AdmissionQueue(Runnable::run, () -> 0, 1, 1)),
-            client -> {
-              client.disableTimeouts();
-              RedisServer.serve(
-                  TestHttpServer.SYSTEM.classicSystem(),
-                  new RedisConnection.Port(
-                      runner,
-                      new OpenCommands(),
-                      REDIS.traffic,
-                      Protection.NONE,
-                      TestLimits.FACTOR),
-                  client);
-            });
-    return new RespClient("127.0.0.1", server.address().getPort());
+  @BeforeEach
+  void occupyTheSlot() {
+    running = REDIS.admission.enter(HOUR);
+    assertThat(running.join()).isTrue();
   }
 
   @AfterEach
-  void close() {
-    server.close();
+  void freeTheSlot() {
+    running.leave();
+  }
+
+  private static void awaitQueued() {
+    await().until(() -> REDIS.admission.queued() == 1);
+  }
+
+  private static void awaitEndOfInput() {
+    await()
+        .until(() -> REDIS.traffic.sessions().iterator().next().blockingState().hasClientEnded());
+  }
+
+  private static String readAfterTimeout(RespClient client) {
+    awaitQueued();
+    CLOCK.addAndGet(HOUR.toNanos());
+    return client.read();
   }
 
   @Test
-  void redisCommandThatTimesOutInTheAdmissionQueueGetsATryAgainError() throws IOException {
-    try (RespClient client = connect(Duration.ofMillis(10))) {
-      assertThat(client.ask("GET", "a")).startsWith("-TRYAGAIN ");
+  void commandThatTimesOutInTheQueueGetsATryAgainError() {
+    try (RespClient client = REDIS.connect()) {
+      assertThat(readAfterTimeout(client.send("GET", "a"))).startsWith("-TRYAGAIN ");
+      assertThat(readAfterTimeout(client.send("DEL", "a"))).startsWith("-TRYAGAIN ");
     }
+    assertThat(REDIS.droppedWrites).hasValue(1);
   }
 
   @Test
-  void transactionWaitsForAdmissionAndEndsIfItIsRefused() throws IOException {
-    try (RespClient client = connect(Duration.ofMillis(10))) {
+  void transactionWaitsForAdmissionAndEndsIfItIsRefused() {
+    try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("MULTI")).isEqualTo("+OK");
       assertThat(client.ask("SET", "a", "1")).isEqualTo("+QUEUED");
-      assertThat(client.ask("EXEC")).startsWith("-TRYAGAIN ");
+      assertThat(readAfterTimeout(client.send("EXEC"))).startsWith("-TRYAGAIN ");
       assertThat(client.ask("EXEC")).isEqualTo("-ERR EXEC without MULTI");
     }
     assertThat(REDIS.backend.requests).isEmpty();
   }
 
   @Test
-  void blpopDoesNotBlockIfItsClientDisconnectedWhileItWasInTheAdmissionQueue() throws IOException {
-    try (RespClient client = connect(HOUR)) {
-      assertThat(client.ask("PING")).isEqualTo("+PONG");
+  void blpopDoesNotBlockIfItsClientClosedWhileItWasQueued() {
+    try (RespClient client = REDIS.connect()) {
       client.send("BLPOP", "jobs", "0");
+      awaitQueued();
     }
-    // This usually lets the server see the close before the command is admitted.
-    await().pollDelay(Duration.ofMillis(200)).until(() -> true);
+    awaitEndOfInput();
     running.leave();
-    await()
-        .until(
-            () -> {
-              for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
-                task.run();
-              }
-              return REDIS.traffic.sessions().isEmpty();
-            });
-    assertThat(REDIS.traffic.waiting()).isZero();
+    await().until(() -> REDIS.traffic.sessions().isEmpty());
   }
 
   @Test
-  void queuedCommandsOfAClientThatGaveUpNeverReachTheStore() throws IOException {
-    try (RespClient client = connect(HOUR)) {
-      client.pipeline(List.of("GET a", "DBSIZE"));
-      await().until(() -> queue.queued() == 1);
-      // An immediate close would not count as giving up.
-      await().pollDelay(Duration.ofMillis(100)).until(() -> true);
+  void clientThatHalfClosesWhileItsCommandsWaitGetsAllReplies() {
+    try (RespClient client = REDIS.connect()) {
+      client.send(TRANSACTIONS);
+      awaitQueued();
+      CLOCK.addAndGet(Duration.ofMillis(150).toNanos());
+      client.finish();
+      awaitEndOfInput();
+      running.leave();
+      assertThat(client.read(3001)).endsWith("[1000]", "end");
     }
-    await().until(() -> REDIS.traffic.sessions().isEmpty());
-    assertThat(queue.queued()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void receivedCommandsRunAfterACloseOrAReset(boolean resets) throws IOException {
+    long received = REDIS.traffic.receivedBytes();
+    try (Socket client = new Socket("127.0.0.1", REDIS.port())) {
+      client.setSoLinger(resets, 0);
+      client.getOutputStream().write(TRANSACTIONS);
+      await().until(() -> REDIS.traffic.receivedBytes() == received + TRANSACTIONS.length);
+    }
+    awaitEndOfInput();
     running.leave();
-    for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
-      task.run();
+    await().until(() -> REDIS.traffic.sessions().isEmpty());
+    assertThat(REDIS.backend.requests).hasSize(1000);
+  }
+
+  @Test
+  void writeThatWasSentAndClosedDuringAShortPauseRuns() {
+    running.leave();
+    REDIS.unseen = Duration.ofMillis(400);
+    try (RespClient client = REDIS.connect()) {
+      client.send("SET", "a", "1");
+    }
+    await().until(() -> REDIS.store.has("redis-0", "a"));
+    assertThat(REDIS.backend.scope.startNanos()).hasValue(CLOCK.get() - REDIS.unseen.toNanos());
+  }
+
+  @Test
+  void pipelineThatExpiredDuringAPauseIsRefusedCountedAndClosed() {
+    running.leave();
+    REDIS.unseen = HOUR;
+    try (RespClient client = REDIS.connect()) {
+      client.pipeline(List.of("GET a", "SET a 1", "SET b 1"));
+      assertThat(client.read(3)).allMatch(reply -> reply.startsWith("-TRYAGAIN "));
+      assertThat(client.read()).isEqualTo("end");
     }
     assertThat(REDIS.backend.requests).isEmpty();
+    assertThat(REDIS.droppedWrites).hasValue(2);
   }
 }

@@ -12,7 +12,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -271,34 +270,18 @@ class CommandsTest {
 
   @Test
   void internalRetriesOfACommandShareOneDeadline() {
-    List<Duration> left = new CopyOnWriteArrayList<>();
+    List<Long> deadlines = new CopyOnWriteArrayList<>();
     REDIS.backend.script =
         request -> {
-          left.add(request.timeout());
+          deadlines.add(
+              REDIS.backend.scope.startNanos().orElseThrow() + request.timeout().toNanos());
           return CompletableFuture.completedFuture(
-              left.size() < 3 ? new Outcome.Overloaded("busy") : REDIS.store.done(request));
+              deadlines.size() < 3 ? new Outcome.Overloaded("busy") : REDIS.store.done(request));
         };
     try (RespClient client = REDIS.connect()) {
       assertThat(client.ask("GET", "a")).isEqualTo("nil");
     }
-    assertThat(left)
-        .hasSize(3)
-        .doesNotHaveDuplicates()
-        .isSortedAccordingTo(Comparator.reverseOrder());
-  }
-
-  @Test
-  void lastRetryLeavesTheLeaderTimeToReportProgress() {
-    List<Duration> timeouts = new CopyOnWriteArrayList<>();
-    BRIEF_RETRIES.backend.script =
-        request -> {
-          timeouts.add(request.timeout());
-          return CompletableFuture.completedFuture(new Outcome.Overloaded("busy"));
-        };
-    try (RespClient client = BRIEF_RETRIES.connect()) {
-      assertThat(client.ask("GET", "a")).startsWith("-TRYAGAIN ");
-    }
-    assertThat(timeouts).isNotEmpty().allMatch(timeout -> timeout.toMillis() >= 1000);
+    assertThat(deadlines).hasSize(3).containsOnly(deadlines.get(0));
   }
 
   @Test

@@ -3,14 +3,23 @@ package aitta.server.frontend.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.quorum.Outcome;
+import aitta.server.support.security.AuditSink;
 import aitta.server.support.security.Protection;
+import aitta.server.support.security.TestAuthority;
+import aitta.testing.TestLimits;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -98,46 +107,35 @@ class ConnectionTest {
     }
   }
 
-  /**
-   * The test is repeated until it succeeds. If the test thread pauses between sending the command
-   * and closing the socket, the server assumes that the client has timed out.
-   */
-  @Test
-  void commandsRunIfTheClientHalfClosesRightAfterSending() {
-    Awaitility.await()
-        .until(
-            () -> {
-              try (RespClient client = REDIS.connect()) {
-                client.ask(
-                    "PING"); // A client that closes while it waits to be accepted may be dropped.
-                client.send("SET", "a", "1").finish();
-                return client.read().equals("+OK");
-              }
-            });
-  }
-
-  @Test
-  void commandsRunEvenIfTheClientDoesNotReadTheReplies() {
-    // Use a separate server, because the server may still be running these commands when the next
-    // test starts.
-    RunningRedis own = new RunningRedis(Protection.NONE);
-    own.backend.script =
-        request ->
-            CompletableFuture.supplyAsync(
-                () -> own.store.done(request),
-                CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS));
-    byte[] commands =
-        "SET a 1\r\nSET b 1\r\nSET c 1\r\nSET d 1\r\nSET e 1\r\nSET f 1\r\n"
-            .getBytes(StandardCharsets.US_ASCII);
-    Awaitility.await()
-        .until(
-            () -> {
-              try (RespClient client = own.connect()) {
-                client.send(commands);
-              }
-              return own.store.has("redis-0", "f");
-            });
-    own.stop(Duration.ZERO);
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void commandsOverTlsRunAfterAClose(boolean sendsCloseNotify, @TempDir Path folder)
+      throws Exception {
+    TestAuthority authority = new TestAuthority(folder, "ca");
+    SSLContext context = authority.client(authority.issue("node"));
+    Supplier<SSLEngine> engines =
+        () -> {
+          SSLEngine engine = context.createSSLEngine();
+          engine.setUseClientMode(false);
+          return engine;
+        };
+    RunningRedis own = new RunningRedis(new Protection(null, engines, AuditSink.NONE));
+    CompletableFuture<Void> closed = new CompletableFuture<>();
+    own.backend.script = request -> closed.thenApply(done -> own.store.done(request));
+    try (Socket tcp = new Socket("127.0.0.1", own.port())) {
+      Socket tls = context.getSocketFactory().createSocket(tcp, "127.0.0.1", own.port(), true);
+      for (int i = 0; i < 1000; i++) {
+        tls.getOutputStream()
+            .write("MULTI\r\nINCR n\r\nEXEC\r\n".getBytes(StandardCharsets.US_ASCII));
+      }
+      (sendsCloseNotify ? tls : tcp).shutdownOutput();
+      tcp.setSoTimeout(TestLimits.WAIT_MILLIS);
+      tcp.getInputStream().readAllBytes();
+      closed.complete(null);
+      Awaitility.await().until(() -> own.backend.requests.size() == 1000);
+    } finally {
+      own.afterAll(null);
+    }
   }
 
   @Test

@@ -7,6 +7,7 @@ import aitta.server.frontend.http.FakeStore;
 import aitta.server.frontend.http.TestHttpServer;
 import aitta.server.frontend.redis.channel.ConnectedChannels;
 import aitta.server.frontend.redis.channel.Topic;
+import aitta.server.frontend.redis.command.CommandFamily;
 import aitta.server.frontend.redis.sentinel.Sentinel;
 import aitta.server.support.config.Settings;
 import aitta.server.support.memory.Accounts;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -43,6 +45,11 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
       new Sentinel("mymaster", () -> sentinelView, channels.of(0)::announceMaster);
   final RedisServer server;
   final RedisTraffic traffic;
+  final AdmissionQueue admission;
+  final AtomicInteger droppedWrites = new AtomicInteger();
+
+  /** The time since the start of a simulated pause, from which the server has just resumed. */
+  volatile Duration unseen = Duration.ZERO;
 
   public RunningRedis(Protection protection) {
     this(protection, null);
@@ -71,6 +78,12 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
     return new RunningRedis(Protection.NONE, null, brief, () -> 0);
   }
 
+  /** Starts a server that runs one command at a time, and queues the others by the given clock. */
+  static RunningRedis withOneSlot(LongSupplier nanos) {
+    return new RunningRedis(
+        Protection.NONE, null, settings("aitta.http.max-requests-in-flight = 1"), nanos);
+  }
+
   private static Settings settings(String config) {
     try {
       Path file = Files.createTempFile("aitta", ".conf");
@@ -95,27 +108,35 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
         new RedisTraffic(
             settings.memory(),
             Accounts.of(settings.memory().shares()),
-            (family, result, nanos) -> {});
-    try {
-      server =
-          RedisServer.bind(
-              TestHttpServer.SYSTEM,
-              new InetSocketAddress("127.0.0.1", 0),
-              settings,
-              backend,
-              new AdmissionQueue(
-                  TestHttpServer.SYSTEM.dispatcher(),
-                  admissionNanos,
-                  settings.request().timeout().toNanos() / 2,
-                  settings.http().maxRequestsInFlight()),
-              () -> channels.of(0),
-              protection,
-              nodes,
-              sentinel,
-              traffic);
-    } catch (IOException e) {
-      throw new IllegalStateException(e);
-    }
+            new RedisTraffic.Meter() {
+              @Override
+              public void ended(CommandFamily family, RedisTraffic.Result result, long nanos) {}
+
+              @Override
+              public void droppedWrite() {
+                droppedWrites.incrementAndGet();
+              }
+            });
+    admission =
+        new AdmissionQueue(
+            TestHttpServer.SYSTEM.dispatcher(),
+            admissionNanos,
+            () -> unseen.toNanos(),
+            settings.http().maxRequestsInFlight());
+    server =
+        RedisServer.bind(
+                TestHttpServer.SYSTEM,
+                new InetSocketAddress("127.0.0.1", 0),
+                settings,
+                backend,
+                admission,
+                () -> channels.of(0),
+                protection,
+                nodes,
+                sentinel,
+                traffic)
+            .toCompletableFuture()
+            .join();
   }
 
   @Override
@@ -138,6 +159,8 @@ public final class RunningRedis implements BeforeEachCallback, AfterAllCallback 
   void reset() {
     backend.reset();
     store.clear();
+    droppedWrites.set(0);
+    unseen = Duration.ZERO;
     store.noticeListener = notices -> channels.of(0).tell(notices, () -> {});
     backend.listScript = request -> CompletableFuture.completedFuture(store.list(request));
     backend.script = store::submit;

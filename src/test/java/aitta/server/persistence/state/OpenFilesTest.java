@@ -25,8 +25,8 @@ class OpenFilesTest {
   void numberOfOpenFilesFollowsTheFileDescriptorsAndTheMemory() {
     assertThat(StateSettings.openFilesFor(1 << 20, 192 * MIB)).isEqualTo(12_288);
     assertThat(StateSettings.openFilesFor(1 << 20, 8 * MIB)).isEqualTo(1024);
-    assertThat(StateSettings.openFilesFor(4096, 192 * MIB)).isEqualTo(2048);
-    assertThat(StateSettings.openFilesFor(100, 192 * MIB)).isEqualTo(64);
+    assertThat(StateSettings.openFilesFor(2048, 192 * MIB)).isEqualTo(2048);
+    assertThat(StateSettings.openFilesFor(50, 192 * MIB)).isEqualTo(64);
   }
 
   @Test

@@ -196,8 +196,21 @@ class BlockingCommandTrackerTest {
   }
 
   @Test
-  void disconnectCancelsTheAttemptInFlight() {
+  void closeLetsTheFirstAttemptCompleteButNotBlock() {
     begin(Request.Waiter.FOR_EVER);
+    clients.tell(new BlockingCommandTracker.Release(5, true));
+    answer(JOB);
+    assertThat(nextOutcome()).isEqualTo(JOB);
+    begin(Request.Waiter.FOR_EVER);
+    clients.tell(new BlockingCommandTracker.Release(5, true));
+    answer(BLOCKED);
+    assertThat(nextOutcome()).isInstanceOf(Outcome.NotReady.class);
+  }
+
+  @Test
+  void disconnectCancelsALaterAttemptInFlight() {
+    begin(Request.Waiter.FOR_EVER, Duration.ofSeconds(2));
+    answer(BLOCKED);
     assertThat(next(attempts)).isInstanceOf(RequestActor.Submit.class);
     clients.tell(new BlockingCommandTracker.Release(5, true));
     assertThat(next(attempts)).isEqualTo(new RequestActor.Cancel(5));

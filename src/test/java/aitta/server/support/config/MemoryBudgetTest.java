@@ -23,7 +23,7 @@ class MemoryBudgetTest {
 
   private MemoryBudget budget(long memoryMib, long heapMib, String settings) throws IOException {
     Path file = Files.writeString(folder.resolve("node.conf"), settings);
-    Resources resources = new Resources(memoryMib * MIB, heapMib * MIB, 2);
+    Resources resources = new Resources(memoryMib * MIB, heapMib * MIB, 2, 1 << 20);
     return Settings.load(Optional.of(file), Map.of(), resources).memory();
   }
 
@@ -94,6 +94,24 @@ class MemoryBudgetTest {
     assertThat(budget.maxConnections()).isEqualTo(4096);
   }
 
+  private int connections(long descriptors, String settings) throws IOException {
+    Path file = Files.writeString(folder.resolve("node.conf"), settings);
+    Resources resources = new Resources(8192 * MIB, 1024 * MIB, 2, descriptors);
+    return Settings.load(Optional.of(file), Map.of(), resources).memory().maxConnections();
+  }
+
+  @Test
+  void clientPortsShareTheFileDescriptorsThatStorageAndPeersLeave() throws IOException {
+    assertThat(connections(1024, "")).isEqualTo(256);
+    assertThat(connections(1024, "aitta.redis.port = 6379")).isEqualTo(128);
+    assertThat(connections(32_768, "aitta.redis { port = 6379, cluster-port = 7379 }"))
+        .isEqualTo(4096);
+    assertThat(connections(1024, "aitta.http.max-connections = 256")).isEqualTo(256);
+    assertThatThrownBy(() -> connections(1024, "aitta.http.max-connections = 257"))
+        .isInstanceOf(InvalidSettingException.class)
+        .hasMessageContainingAll("at most 256", "ulimit -Hn");
+  }
+
   @Test
   void derivedLimitForSiblingsFitsTheLargestValue() throws IOException {
     assertThat(budget(512, 174, "aitta.limits.max-value-size = 8MiB").siblingsBytes())
@@ -102,7 +120,7 @@ class MemoryBudgetTest {
 
   @Test
   void limitForMergingSiblingsDoesNotDependOnTheHeap() {
-    Resources small = new Resources(512 * MIB, 174 * MIB, 2);
+    Resources small = new Resources(512 * MIB, 174 * MIB, 2, 1 << 20);
     assertThat(Settings.load(Optional.empty(), Map.of(), small).limits().maxSiblingsBytes())
         .isEqualTo(16 << 20);
   }
@@ -149,10 +167,9 @@ class MemoryBudgetTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, 1, 1, 2", "2, 1, 1, 2", "16, 4, 4, 4", "128, 4, 4, 8"})
-  void threadPoolsFollowTheCores(int cores, int sockets, int lanes, int compactions) {
-    Resources resources = new Resources(1024 * MIB, 256 * MIB, cores);
-    assertThat(resources.socketThreads()).isEqualTo(sockets);
+  @CsvSource({"1, 1, 2", "2, 1, 2", "16, 4, 4", "128, 4, 8"})
+  void threadPoolsFollowTheCores(int cores, int lanes, int compactions) {
+    Resources resources = new Resources(1024 * MIB, 256 * MIB, cores, 1024);
     assertThat(resources.inboundLanes()).isEqualTo(lanes);
     assertThat(resources.compactionThreads()).isEqualTo(compactions);
   }

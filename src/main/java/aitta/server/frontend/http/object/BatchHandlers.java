@@ -55,15 +55,13 @@ public record BatchHandlers(
   private CompletionStage<HttpResponse> run(
       ApiCall call, BatchRequests requests, Duration wanted, boolean isAtomic, byte[] body)
       throws Refusal {
-    long nanos = settings.nanos().getAsLong();
     List<BatchItem> operations =
         IdempotencyKey.forEach(call.idempotencyKey(), BatchParser.parse(body));
     Duration timeout = wanted == null ? scaledDefaultTimeout(operations.size()) : wanted;
     if (isAtomic) {
       return new AtomicBatch(call, requests, storeCall).run(operations, timeout);
     }
-    long deadlineNanos = nanos + timeout.toNanos();
-    BatchRun batch = new BatchRun(call, requests, storeCall, operations, deadlineNanos, MAX_BYTES);
+    BatchRun batch = new BatchRun(call, requests, storeCall, operations, timeout, MAX_BYTES);
     return batch.start().thenApply(Responses::ok).whenComplete((answer, failure) -> batch.end());
   }
 

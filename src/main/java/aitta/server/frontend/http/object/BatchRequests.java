@@ -50,11 +50,11 @@ record BatchRequests(
   /**
    * Validates one operation and returns a function that submits it to the store.
    *
-   * @param left the time remaining until the batch's deadline
+   * @param timeout the timeout of the whole batch
    */
-  Function<RequestScope, CompletionStage<Outcome>> of(BatchItem operation, Key key, Duration left)
-      throws Refusal {
-    Request request = request(operation, key, left);
+  Function<RequestScope, CompletionStage<Outcome>> of(
+      BatchItem operation, Key key, Duration timeout) throws Refusal {
+    Request request = request(operation, key, timeout);
     if (request instanceof Request.Read read) {
       return scope -> fields.readObject(read, scope);
     }
@@ -62,7 +62,7 @@ record BatchRequests(
   }
 
   /** Translates one operation to a read or a write. */
-  Request request(BatchItem operation, Key key, Duration left) throws Refusal {
+  Request request(BatchItem operation, Key key, Duration timeout) throws Refusal {
     if (key.part().length > settings.maxValueBytes()) {
       throw Refusal.invalid(
           "a field name may have at most "
@@ -72,7 +72,7 @@ record BatchRequests(
     }
     BucketProperties bucket = store.properties(key.bucket());
     if (operation.kind() == BatchItem.Kind.GET) {
-      return options.read(key, bucket, left);
+      return options.read(key, bucket, timeout);
     }
     return options.write(
         key,
@@ -80,7 +80,7 @@ record BatchRequests(
         conditions(operation, key),
         content(operation, key),
         operation.get("idempotencyKey"),
-        left);
+        timeout);
   }
 
   /** Returns the content that an operation writes, or null for a delete. */

@@ -14,7 +14,6 @@ import aitta.server.frontend.http.request.AccessGuard;
 import aitta.server.frontend.http.request.ApiCall;
 import aitta.server.frontend.http.response.Problems;
 import aitta.server.frontend.http.response.Refusal;
-import aitta.server.frontend.http.settings.HttpServerSettings;
 import aitta.server.store.RequestScope;
 import aitta.server.store.Store;
 import aitta.server.support.concurrent.Stages;
@@ -67,7 +66,7 @@ final class BatchRun {
   private final ApiCall call;
   private final BatchRequests requests;
   private final StoreCall storeCall;
-  private final long deadlineNanos;
+  private final Duration timeout;
   private final long maxResponseBytes;
   private final int maxSlots;
   private final BatchResponse.Result[] results;
@@ -88,12 +87,12 @@ final class BatchRun {
       BatchRequests requests,
       StoreCall storeCall,
       List<BatchItem> operations,
-      long deadlineNanos,
+      Duration timeout,
       long maxResponseBytes) {
     this.call = call;
     this.requests = requests;
     this.storeCall = storeCall;
-    this.deadlineNanos = deadlineNanos;
+    this.timeout = timeout;
     this.maxResponseBytes = maxResponseBytes;
     this.maxSlots = Math.max(MIN_CONCURRENCY, call.slot().freeSlots() / FREE_SLOTS_DIVISOR);
     this.room = storeCall.memory().forRequest();
@@ -181,15 +180,14 @@ final class BatchRun {
   }
 
   private CompletableFuture<BatchResponse.Result> submit(Step step) {
-    Duration time = Duration.ofNanos(deadlineNanos - requests.settings().nanos().getAsLong());
-    if (time.compareTo(HttpServerSettings.MIN_TIMEOUT) < 0) {
+    if (call.slot().ageNanos() >= timeout.toNanos()) {
       return CompletableFuture.completedFuture(BatchResponse.Result.of(tooLate()));
     }
     try {
       Function<RequestScope, CompletionStage<Outcome>> request =
-          requests.of(step.operation(), step.key(), time);
+          requests.of(step.operation(), step.key(), timeout);
       return storeCall
-          .run(time, () -> request.apply(call.scope()), outcome -> result(step, outcome))
+          .run(timeout, () -> request.apply(call.scope()), outcome -> result(step, outcome))
           .toCompletableFuture();
       // A bug in one operation must not block the others.
     } catch (Refusal | RuntimeException failure) {

@@ -19,7 +19,6 @@ import aitta.server.frontend.http.syntax.Query;
 import aitta.server.store.RequestScope;
 import aitta.server.store.Store;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -124,30 +123,23 @@ public record FieldHandlers(Store store, HttpServerSettings settings, StoreCall 
    * object is deleted or replaced between the two requests, the read starts over.
    */
   CompletionStage<Outcome> readObject(Request.Read read, RequestScope scope) {
-    long deadlineNanos = System.nanoTime() + read.timeout().toNanos();
     return store
         .submit(read, scope)
         .thenCompose(
             outcome ->
                 outcome instanceof Outcome.ReadDone done && done.hasFields()
-                    ? readFirstPage(read, deadlineNanos, scope)
+                    ? readFirstPage(read, scope)
                     : CompletableFuture.completedFuture(outcome));
   }
 
-  private CompletionStage<Outcome> readFirstPage(
-      Request.Read read, long deadlineNanos, RequestScope scope) {
+  private CompletionStage<Outcome> readFirstPage(Request.Read read, RequestScope scope) {
     Key key = read.key();
     return store
-        .submit(new Request.ReadFields(key, FIRST_PAGE, until(deadlineNanos)), scope)
+        .submit(new Request.ReadFields(key, FIRST_PAGE, read.timeout()), scope)
         .thenCompose(
             outcome ->
                 outcome instanceof Outcome.FieldsRead first && first.page().fields().isEmpty()
-                    ? readObject(
-                        new Request.Read(key, read.r(), read.strict(), until(deadlineNanos)), scope)
+                    ? readObject(read, scope)
                     : CompletableFuture.completedFuture(outcome));
-  }
-
-  private static Duration until(long deadlineNanos) {
-    return Duration.ofNanos(Math.max(1_000_000, deadlineNanos - System.nanoTime()));
   }
 }

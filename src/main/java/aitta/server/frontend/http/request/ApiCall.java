@@ -21,10 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpProtocols;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -67,9 +64,8 @@ public final class ApiCall {
   private RequestKind kind = RequestKind.OTHER;
   private RequestTrace trace = RequestTrace.NONE;
   private Key key;
-  private volatile AdmissionQueue.Slot slot; // null unless the request has been admitted
-  private Supplier<AdmissionQueue.Slot> reenter;
-  private Duration waited = Duration.ZERO;
+  private volatile AdmissionQueue.Slot slot; // null if the request bypasses admission control
+  private long waitedNanos;
   private BodySink bodySink;
   private Principal principal;
   private boolean administration;
@@ -195,7 +191,7 @@ public final class ApiCall {
    * runs it earlier.
    */
   public void addCleanup(Runnable action) {
-    client.atEnd(action);
+    client.whenClosed(action);
   }
 
   /** Runs a cleanup action registered with {@link #addCleanup} now, and unregisters it. */
@@ -205,12 +201,12 @@ public final class ApiCall {
 
   /** Makes the server close the connection as soon as the client closes its side. */
   public void closeWithClient() {
-    client.endWithClient();
+    client.whenInputEnds(client::close);
   }
 
   /** Returns the scope to pass to the store. */
   public RequestScope scope() {
-    return new RequestScope(trace, this::clientName);
+    return new RequestScope(trace, this::clientName).since(slot.arrivalNanos());
   }
 
   /** Describes the client for reports. */
@@ -227,9 +223,9 @@ public final class ApiCall {
     return key;
   }
 
-  /** Returns the time spent in the admission queue, unless that time was negligible. */
-  public Duration waited() {
-    return waited;
+  /** Returns the age of the request when it was admitted. */
+  public long waitedNanos() {
+    return waitedNanos;
   }
 
   public RequestTrace trace() {
@@ -268,40 +264,27 @@ public final class ApiCall {
 
   /** Parses the query parameters and refuses any that is not in {@code known}. */
   public Query query(List<String> known) throws Refusal {
-    Query query = Query.parse(target.query(), known);
-    return waited.isZero() ? query : query.after(waited);
-  }
-
-  /** Enters the request into the admission queue, which it leaves if its client gives up. */
-  public AdmissionQueue.Slot enter(AdmissionQueue queue) {
-    return client.enter(queue);
+    return Query.parse(target.query(), known);
   }
 
   /**
-   * Records that the request has left the admission queue and may run.
-   *
-   * @param queueTime the time spent in the queue, which is deducted from the request's timeout
-   * @param again enters the request into the queue once more
-   */
-  public void admitted(
-      Duration queueTime, AdmissionQueue.Slot granted, Supplier<AdmissionQueue.Slot> again) {
-    slot = granted;
-    reenter = again;
-    waited = queueTime;
-  }
-
-  /**
-   * Takes a slot again after {@link #releaseSlot}. The request has already been admitted, so it
-   * waits only if the node is at its configured maximum.
+   * Enters the request into the admission queue, which it leaves if its client closes.
    *
    * @return a stage that completes with false if the request must be refused
    */
-  public CompletionStage<Boolean> regainSlot() {
-    if (slot.tryAddSlot()) {
-      return CompletableFuture.completedFuture(true);
-    }
-    slot = reenter.get();
-    return slot;
+  public CompletionStage<Boolean> enter(AdmissionQueue queue, Duration defaultTimeout) {
+    return await(queue.enter(Query.timeoutIn(target.query(), defaultTimeout)));
+  }
+
+  /** Acts like {@link #enter} for a request that has released its slot to wait for its body. */
+  CompletionStage<Boolean> regainSlot() {
+    return await(slot.resume(waitedNanos));
+  }
+
+  private CompletionStage<Boolean> await(AdmissionQueue.Slot entered) {
+    slot = entered;
+    client.whenInputEnds(entered::refuse);
+    return entered.whenComplete((mayRun, failure) -> waitedNanos = entered.ageNanos());
   }
 
   /** Returns the admission slot. Every request under /v1/ has one when it reaches its route. */
@@ -317,20 +300,6 @@ public final class ApiCall {
     if (slot != null) {
       slot.leave();
     }
-  }
-
-  /**
-   * Returns how long the request may wait for admission: three quarters of its timeout, which
-   * leaves the rest for execution.
-   */
-  public Duration maxWait(Duration defaultTimeout) {
-    return maxWait(target.query(), defaultTimeout);
-  }
-
-  public static Duration maxWait(String query, Duration defaultTimeout) {
-    long nanos = TimeUnit.NANOSECONDS.convert(Query.timeoutIn(query, defaultTimeout));
-    // Duration.dividedBy would use BigDecimal, which is slower.
-    return Duration.ofNanos(nanos / 4 * 3);
   }
 
   /**

@@ -31,7 +31,7 @@ public final class EventStreams {
    *
    * @param accept the Accept header, or null if it is absent
    */
-  public static boolean isRequested(String method, String path, String accept) {
+  private static boolean isRequested(String method, String path, String accept) {
     return method.equals("GET") && FEED.matcher(path).matches() && isPreferred(accept);
   }
 
@@ -53,7 +53,7 @@ public final class EventStreams {
   }
 
   /** Returns a stream that has no events and asks the client to reconnect. */
-  public static HttpResponse retry() {
+  private static HttpResponse retry() {
     List<HttpHeader> headers = Responses.headers();
     return Responses.response(200, headers, HttpEntities.create(ContentTypes.parse(TYPE), RETRY));
   }

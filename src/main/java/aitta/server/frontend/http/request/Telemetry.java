@@ -14,6 +14,9 @@ public interface Telemetry {
    */
   void answered(RequestKind kind, int status, long nanos);
 
+  /** Records a write that was refused without having started, because it was too late. */
+  void droppedWrite();
+
   /**
    * Renders all metrics in the Prometheus text format, version 0.0.4. Rendering takes a few
    * milliseconds.

@@ -32,7 +32,7 @@ import java.util.function.LongSupplier;
  * @param names the host names that the node accepts while access control is off
  * @param allowedOrigins the origins of the web pages that may call the API, as browsers send them
  * @param timeFactor extends the time limits that are not listed here
- * @param nanos the monotonic clock for the limits on batches, uploads and connections
+ * @param nanos the monotonic clock for the limits on uploads and connections
  */
 public record HttpServerSettings(
     String host,

@@ -16,25 +16,15 @@ import java.util.regex.Pattern;
  * with an error that names it, because ignoring it could silently change what the client asked for.
  */
 public final class Query {
-  private static final Query NONE = new Query(List.of(), List.of(), Duration.ZERO);
+  private static final Query NONE = new Query(List.of(), List.of());
   private static final Pattern TIMEOUT = Pattern.compile("(?:^|&)timeout=(\\w+)");
 
   private final List<String> names;
   private final List<String> values; // one character per byte, see PercentText
-  private final Duration waited;
 
-  private Query(List<String> names, List<String> values, Duration waited) {
+  private Query(List<String> names, List<String> values) {
     this.names = names;
     this.values = values;
-    this.waited = waited;
-  }
-
-  /**
-   * Returns a copy whose {@link #timeout} is reduced by the time that the request has already
-   * waited.
-   */
-  public Query after(Duration waiting) {
-    return new Query(names, values, waiting);
   }
 
   /**
@@ -60,7 +50,7 @@ public final class Query {
     if (raw == null || raw.isEmpty()) {
       return NONE;
     }
-    Query query = new Query(new ArrayList<>(), new ArrayList<>(), Duration.ZERO);
+    Query query = new Query(new ArrayList<>(), new ArrayList<>());
     int start = 0;
     while (start <= raw.length()) {
       int end = raw.indexOf('&', start);
@@ -198,19 +188,13 @@ public final class Query {
   }
 
   /**
-   * Returns the {@code timeout} parameter minus the time already spent waiting for admission, but
-   * at least 1 ms.
+   * Returns the {@code timeout} parameter, which counts from the arrival of the request.
    *
    * @param otherwise the default timeout, which may be null
    */
   public Duration timeout(Duration otherwise) throws Refusal {
-    Duration least = HttpServerSettings.MIN_TIMEOUT;
-    Duration timeout = duration("timeout", least, HttpServerSettings.MAX_TIMEOUT, otherwise);
-    if (timeout == null || waited.isZero()) {
-      return timeout;
-    }
-    Duration left = timeout.minus(waited);
-    return left.compareTo(least) < 0 ? least : left;
+    return duration(
+        "timeout", HttpServerSettings.MIN_TIMEOUT, HttpServerSettings.MAX_TIMEOUT, otherwise);
   }
 
   private static Refusal illFormed(String name, String value, String right) {
