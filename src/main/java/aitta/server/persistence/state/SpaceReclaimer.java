@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -71,6 +72,7 @@ public final class SpaceReclaimer {
   private final PeakSizes peaks;
   private final LongSupplier nanos;
   private final Deque<Runnable> steps = new ArrayDeque<>();
+  private final Set<TableId> tablesSinceRound = new HashSet<>();
   private Urgency urgency = Urgency.NORMAL;
   private boolean isQuiet;
   private long checkedNanos;
@@ -108,6 +110,7 @@ public final class SpaceReclaimer {
       return;
     }
     peaks.observe(liveBytes, store.tables());
+    tablesSinceRound.addAll(store.tables());
     isQuiet = quiet;
     urgency = store.diskSpace().full() ? Urgency.DISK_FULL : Urgency.NORMAL;
     if (steps.isEmpty() && nanos.getAsLong() - checkedNanos >= urgency.intervalNanos) {
@@ -161,7 +164,9 @@ public final class SpaceReclaimer {
     }
     Map<TableId, Long> shrinkage = peaks.shrinkage();
     long least = leastBytes();
-    return isWorthRelocating(droppedBlobBytes())
+    // Dropping a table frees its own files, but not its rows in the shared files of level 0.
+    return !store.tables().containsAll(tablesSinceRound)
+        || isWorthRelocating(droppedBlobBytes())
         || (sum(shrinkage) >= least
             && sum(worthCompacting(shrinkage, compactor.files().belowLevel0())) >= least);
   }
@@ -194,6 +199,7 @@ public final class SpaceReclaimer {
 
   private void startRound() {
     Map<TableId, Long> shrinkage = peaks.shrinkage(); // The flush includes these deletions.
+    tablesSinceRound.retainAll(store.tables());
     store.flush();
     changesAtRound = compactor.changes();
     blobBytesAtRound = compactor.blobBytes();

@@ -171,6 +171,20 @@ class SpaceReclaimerTest {
   }
 
   @Test
+  void rowsOfDroppedTablesInSharedFilesComeBack() {
+    valueBytes = SMALL;
+    rowsPerTable = MIB / SMALL;
+    overwrite(i -> true);
+    runForTwoMinutes(false);
+    TABLES.subList(1, 4).forEach(store::drop);
+    store.flush();
+    runForTwoMinutes(false);
+    assertThat(usedBytes()).isLessThan(MIB * 5L / 4);
+    assertKept(TABLES.get(0), i -> true);
+    assertNothingMoreIsCompacted();
+  }
+
+  @Test
   void littleGarbageIsCollectedOnlyOnAFullDisk() {
     fill(BLOB);
     remove(i -> i % 8 == 0, null);
