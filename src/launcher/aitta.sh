@@ -59,6 +59,10 @@ fi
 case $subcommand in
   node)
     options="@jvm.options@"
+    # Terminals can inherit JOURNAL_STREAM, so check that it names the standard output; see systemd.exec(5).
+    if [ -n "$JOURNAL_STREAM" ] && [ "$JOURNAL_STREAM" = "$(stat -Lc %d:%i /proc/$$/fd/1)" ]; then
+      options="$options -Daitta.log.journald=true"
+    fi
     # By default, glibc creates up to eight malloc arenas per core, and each arena keeps the memory that was freed in it.
     export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
     # On a heap below 1000 MiB, G1 costs more CPU time than its shorter pauses are worth. The young generation gets

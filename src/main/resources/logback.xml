@@ -34,12 +34,22 @@
     </else>
   </if>
 
+  <!-- The launcher sets this property. A prefix such as <4> gives journald the priority of a line; see sd-daemon(3). -->
+  <condition class="ch.qos.logback.core.boolex.IsPropertyDefinedCondition">
+    <key>aitta.log.journald</key>
+  </condition>
+  <if>
+    <then>
+      <variable name="priority" value="&lt;%replace(%replace(%replace(%replace(%.-1level){E,3}){W,4}){I,6}){'D|T',7}&gt;"/>
+    </then>
+  </if>
+
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
     <filter class="ch.qos.logback.classic.filter.ThresholdFilter">
       <level>${console-level}</level>
     </filter>
     <encoder>
-      <pattern>${pattern}</pattern>
+      <pattern>${priority:-}${pattern}</pattern>
     </encoder>
   </appender>
 

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -74,6 +76,18 @@ class LauncherTest {
   void nodeAndRestoreSubcommandsAreLaunchedWithJavaDashJar() throws IOException {
     assertThat(launch("", "node")).endsWith("-jar", jar.toString(), "node");
     assertThat(launch("", "restore")).endsWith("-jar", jar.toString(), "restore");
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void nodeLogsForJournaldOnlyIfItsOutputGoesThere() throws IOException {
+    String script =
+        "touch a b; JOURNAL_STREAM=$(stat -c %d:%i a) JAVA_HOME=. sh aitta node > $0; cat $0";
+    assertThat(output(new ProcessBuilder("sh", "-c", script, "a").directory(folder.toFile())))
+        .contains("-Daitta.log.journald=true");
+    assertThat(output(new ProcessBuilder("sh", "-c", script, "b").directory(folder.toFile())))
+        .contains("node")
+        .doesNotContain("journald");
   }
 
   @Test

@@ -84,14 +84,16 @@ public final class NodeProcess {
   }
 
   private static void stop(NodeLoop loop) {
+    // A step of the startup can outlast the timeout. To abandon that step is not a failure.
+    int code = loop.context().filter(node -> node.readiness().get().ready()).isPresent() ? 1 : 0;
     loop.stop("received SIGTERM or SIGINT");
-    Daemons.named("aitta-watchdog").newThread(() -> haltUnlessEnded(loop)).start();
+    Daemons.named("aitta-watchdog").newThread(() -> haltUnlessEnded(loop, code)).start();
   }
 
-  private static void haltUnlessEnded(NodeLoop loop) {
+  private static void haltUnlessEnded(NodeLoop loop, int code) {
     if (!loop.awaitEnd(SHUTDOWN_TIMEOUT)) {
       LOG.error("The node did not shut down within {}; halting the process", SHUTDOWN_TIMEOUT);
-      Runtime.getRuntime().halt(1);
+      Runtime.getRuntime().halt(code);
     }
   }
 

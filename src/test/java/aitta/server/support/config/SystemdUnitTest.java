@@ -21,6 +21,25 @@ class SystemdUnitTest {
   }
 
   @Test
+  void unitNeitherRestartsAMisconfiguredNodeNorFailsOnAnEarlyStop() throws Exception {
+    assertThat(Files.readAllLines(UNIT))
+        .contains("RestartPreventExitStatus=2", "SuccessExitStatus=143");
+  }
+
+  @Test
+  @Tag("external")
+  void systemdRatesTheExposureOfTheUnitAtMostThreeOfTen() throws Exception {
+    Installed.requireProgram("systemd-analyze", "systemd");
+    Process rating =
+        new ProcessBuilder(
+                "systemd-analyze", "security", "--offline=true", "--threshold=30", UNIT.toString())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(rating.getInputStream().readAllBytes());
+    assertThat(rating.waitFor()).as(output).isZero();
+  }
+
+  @Test
   @Tag("external")
   void systemdAcceptsTheUnitWithoutWarnings(@TempDir Path folder) throws Exception {
     Installed.requireProgram("systemd-analyze", "systemd");

@@ -2,19 +2,48 @@ package aitta.server.support.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
+import ch.qos.logback.classic.joran.JoranConfigurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.FileAppender;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 class LogFilesTest {
   @TempDir Path folder;
+
+  @Test
+  void linesStartWithTheirPriorityOnlyForJournald() throws Exception {
+    assertThat(consoleLines("aitta.log.journald"))
+        .extracting(line -> line.substring(0, 3))
+        .containsExactly("<3>", "<4>", "<6>", "<7>");
+    assertThat(consoleLines("unrelated")).allMatch(line -> line.matches("(?s)\\d{4}-.*"));
+  }
+
+  private static List<String> consoleLines(String property) throws Exception {
+    LoggerContext loggers = new LoggerContext();
+    loggers.putProperty(property, "true");
+    JoranConfigurator configurator = new JoranConfigurator();
+    configurator.setContext(loggers);
+    configurator.doConfigure("src/main/resources/logback.xml");
+    Logger root = loggers.getLogger(Logger.ROOT_LOGGER_NAME);
+    var console = (ConsoleAppender<ILoggingEvent>) root.getAppender("console");
+    return Stream.of(Level.ERROR, Level.WARN, Level.INFO, Level.DEBUG)
+        .map(level -> new LoggingEvent("", root, level, "text", null, null))
+        .map(event -> new String(console.getEncoder().encode(event), StandardCharsets.UTF_8))
+        .toList();
+  }
 
   @Test
   void loggingContinuesInANewFileWhenReopenedAfterLogRotation() throws Exception {
