@@ -6,6 +6,7 @@ import aitta.cli.local.ClusterPlan;
 import aitta.cli.local.Heap;
 import aitta.cli.local.LocalCluster;
 import aitta.core.ring.ReplicationPlan;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
@@ -23,10 +24,9 @@ final class ClusterCommand extends Subcommand {
   @Option(
       names = "--nodes",
       paramLabel = "N",
-      defaultValue = "3",
       description =
-          "Number of nodes, 1 to 9 (default: ${DEFAULT-VALUE}). Their ids are n1, n2, ...")
-  private int nodes;
+          "Number of nodes, 1 to 9 (default: as in the last run, or 3). Their ids are n1, n2, ...")
+  private Integer nodes;
 
   @Option(
       names = "--regions",
@@ -69,8 +69,8 @@ final class ClusterCommand extends Subcommand {
   private Path data;
 
   @Override
-  public Integer call() throws InterruptedException {
-    if (regions != null && spec.commandLine().getParseResult().hasMatchedOption("--nodes")) {
+  public Integer call() throws IOException, InterruptedException {
+    if (regions != null && nodes != null) {
       throw usageError("--regions determines the number of nodes, so omit --nodes");
     }
     Path folder = data.toAbsolutePath().normalize();
@@ -79,7 +79,8 @@ final class ClusterCommand extends Subcommand {
     try {
       plan =
           regions == null
-              ? new ClusterPlan(nodes, port, httpPort, folder)
+              ? new ClusterPlan(
+                  nodes == null ? ClusterPlan.defaultNodes(folder) : nodes, port, httpPort, folder)
               : ClusterPlan.inRegions(ReplicationPlan.parse(regions), port, httpPort, folder);
       jvm = ChildJvm.likeThisOne(Heap.parse(heap));
     } catch (IllegalArgumentException e) {

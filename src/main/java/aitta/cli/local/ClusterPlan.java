@@ -2,8 +2,10 @@ package aitta.cli.local;
 
 import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicationPlan;
+import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.support.config.SecuritySettings;
 import aitta.server.support.config.Settings;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -12,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntPredicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -83,6 +87,18 @@ public record ClusterPlan(
     }
     return new ClusterPlan(
         regions.replicas(), firstPeerPort, firstHttpPort, data, null, false, 0, 0, regions);
+  }
+
+  /** Returns the number of nodes of the last run, or 3, less the last ones if they have left. */
+  public static int defaultNodes(Path data) throws IOException {
+    Path script = data.resolve("start-n1");
+    String text = Files.exists(script) ? Files.readString(script) : "";
+    Matcher count = Pattern.compile("AITTA_INITIAL_NODES='([1-9])'").matcher(text);
+    int nodes = count.find() ? Integer.parseInt(count.group(1)) : 3;
+    while (nodes > 1 && Files.exists(data.resolve("n" + nodes).resolve(DataDirectory.LEFT))) {
+      nodes--;
+    }
+    return nodes;
   }
 
   private static void checkPorts(String flag, int first, int count) {

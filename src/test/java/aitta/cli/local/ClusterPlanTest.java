@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterPlanTest {
   @TempDir Path folder;
+
+  @Test
+  void omittedNumberOfNodesIsThatOfTheLastRun() throws IOException {
+    assertThat(ClusterPlan.defaultNodes(folder)).isEqualTo(3);
+    NodePlan first = plan(5).list().get(0);
+    StartScript.write(first, List.of("true"), plan(5).environment(first));
+    assertThat(ClusterPlan.defaultNodes(folder)).isEqualTo(5);
+    Files.createFile(Files.createDirectory(folder.resolve("n5")).resolve("left"));
+    assertThat(ClusterPlan.defaultNodes(folder)).isEqualTo(4);
+  }
 
   @Test
   void nodesGetConsecutiveIdsAndPorts() {

@@ -1,6 +1,5 @@
 package aitta.server.support.config;
 
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,7 +19,8 @@ public sealed interface BackupLocation {
    * @param prefix either empty or ends with a slash
    */
   record Bucket(String name, String prefix) implements BackupLocation {
-    private static final Pattern ANY_URL = Pattern.compile("(?s)[A-Za-z][A-Za-z0-9+.-]*://.*");
+    private static final Pattern ANY_URL =
+        Pattern.compile("(?is)(s3:|s3//|[a-z][a-z0-9+.-]*://).*");
 
     // The characters of a prefix are those that Amazon S3 documents as safe in object keys.
     private static final Pattern URL =
@@ -44,11 +44,7 @@ public sealed interface BackupLocation {
    */
   static BackupLocation parse(String text) {
     if (!text.isEmpty() && !Bucket.ANY_URL.matcher(text).matches()) {
-      try {
-        return new Directory(Path.of(text));
-      } catch (InvalidPathException e) {
-        throw new IllegalArgumentException("must be a valid file path: " + e.getReason(), e);
-      }
+      return new Directory(SettingReader.parsePath(text));
     }
     Matcher url = Bucket.URL.matcher(text);
     if (text.length() > Bucket.MAX_URL_LENGTH || !url.matches()) {

@@ -142,7 +142,12 @@ final class SettingReader {
         .orElseThrow(() -> new InvalidSettingException(key, "", "must be the name of a folder"));
   }
 
-  private static Path parsePath(String text) {
+  /** Refuses text that would silently become a directory named "~" or "s3:". */
+  static Path parsePath(String text) {
+    if (text.matches("(?is)(~|[a-z0-9]+:/).*")) {
+      throw new IllegalArgumentException(
+          "must be a file path, and cannot start with ~ or like a URL");
+    }
     try {
       return Path.of(text);
     } catch (InvalidPathException e) {

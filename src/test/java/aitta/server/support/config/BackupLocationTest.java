@@ -6,11 +6,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class BackupLocationTest {
+  @ParameterizedTest
+  @CsvSource({"AITTA_BACKUP_DIR,~/backups", "AITTA_DATA_DIR,~/data", "AITTA_DATA_DIR,s3://barn"})
+  void pathThatOnlyAShellOrAnObjectStoreUnderstandsIsRefused(String variable, String text) {
+    assertThatThrownBy(() -> Settings.load(Optional.empty(), Map.of(variable, text)))
+        .isInstanceOf(InvalidSettingException.class)
+        .hasMessageContaining("must be a file path");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "s3://barn,'',s3://barn",
@@ -35,6 +44,9 @@ class BackupLocationTest {
       strings = {
         "",
         "s3://",
+        "s3:/barn",
+        "s3:barn",
+        "s3//barn",
         "s3:///a",
         "s3://barn//a",
         "s3://barn/../a",
