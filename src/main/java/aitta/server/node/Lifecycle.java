@@ -3,9 +3,11 @@ package aitta.server.node;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Ring;
+import aitta.core.ring.RingMember;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.membership.directory.ConfigCompatibility;
 import aitta.server.cluster.membership.directory.DataDirectory;
+import aitta.server.cluster.membership.directory.DataDirectoryException;
 import aitta.server.cluster.membership.directory.MemberRoles;
 import aitta.server.cluster.membership.join.JoinTimeouts;
 import aitta.server.cluster.membership.view.ExitReason;
@@ -22,6 +24,8 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides what one process does before, between and after its actor systems, and assembles the
@@ -29,6 +33,8 @@ import org.apache.pekko.actor.typed.Behavior;
  * Not thread-safe.
  */
 public final class Lifecycle {
+
+  private static final Logger LOG = LoggerFactory.getLogger(NodeLoop.class);
 
   private final Settings settings;
   private final DataDirectory directory;
@@ -162,8 +168,7 @@ public final class Lifecycle {
    * stored, because a supervisor would otherwise restart the node and let it serve again.
    */
   private ExitReason.Exit inSecondCluster(String explanation) {
-    return new ExitReason.Exit(
-        1,
+    return ExitReason.refusal(
         explanation
             + ". To keep this node's data instead, stop the other cluster for good and delete the file "
             + directory.path().resolve(DataDirectory.SECOND_CLUSTER));
@@ -187,11 +192,19 @@ public final class Lifecycle {
               settings.cluster().name(), ring.get().ranges(), ring.get().initialReplicas());
       List<String> mismatches = kept.refusals(compatibility(settings));
       if (!mismatches.isEmpty()) {
-        throw new IOException(
+        throw new DataDirectoryException(
             "the data in "
                 + directory.path()
                 + " was created with different settings: "
-                + String.join("; ", mismatches));
+                + String.join("; ", mismatches)
+                + ". Restore the original settings, which 'aitta replicas' does not change");
+      }
+      RingMember was = ring.get().members().get(settings.node().id());
+      RingMember now =
+          new RingMember(settings.node().id(), settings.node().zone(), settings.node().weight());
+      if (was != null && !was.equals(now)) {
+        LOG.warn(
+            "AITTA_ZONE or AITTA_WEIGHT has changed, which can move data: {} was {}", now, was);
       }
     }
   }

@@ -276,7 +276,8 @@ public final class Node extends AbstractBehavior<Node.Command> {
     wiring
         .end()
         .accept(
-            ExitReason.failure(
+            new ExitReason.Exit(
+                NodeProcess.exitCode(message.cause()),
                 "the " + message.part() + " failed to start: " + message.cause().getMessage()));
     return this;
   }

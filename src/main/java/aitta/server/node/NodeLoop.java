@@ -151,7 +151,8 @@ public final class NodeLoop {
       }
       return lifecycle.end(reason instanceof ExitReason.Restart ? stopRequested.join() : reason);
     } catch (IOException | UncheckedIOException | StorageException e) {
-      return new ExitReason.Exit(1, "cannot use the data directory: " + e.getMessage());
+      return new ExitReason.Exit(
+          NodeProcess.exitCode(e), "cannot use the data directory: " + e.getMessage());
     } finally {
       finished.complete(null);
     }

@@ -3,6 +3,7 @@ package aitta.server.node;
 import aitta.api.Build;
 import aitta.core.model.ExplainedFailure;
 import aitta.server.cluster.membership.directory.DataDirectory;
+import aitta.server.cluster.membership.directory.DataDirectoryException;
 import aitta.server.cluster.membership.join.JoinTimeouts;
 import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.support.concurrent.Daemons;
@@ -11,6 +12,8 @@ import aitta.server.support.process.LogFiles;
 import aitta.server.support.process.Signals;
 import aitta.server.support.security.AuditFile;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,8 +76,20 @@ public final class NodeProcess {
       return exit.code();
     } catch (IOException e) {
       LOG.error("The node is exiting: {}", ExplainedFailure.describe(e));
-      return 1;
+      return exitCode(e);
     }
+  }
+
+  /** Returns 2 if a restart cannot cure the failure. A busy port or a full disk may pass. */
+  static int exitCode(Throwable failure) {
+    if (failure instanceof DataDirectoryException
+        || failure instanceof AccessDeniedException
+        || failure instanceof FileAlreadyExistsException
+        || String.valueOf(failure.getMessage())
+            .matches(".*(Permission denied|Not a directory|Read-only file system)")) {
+      return 2;
+    }
+    return failure.getCause() == null ? 1 : exitCode(failure.getCause());
   }
 
   /** Logs warnings about settings that are probably mistakes but do not prevent startup. */

@@ -101,7 +101,7 @@ class BootstrapClusterTest {
   void joiningNodeExitsWithAnExplanationIfItsRangeCountDiffers() {
     try (InProcessCluster cluster = new InProcessCluster(home, 1).start()) {
       InProcessNode other = cluster.addNode("n2").with("AITTA_RANGES", "256").start();
-      assertThat(other.exit().code()).isNotZero();
+      assertThat(other.exit().code()).isEqualTo(2);
       assertThat(other.exit().reason()).contains("AITTA_RANGES").contains("128").contains("256");
     }
   }

@@ -32,7 +32,7 @@ class LostDiskClusterTest {
       InProcessNode first = cluster.node(1);
       String ring = first.ring();
       InProcessNode second = cluster.addNode("n2").start();
-      assertThat(second.exit().code()).isOne();
+      assertThat(second.exit().code()).isEqualTo(2);
       assertThat(second.exit().reason()).contains("restart n1 with AITTA_INITIAL_NODES=0");
       assertThat(first.view().ring().orElseThrow().members()).hasSize(1);
 
@@ -96,7 +96,7 @@ class LostDiskClusterTest {
 
       survivor.start();
       for (InProcessNode seed : seeds) {
-        assertThat(seed.exit().code()).isOne();
+        assertThat(seed.exit().code()).isEqualTo(2);
         assertThat(seed.exit().reason()).contains(ring, "empty AITTA_DATA_DIR");
       }
       InProcessCluster.awaitReady(survivor);

@@ -5,24 +5,34 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import aitta.cluster.FreeTestPorts;
+import aitta.core.ring.Ring;
+import aitta.core.ring.RingMember;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.join.JoinTimeouts;
+import aitta.server.cluster.membership.view.ExitReason;
+import aitta.server.support.clock.NodeClock;
 import aitta.server.support.config.InvalidSettingException;
 import aitta.server.support.config.Settings;
 import aitta.server.support.security.Credentials;
 import aitta.testing.TestLimits;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 class NodeLoopTest {
 
@@ -59,6 +69,47 @@ class NodeLoopTest {
           .hasMessageContaining(setting.substring(setting.lastIndexOf('.') + 1))
           .hasMessageContaining(value);
     }
+  }
+
+  private DataDirectory directoryWithThreeReplicas(Settings settings) throws IOException {
+    DataDirectory directory =
+        DataDirectory.open(home, settings.node().id(), settings.cluster().name());
+    RingMember self = new RingMember(settings.node().id(), "attic", 1);
+    directory.keepRing(Ring.create("r", List.of(self), settings.ring().ranges(), 3));
+    return directory;
+  }
+
+  @Test
+  void changedNumberOfReplicasExitsWithTheCodeThatPreventsARestart() throws IOException {
+    Settings settings = Settings.load(Optional.empty(), Map.of("AITTA_REPLICAS", "5"));
+    try (DataDirectory directory = directoryWithThreeReplicas(settings)) {
+      ExitReason.Exit exit =
+          new NodeLoop(settings, directory, null, JoinTimeouts.of(TestLimits.WAIT)).run();
+      assertThat(exit.code()).isEqualTo(2);
+      assertThat(exit.reason()).contains("AITTA_REPLICAS", "Restore the original settings");
+    }
+  }
+
+  @Test
+  void changedZoneIsLoggedWithItsOldValue() throws IOException {
+    Settings settings = Settings.load(Optional.empty(), Map.of("AITTA_ZONE", "cellar"));
+    Logger logger = (Logger) LoggerFactory.getLogger(NodeLoop.class);
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    logger.addAppender(log);
+    try (DataDirectory directory = directoryWithThreeReplicas(settings)) {
+      new Lifecycle(
+              settings,
+              directory,
+              NodeClock.system(Duration.ZERO),
+              new Random(1),
+              JoinTimeouts.of(TestLimits.WAIT))
+          .begin();
+    } finally {
+      logger.detachAppender(log);
+    }
+    assertThat(log.list)
+        .anyMatch(line -> line.getFormattedMessage().matches(".*cellar.* was .*attic.*"));
   }
 
   @Test

@@ -331,7 +331,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         getContext().getLog().error("{}", foreign.reason());
       }
       if (foreign.ends()) {
-        end(ExitReason.failure(foreign.reason()));
+        end(ExitReason.refusal(foreign.reason()));
       }
     }
   }

@@ -491,7 +491,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
     if (!level.isKnown()) {
       membership.tell(
           new Membership.Terminate(
-              ExitReason.failure(
+              ExitReason.refusal(
                   "this version of Aitta is too old: the cluster now needs "
                       + level.describeRequirement())));
       return false;
@@ -514,7 +514,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
 
   private void endOvertaken(String ringId) {
     membership.tell(
-        new Membership.Terminate(ExitReason.failure(DirectoryClaims.overtaken(self, ringId))));
+        new Membership.Terminate(ExitReason.refusal(DirectoryClaims.overtaken(self, ringId))));
   }
 
   private Behavior<Command> onSave() {

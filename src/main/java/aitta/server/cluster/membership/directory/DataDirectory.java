@@ -98,9 +98,9 @@ public final class DataDirectory implements Closeable {
   /**
    * Opens and locks the directory for this process, creating it if necessary.
    *
-   * @throws DataDirectoryException if another process uses the directory, if it belongs to another
-   *     node or cluster, if it has the format of another Aitta version, or if a file in it is
-   *     damaged
+   * @throws IOException if another process uses the directory
+   * @throws DataDirectoryException if the directory belongs to another node or cluster, if it has
+   *     the format of another Aitta version, or if a file in it is damaged
    */
   public static DataDirectory open(Path folder, NodeId node, String cluster) throws IOException {
     return open(folder, node, cluster, new SecureRandom());

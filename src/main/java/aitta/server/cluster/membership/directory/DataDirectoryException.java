@@ -3,9 +3,9 @@ package aitta.server.cluster.membership.directory;
 import java.io.IOException;
 
 /**
- * Thrown when a data directory cannot be used because another process holds it, it belongs to
- * another node or cluster, or it is damaged. The message names the file and the remedy. The
- * directory is left unchanged.
+ * Thrown when a data directory cannot be used until an operator acts, because it belongs to another
+ * node or cluster, or it is damaged. The message names the file and the remedy. The directory is
+ * left unchanged.
  */
 public final class DataDirectoryException extends IOException {
 

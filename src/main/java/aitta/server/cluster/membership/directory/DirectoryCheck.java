@@ -1,6 +1,7 @@
 package aitta.server.cluster.membership.directory;
 
 import aitta.core.model.NodeId;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -10,8 +11,8 @@ import java.util.List;
  * do.
  */
 record DirectoryCheck(Path path) {
-  DataDirectoryException inUse(String holder) {
-    return new DataDirectoryException(
+  IOException inUse(String holder) {
+    return new IOException(
         String.format(
             "the data directory %s is in use by %s; stop that process, or set AITTA_DATA_DIR to another"
                 + " folder",

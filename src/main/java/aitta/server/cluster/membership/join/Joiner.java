@@ -51,7 +51,7 @@ public final class Joiner {
     } else if (step instanceof JoinPlan.Removed removed) {
       return Optional.of(ExitReason.removed(removed.knownBy().value()));
     } else if (step instanceof JoinPlan.End over) {
-      return Optional.of(ExitReason.failure(over.reason()));
+      return Optional.of(ExitReason.refusal(over.reason()));
     }
     return Optional.empty();
   }

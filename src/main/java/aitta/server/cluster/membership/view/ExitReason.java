@@ -61,7 +61,7 @@ public sealed interface ExitReason {
   }
 
   static ExitReason idInUse(NodeId node, HostPort elsewhere) {
-    return failure(
+    return refusal(
         String.format(
             "node id %s is in use at %s by a process with another data directory; stop that"
                 + " process, or give this node another AITTA_NODE_ID",
@@ -71,6 +71,11 @@ public sealed interface ExitReason {
   /** Returns a reason to restart on the same port with the same identity and data. */
   static ExitReason restart(String reason) {
     return new Restart(Port.SAME, false, reason);
+  }
+
+  /** Returns a reason that a restart cannot cure. Its exit code, 2, stops systemd from trying. */
+  static Exit refusal(String reason) {
+    return new Exit(2, reason);
   }
 
   static ExitReason failure(String reason) {

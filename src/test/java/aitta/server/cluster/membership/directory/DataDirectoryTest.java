@@ -133,7 +133,7 @@ class DataDirectoryTest {
   void lockedDirectoryCannotBeOpenedAgain() throws IOException {
     try (DataDirectory directory = open()) {
       assertThatThrownBy(this::open)
-          .isInstanceOf(DataDirectoryException.class)
+          .isExactlyInstanceOf(IOException.class)
           .hasMessageContaining("in use by process")
           .hasMessageContaining(directory.path().toString());
     }
