@@ -10,8 +10,6 @@ import aitta.cli.output.ProgressBar;
 import aitta.cli.transfer.Restorer;
 import aitta.cli.transfer.Selection;
 import aitta.client.AittaClient;
-import aitta.client.ListOptions;
-import aitta.client.ListedKey;
 import aitta.client.error.AittaException;
 import aitta.client.error.RefusedException;
 import aitta.server.store.backup.format.TimeSpan;
@@ -45,7 +43,8 @@ import picocli.CommandLine.Parameters;
           + " a new cluster, values keep their ETag and Last-Modified, and their contexts"
           + " stay valid.",
       "With --bucket, one bucket is restored into a running cluster. Keys that were"
-          + " deleted since the backup come back as new versions.",
+          + " deleted since the backup come back as new versions. A bucket that is in use keeps"
+          + " its properties.",
       "The backup is verified first. Nothing is changed if it is damaged or lacks the"
           + " requested data."
     })
@@ -76,7 +75,7 @@ final class RestoreCommand extends ClientSubcommand {
           "Restore even if the target cluster or bucket already has keys. In eventual buckets, a"
               + " key that was overwritten or deleted after the backup keeps its newer state; the"
               + " output counts such keys in the column COVERED. A deleted key comes back if its"
-              + " tombstone has been collected. In strong buckets, the backup's values replace the"
+              + " tombstone has been collected. In strong buckets, the backup's objects replace the"
               + " current ones.")
   private boolean merge;
 
@@ -90,7 +89,7 @@ final class RestoreCommand extends ClientSubcommand {
   @Option(
       names = "--from-range",
       paramLabel = "N",
-      description = "Resume a failed restore at this range.")
+      description = "Resume a failed restore at this range. The target need not be empty.")
   private Integer fromRange;
 
   @Option(
@@ -140,12 +139,17 @@ final class RestoreCommand extends ClientSubcommand {
     if (bucket == null && (prefix != null || as != null)) {
       throw usageError("--prefix and --as require --bucket");
     }
+    if ("".equals(prefix)) {
+      throw usageError("--prefix must not be empty; omit it to restore the whole bucket");
+    }
     if (verifyOnly && noVerify) {
       throw usageError("--verify-only and --no-verify contradict each other; give only one");
     }
     folders = locations.stream().map(this::storageAt).toList();
     byte[] start = keys.parse(prefix, this);
-    Selection selection = new Selection(bucket, start == null ? new byte[0] : start, as);
+    Selection selection =
+        new Selection(
+            bucket, start == null ? new byte[0] : start, as == null ? null : validBucket(as));
     try (SavedCluster backup = SavedCluster.open(folders, at)) {
       String refusal = refusalOfBackup(backup, selection);
       if (refusal == null && !verifyOnly) {
@@ -265,26 +269,24 @@ final class RestoreCommand extends ClientSubcommand {
       return null;
     }
     if (bucket != null) {
-      return refusalOfBucket(client, selection.target(bucket), selection.prefix());
+      String target = selection.target(bucket);
+      return Restorer.hasKeys(client, target, selection.prefix())
+          ? ("bucket '%s' is not empty%s: name another bucket with --as, delete these keys first with"
+                  + " 'aitta bucket delete-keys', or merge with --merge")
+              .formatted(target, prefix == null ? "" : " under the prefix '" + prefix + "'")
+          : null;
     }
     try (Stream<String> buckets = client.buckets().list(null)) {
-      String some = buckets.findFirst().orElse(null);
+      String some =
+          buckets
+              .filter(one -> Restorer.hasKeys(client, one, new byte[0]))
+              .findFirst()
+              .orElse(null);
       return some == null
           ? null
           : "the cluster is not empty: it has a bucket '"
               + some
               + "'; restore one bucket with --bucket, or merge with --merge";
-    }
-  }
-
-  private static String refusalOfBucket(AittaClient client, String target, byte[] start) {
-    try (Stream<ListedKey> there =
-        client.buckets().keys(target, ListOptions.DEFAULT.prefix(start))) {
-      return there.findFirst().isEmpty()
-          ? null
-          : ("bucket '%s' is not empty: choose only deleted keys with --prefix, name another"
-                  + " bucket with --as, or merge with --merge")
-              .formatted(target);
     }
   }
 

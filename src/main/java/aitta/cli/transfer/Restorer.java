@@ -1,6 +1,6 @@
 package aitta.cli.transfer;
 
-import aitta.api.BucketProperty;
+import aitta.api.BucketDocument;
 import aitta.api.Problem;
 import aitta.api.ProblemType;
 import aitta.api.RestoreReport;
@@ -8,6 +8,7 @@ import aitta.client.AittaClient;
 import aitta.client.BatchOperation;
 import aitta.client.BatchResult;
 import aitta.client.BucketChange;
+import aitta.client.ListOptions;
 import aitta.client.error.AittaException;
 import aitta.client.error.RefusedException;
 import aitta.core.model.Key;
@@ -18,14 +19,15 @@ import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.store.backup.restore.RestoreBatch;
 import aitta.server.store.backup.restore.SavedCluster;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Restores a backup by sending it to a cluster range by range. Not thread-safe. */
 public final class Restorer {
@@ -55,6 +57,7 @@ public final class Restorer {
   private final Consumer<String> warnings;
   private List<RestoreBatch.Entry> group = new ArrayList<>();
   private long groupBytes;
+  private Key lastReplaced; // The fields of an object are consecutive, but can span batches.
   private final long nowMillis = System.currentTimeMillis();
   private final Set<String> buckets = new HashSet<>();
 
@@ -71,7 +74,8 @@ public final class Restorer {
    *
    * @param merge whether newer versions and tombstones in eventual buckets take precedence over the
    *     backup
-   * @param warnings receives a message whenever data or properties in the backup are skipped
+   * @param warnings receives a message whenever data is skipped, or properties differ from the
+   *     backup
    */
   public Restorer(
       AittaClient client,
@@ -116,45 +120,83 @@ public final class Restorer {
   }
 
   /**
-   * Restores the properties of the selected buckets. This must precede {@link #run}, because the
-   * properties determine how restored versions are treated.
+   * Gives the saved properties to the target buckets that the restore creates, and reports how all
+   * other targets differ from the backup. This must precede {@link #run}, because the properties
+   * determine how restored versions are treated.
+   *
+   * @throws RefusedException if a strong bucket would become eventual, unless this is a merge
    */
   public void properties(int replicas) throws IOException {
     Map<String, BucketProperties> all = new TreeMap<>(backup.buckets());
-    if (selection.as() != null && BucketProperties.isRedisDatabase(selection.bucket())) {
-      // The bucket of a Redis database is strong because of its name. A copy under another name
-      // must be made strong explicitly.
+    if (selection.bucket() != null) {
       all.putIfAbsent(selection.bucket(), BucketProperties.DEFAULT);
     }
+    all.keySet().removeIf(bucket -> !selection.hasBucket(bucket));
     all.forEach(
-        (bucket, properties) -> {
-          if (selection.hasBucket(bucket)) {
-            setProperties(
-                selection.target(bucket),
-                change(BucketProperties.of(bucket, properties), replicas));
-          }
-        });
+        (bucket, saved) ->
+            properties(selection.target(bucket), BucketProperties.of(bucket, saved), replicas));
+  }
+
+  private void properties(String target, BucketProperties saved, int replicas) {
+    BucketChange change = change(BucketProperties.of(target, saved), replicas);
+    BucketDocument now = client.buckets().properties(target);
+    String current = differing(now.properties(), change.properties());
+    String wanted = differing(change.properties(), now.properties());
+    if (wanted.isEmpty()) {
+      return;
+    }
+    boolean isConfigured =
+        !now.properties().equals(BucketProperties.of(target, BucketProperties.DEFAULT).json());
+    boolean isWholeCluster = selection.bucket() == null && !merge;
+    boolean isPartOfTarget = selection.prefix().length > 0 && target.equals(selection.bucket());
+    if ((isWholeCluster || !isConfigured && !isPartOfTarget) && changeIfEmpty(target, change)) {
+      warnings.accept("bucket '%s': %s -> %s".formatted(target, current, wanted));
+      return;
+    }
+    warnings.accept("bucket '%s' keeps %s; the backup has %s".formatted(target, current, wanted));
+    if (saved.strong() && !now.isStrong()) {
+      if (!merge) {
+        throw needsStrongBucket(target);
+      }
+      eventualTargets.add(target);
+    }
   }
 
   /**
-   * Sets the properties of a target bucket. A non-empty eventual bucket cannot become strong, so it
-   * keeps its own properties and a warning is reported.
+   * Formats the properties that differ from {@code others} as {@code aitta bucket set} takes them.
    */
-  private void setProperties(String target, BucketChange change) {
+  private static String differing(Map<String, Object> properties, Map<String, Object> others) {
+    return properties.entrySet().stream()
+        .filter(one -> !Objects.equals(one.getValue(), others.get(one.getKey())))
+        .map(one -> one.getKey() + "=" + Objects.toString(one.getValue(), "none"))
+        .collect(Collectors.joining(" "));
+  }
+
+  private boolean changeIfEmpty(String target, BucketChange change) {
+    if (hasKeys(client, target, new byte[0])) {
+      return false;
+    }
     try {
       client.buckets().change(target, change);
+      return true;
     } catch (RefusedException e) {
-      if (e.type().orElse(null) != ProblemType.BUCKET_NOT_EMPTY
-          || client.buckets().properties(target).get(BucketProperty.CONSISTENCY).equals("strong")) {
+      if (e.type().orElse(null) != ProblemType.BUCKET_NOT_EMPTY) {
         throw e;
       }
-      eventualTargets.add(target);
-      warnings.accept(
-          "bucket '"
-              + target
-              + "' is not empty, so it stays eventual and keeps its properties; only plain values"
-              + " can be restored into it");
+      return false; // The listing lagged behind a write.
     }
+  }
+
+  /** Returns whether a bucket has a key with the prefix, which may be empty. */
+  public static boolean hasKeys(AittaClient client, String bucket, byte[] prefix) {
+    try (var keys = client.buckets().keys(bucket, ListOptions.DEFAULT.prefix(prefix))) {
+      return keys.findFirst().isPresent();
+    }
+  }
+
+  private static RefusedException needsStrongBucket(String bucket) {
+    String detail = new Outcome.StrongBucketRequired(bucket).detail();
+    return new RefusedException(Problem.of(ProblemType.STRONG_BUCKET_REQUIRED, detail), false);
   }
 
   /**
@@ -204,11 +246,10 @@ public final class Restorer {
     }
     if (key.isPart() && eventualTargets.contains(key.bucket())) {
       // An eventual bucket cannot store fields, list elements or stream entries. Fail here, because
-      // the node would reject the whole batch only after deleteLists() had deleted existing data.
+      // the node would reject the whole batch only after the existing object had been deleted.
       send(inFlight);
       inFlight.drain();
-      String detail = new Outcome.StrongBucketRequired(key.bucket()).detail();
-      throw new RefusedException(Problem.of(ProblemType.STRONG_BUCKET_REQUIRED, detail), false);
+      throw needsStrongBucket(key.bucket());
     }
     RestoreBatch.Entry entry = new RestoreBatch.Entry(key, saved.siblings());
     int size = entry.sizeBound();
@@ -227,7 +268,7 @@ public final class Restorer {
 
   private void send(OrderedPipeline<Acknowledged> inFlight) throws IOException {
     if (!group.isEmpty()) {
-      deleteLists();
+      deleteReplacedObjects();
       long live = group.stream().filter(entry -> entry.siblings().hasLive(nowMillis)).count();
       byte[] piece = new RestoreBatch(secrets, group).encode();
       inFlight.add(
@@ -241,16 +282,20 @@ public final class Restorer {
   }
 
   /**
-   * Deletes each existing list whose first element is in this batch. Otherwise the tail of a longer
-   * existing list would remain after the restored elements.
+   * Deletes each object whose first field is in this batch, so that no newer field, expiry time or
+   * type remains. Without a merge, only an interrupted restore can have left an object, which
+   * matters only for the indexes of a list.
    */
-  private void deleteLists() {
-    List<BatchOperation> deletes =
-        group.stream()
-            .filter(one -> one.key().kind() == PartKind.LIST && one.siblings().hasLive(nowMillis))
-            .filter(one -> ByteBuffer.wrap(one.key().part()).getLong() == 0)
-            .<BatchOperation>map(one -> BatchOperation.delete(one.key().object()))
-            .toList();
+  private void deleteReplacedObjects() {
+    List<BatchOperation> deletes = new ArrayList<>();
+    for (RestoreBatch.Entry entry : group) {
+      Key key = entry.key();
+      boolean replaces = merge ? key.isPart() : key.kind() == PartKind.LIST;
+      if (replaces && entry.siblings().hasLive(nowMillis) && !key.object().equals(lastReplaced)) {
+        lastReplaced = key.object();
+        deletes.add(BatchOperation.delete(lastReplaced));
+      }
+    }
     for (BatchResult result : client.batch(deletes)) {
       if (result instanceof BatchResult.Failed failed) {
         throw failed.problem();

@@ -20,6 +20,11 @@ public final class BucketSamples {
             .with(BucketProperty.TTL, ttl));
   }
 
+  /** Returns the contents of a node's settings file with the properties of one bucket. */
+  public static byte[] stored(String bucket, Map<String, String> properties) {
+    return SettingsTable.EMPTY.with(bucket, properties, 1).toBytes();
+  }
+
   /** Returns the properties after a change. */
   public static BucketProperties changed(BucketProperties before, BucketUpdate change) {
     Map<String, String> texts = new java.util.HashMap<>(BucketUpdate.to(before).changes());

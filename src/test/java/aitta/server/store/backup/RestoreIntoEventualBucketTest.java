@@ -65,7 +65,7 @@ class RestoreIntoEventualBucketTest {
   void simpleValuesFromAStrongBucketCanBeRestoredIntoAnEventualBucket() {
     assertThat(aitta.run(command + " --prefix a")).as(aitta.err()).isZero();
     assertThat(sent()).containsExactly("plain/a1", "plain/a2");
-    assertThat(aitta.err()).contains("bucket 'plain' is not empty, so it stays eventual");
+    assertThat(aitta.err()).contains("bucket 'plain' keeps consistency=eventual");
   }
 
   @Test

@@ -45,6 +45,8 @@ public final class SavedNode implements ContinuousBackup.Source, NodeBackup.Sour
   private final StateStore store;
   private final String name;
   private final BackupHistory history;
+  public volatile List<String> members = List.of("n1", "n2");
+  public volatile byte[] settings = new byte[0];
   public volatile boolean diskFull;
   public volatile FeatureLevel level = FeatureLevel.SECOND;
 
@@ -157,7 +159,7 @@ public final class SavedNode implements ContinuousBackup.Source, NodeBackup.Sour
 
   @Override
   public List<String> members() {
-    return List.of("n1", "n2");
+    return members;
   }
 
   @Override
@@ -172,7 +174,7 @@ public final class SavedNode implements ContinuousBackup.Source, NodeBackup.Sour
 
   @Override
   public ClusterSecrets secrets() {
-    return new ClusterSecrets(List.of(SECRET), new byte[0]);
+    return new ClusterSecrets(List.of(SECRET), settings);
   }
 
   @Override

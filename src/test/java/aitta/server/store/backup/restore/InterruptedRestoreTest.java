@@ -8,6 +8,7 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.strong.DecidedRows;
 import aitta.core.strong.ObjectStore;
+import aitta.core.strong.ObjectType;
 import aitta.core.strong.StoredList;
 import aitta.core.strong.request.ObjectRequestExecutor;
 import aitta.server.cluster.settings.BucketProperties;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a restore that is interrupted in the middle of a list. */
+/** Tests the restore of collections that span several batches. */
 class InterruptedRestoreTest {
   @RegisterExtension
   static final TestHttpServer EDGE =
@@ -39,6 +40,54 @@ class InterruptedRestoreTest {
 
   private final DecidedRows rows = new DecidedRows();
   private volatile boolean isBroken = true;
+
+  @Test
+  void mergeReplacesWholeObjectsAndLeavesOthersAlone(@TempDir Path home) throws IOException {
+    List<ObjectType> types = List.of(ObjectType.SET, ObjectType.MAP);
+    try (SavedNode node = new SavedNode(home, home, "n1", Clock.systemUTC())) {
+      new WrittenRaftLog(node.store(), 5)
+          .append(
+              objects -> {
+                for (ObjectType type : types) {
+                  JOBS.forEach(job -> put(objects, Key.of("redis-0", type.name()), type, job));
+                }
+                put(objects, SAVED, ObjectType.MAP, "old");
+              });
+      node.save("monday", "n1");
+    }
+    Key other = Key.of("queues", "other");
+    rows.run(
+        objects -> {
+          types.forEach(type -> put(objects, Key.of("queues", type.name()), type, "newer"));
+          objects.setValue(COPY, new byte[1], 0);
+          put(objects, other, ObjectType.SET, "newer");
+        });
+    EDGE.backend.makeStrong("queues");
+    EDGE.backend.script = this::run;
+    KeyRestorer restorer =
+        new KeyRestorer(EDGE.backend::properties, this::run, null, true, true, 0);
+    EDGE.backend.administration.intake = batch -> restorer.restore(batch.entries());
+    CommandLineRun aitta =
+        new CommandLineRun("http://127.0.0.1:" + EDGE.server.address().getPort());
+    String backup = home.resolve("monday").toString();
+
+    int code = aitta.run("restore", backup, "--bucket", "redis-0", "--as", "queues", "--merge");
+
+    assertThat(code).as(aitta.err()).isZero();
+    rows.run(
+        objects -> {
+          for (ObjectType type : types) {
+            assertThat(objects.fields(Key.of("queues", type.name()), type).count())
+                .isEqualTo(JOBS.size());
+          }
+          assertThat(objects.find(COPY).kind()).isEqualTo(ObjectType.MAP);
+          assertThat(objects.find(other)).isNotNull();
+        });
+  }
+
+  private static void put(ObjectStore objects, Key key, ObjectType type, String field) {
+    objects.fields(key, type).put(Key.utf8(field), new byte[0], "a/b", "");
+  }
 
   @Test
   void rerunningTheRestoreAsItsErrorAdvisesCompletesAPartlyRestoredList(@TempDir Path home)
