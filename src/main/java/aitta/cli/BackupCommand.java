@@ -9,10 +9,12 @@ import aitta.cli.option.ProgressOptions;
 import aitta.cli.option.WaitOptions;
 import aitta.cli.output.ProgressBar;
 import aitta.client.AittaClient;
+import aitta.client.Cluster;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,7 +38,7 @@ import picocli.CommandLine.Parameters;
           + " expired; the backup continues in the background."
     })
 final class BackupCommand extends ClientSubcommand {
-  @Parameters(arity = "0..1", paramLabel = "NAME", description = "Name of the backup; must be new.")
+  @Parameters(arity = "0..1", paramLabel = "NAME", description = "Name of the backup.")
   private String name;
 
   @Option(names = "--status", description = "Only show the progress of an existing backup.")
@@ -51,7 +53,8 @@ final class BackupCommand extends ClientSubcommand {
   @Option(
       names = "--keep",
       paramLabel = "TIME",
-      description = "How far back a restore can go; 7d by default. Requires --every.")
+      description =
+          "How far back a restore can go. A running backup keeps its value; a new one gets 7d.")
   private Duration keep;
 
   @Option(names = "--stop", description = "Stop a continuous backup that was started with --every.")
@@ -62,11 +65,12 @@ final class BackupCommand extends ClientSubcommand {
 
   @Override
   int run(AittaClient client) throws InterruptedException {
-    if (keep != null && every == null || every != null && stop) {
-      throw usageError("--keep requires --every, and --stop cannot be combined with --every");
+    boolean isScheduled = every != null || keep != null;
+    if (isScheduled && stop || statusOnly && (isScheduled || stop)) {
+      throw usageError("give only one of --status, --stop and a schedule (--every, --keep)");
     }
-    if (name == null && (every != null || stop)) {
-      throw usageError("NAME is missing; --every and --stop need the name of the backup");
+    if (name == null && (isScheduled || stop)) {
+      throw usageError("NAME is missing; --every, --keep and --stop need the name of the backup");
     }
     if (name == null) {
       BackupSchedule schedule = client.cluster().backupSchedule();
@@ -109,14 +113,27 @@ final class BackupCommand extends ClientSubcommand {
   }
 
   private BackupReport begin(AittaClient client) {
+    Cluster cluster = client.cluster();
+    if (!stop && every == null && keep == null) {
+      return statusOnly ? cluster.backupStatus(name) : cluster.backup(name);
+    }
+    BackupSchedule before = cluster.backupSchedule();
+    String change = "backup.schedule: " + Objects.toString(before, "none") + " -> ";
     if (stop) {
-      return client.cluster().stopBackup(name);
+      BackupReport report = cluster.stopBackup(name);
+      printNotice(change + "none");
+      return report;
     }
-    if (every != null) {
-      Duration kept = keep == null ? BackupSchedule.DEFAULT_KEEP : keep;
-      return client.cluster().backup(new BackupSchedule(name, every, kept));
+    if (before != null && before.name().equals(name)) {
+      every = every == null ? before.every() : every;
+      keep = keep == null ? before.keep() : keep;
+    } else if (every == null) {
+      throw usageError("no continuous backup '" + name + "' is running; add --every to start it");
     }
-    return statusOnly ? client.cluster().backupStatus(name) : client.cluster().backup(name);
+    var after = new BackupSchedule(name, every, keep == null ? BackupSchedule.DEFAULT_KEEP : keep);
+    BackupReport report = keep == null ? cluster.backup(name, every) : cluster.backup(after);
+    printNotice(change + after);
+    return report;
   }
 
   private boolean isOver(BackupReport report) {

@@ -162,6 +162,16 @@ public final class Cluster {
     return backup(fields, RetrySafety.HARMLESS);
   }
 
+  /**
+   * Like {@link #backup(BackupSchedule)}, but a running backup keeps its retention period, and a
+   * new one gets seven days.
+   *
+   * @throws aitta.client.error.RefusedException if a stopped backup has this name
+   */
+  public BackupReport backup(String name, Duration every) {
+    return backup(Map.of("name", name, "every", DurationText.format(every)), RetrySafety.HARMLESS);
+  }
+
   /** Returns the schedule of the continuous backup; null if there is none. */
   public BackupSchedule backupSchedule() {
     JsonNode settings = report(TargetBuilder.at("/v1/cluster/settings"), JsonNode.class);

@@ -128,6 +128,12 @@ class BackupIT {
       CommandLineRun noon = new CommandLineRun(urls(cluster));
       assertThat(noon.run("backup noon --no-wait")).isZero();
       await().until(() -> noon.run("backup noon --status") == 0 && !noon.out().contains("running"));
+      for (String options : List.of("--stop", "--every 1m --keep 1d")) {
+        assertThat(aitta.run("backup noon " + options)).isOne();
+        assertThat(aitta.err()).contains("is a one-time backup");
+      }
+      assertThat(aitta.run("backup never --stop")).isOne();
+      assertThat(aitta.err()).contains("nothing was stopped");
       assertThat(aitta.run("backup .x")).isEqualTo(2);
       assertThat(aitta.run("backup never --status")).isEqualTo(3);
       assertThat(aitta.run("restore " + folder.resolve("monday"))).isEqualTo(1);

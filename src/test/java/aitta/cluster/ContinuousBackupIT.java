@@ -107,7 +107,9 @@ class ContinuousBackupIT {
     cluster.allowGrowth();
     Path saved = cluster.home().resolve("backups").resolve("grows");
     CommandLineRun aitta = new CommandLineRun(cluster.node(0).url());
-    assertThat(aitta.run("backup grows --every 2s --progress none")).as(aitta.err()).isZero();
+    assertThat(aitta.run("backup grows --every 2s --keep 1h --progress none"))
+        .as(aitta.err())
+        .isZero();
     bucketSuffix = "-2";
     try (AittaClient client = TestClients.of(cluster.node(0).url())) {
       // The writes use strict quorums, so that they do not end up as hints on the joining node. A

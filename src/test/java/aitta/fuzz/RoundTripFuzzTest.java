@@ -200,7 +200,7 @@ class RoundTripFuzzTest {
     assertSameOverRedis(source, target, STRONG, false);
     assertSameOverHttp(source, target, STRONG, EVENTUAL);
 
-    aitta(source, "backup", "continuous", "--every", "1h");
+    aitta(source, "backup", "continuous", "--every", "1h", "--keep", "1d");
     String folder = source.node.backups.resolve("continuous").toString();
     aitta(target, "restore", folder, "--bucket", STRONG, "--as", "redis-6");
     aitta(target, "restore", folder, "--bucket", EVENTUAL, "--as", "renamed");

@@ -197,19 +197,23 @@ public final class Backups {
               + DurationText.format(now.every());
       return conflict(other + "; stop it first");
     }
-    if (now != null || schedule == null) {
+    if (now != null) {
       return changeSchedule(name, schedule);
     }
-    // Both backups would write into the same folders. Only a one-time backup has a start time.
     return coordinator
         .report(name)
         .thenCompose(
-            report ->
-                report != null
-                        && report.state() == BackupReport.State.RUNNING
-                        && report.started() != null
-                    ? conflict("one-time backup '" + name + "' is running; choose another name")
-                    : changeSchedule(name, schedule));
+            report -> {
+              if (report == null && schedule == null) {
+                return conflict("there is no backup '" + name + "', so nothing was stopped");
+              }
+              // Only a one-time backup has a start time.
+              boolean isOneTime = report != null && report.started() != null;
+              return isOneTime && report.state() != BackupReport.State.FAILED
+                  ? conflict(
+                      "'" + name + "' is a one-time backup, which cannot be stopped or continued")
+                  : changeSchedule(name, schedule);
+            });
   }
 
   private static CompletionStage<BackupCoordinator.Started> conflict(String reason) {

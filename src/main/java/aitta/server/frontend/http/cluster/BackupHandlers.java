@@ -7,6 +7,7 @@ import aitta.api.Problem;
 import aitta.api.ProblemType;
 import aitta.api.RestoreReport;
 import aitta.core.codec.MalformedException;
+import aitta.server.cluster.settings.RuntimeSetting;
 import aitta.server.frontend.http.limit.StoreCall;
 import aitta.server.frontend.http.request.ApiCall;
 import aitta.server.frontend.http.request.BodyReader;
@@ -16,14 +17,16 @@ import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.response.Responses;
 import aitta.server.frontend.http.syntax.PercentText;
 import aitta.server.store.admin.Administration;
-import aitta.server.store.backup.full.BackupCoordinator;
+import aitta.server.store.backup.full.BackupCoordinator.Started;
 import aitta.server.store.backup.restore.RestoreBatch;
 import aitta.server.store.backup.restore.RestoreIntake;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -44,26 +47,14 @@ public record BackupHandlers(Administration admin, BodyReader bodies, StoreCall 
         call,
         MAX_BODY,
         bytes -> {
-          BackupRequest wanted = wanted(JsonBodies.object(bytes));
-          return storeCall.run(
-              TIMEOUT,
-              () ->
-                  wanted.isContinuous()
-                      ? admin.schedule(wanted.name(), wanted.schedule())
-                      : admin.startBackup(wanted.name()),
-              begun -> started(wanted.name(), begun));
+          JsonNode body = JsonBodies.object(bytes);
+          String name = nameIn(body);
+          return storeCall.run(TIMEOUT, action(name, body), begun -> started(name, begun));
         });
   }
 
-  /**
-   * The parsed body of {@code POST /v1/cluster/backup}.
-   *
-   * @param schedule the schedule of a continuous backup; null if the request stops a continuous
-   *     backup or starts a one-time backup
-   */
-  private record BackupRequest(String name, boolean isContinuous, BackupSchedule schedule) {}
-
-  private static BackupRequest wanted(JsonNode body) throws Refusal {
+  /** Validates the body of {@code POST /v1/cluster/backup}, and returns what it asks for. */
+  private Supplier<CompletionStage<Started>> action(String name, JsonNode body) throws Refusal {
     for (var field : body.properties()) {
       if (!FIELDS.contains(field.getKey())) {
         throw Refusal.invalid(
@@ -73,25 +64,45 @@ public record BackupHandlers(Administration admin, BodyReader bodies, StoreCall 
                 + String.join(", ", FIELDS));
       }
     }
-    String name = nameIn(body);
-    boolean stops = body.path("stop").asBoolean();
-    if (!body.has("every")) {
-      if (body.has("keep") || body.has("stop") && !stops) {
-        throw Refusal.invalid("'keep' needs 'every', and 'stop' can only be true");
-      }
-      return new BackupRequest(name, stops, null);
+    boolean isScheduled = body.has("every") || body.has("keep");
+    if (!body.has("stop")) {
+      return isScheduled ? scheduling(name, body) : () -> admin.startBackup(name);
     }
-    Duration every = BackupSchedule.every(body.path("every").asText());
-    Duration keep =
-        body.has("keep")
-            ? BackupSchedule.keep(body.path("keep").asText())
-            : BackupSchedule.DEFAULT_KEEP;
-    if (body.has("stop") || every == null || keep == null) {
+    if (isScheduled || !body.path("stop").asBoolean()) {
       throw Refusal.invalid(
-          "'every' must be a duration from 1s to 1d and cannot be combined with"
-              + " 'stop'; 'keep' must be a duration from 1s to 3650d");
+          "'stop' can only be true, and cannot be combined with 'every' or 'keep'");
     }
-    return new BackupRequest(name, true, new BackupSchedule(name, every, keep));
+    return () -> admin.schedule(name, null);
+  }
+
+  /** Starts or changes a continuous backup. An omitted field keeps its value. */
+  private Supplier<CompletionStage<Started>> scheduling(String name, JsonNode body) throws Refusal {
+    String setting = admin.settings().getOrDefault(RuntimeSetting.BACKUP_SCHEDULE.key(), "");
+    BackupSchedule now = BackupSchedule.parse(setting);
+    boolean isRunning = now != null && now.name().equals(name);
+    Duration every =
+        isRunning && !body.has("every")
+            ? now.every()
+            : BackupSchedule.every(body.path("every").asText());
+    Duration kept = isRunning ? now.keep() : BackupSchedule.DEFAULT_KEEP;
+    Duration keep = body.has("keep") ? BackupSchedule.keep(body.path("keep").asText()) : kept;
+    if (every == null || keep == null || keep.compareTo(every) < 0) {
+      throw Refusal.invalid(
+          "'every' must be a duration from 1s to 1d, and is required to start a continuous backup;"
+              + " 'keep' must be at least as long as 'every', and at most 3650d");
+    }
+    BackupSchedule schedule = new BackupSchedule(name, every, keep);
+    if (isRunning || body.has("keep")) {
+      return () -> admin.schedule(name, schedule);
+    }
+    // The retention of a stopped backup is not recorded, and the default could delete its history.
+    String conflict =
+        "backup '%s' may already have files; say with 'keep' (--keep) how much history to keep";
+    var refused = CompletableFuture.completedStage(new Started(null, conflict.formatted(name)));
+    return () ->
+        admin
+            .backup(name)
+            .thenCompose(old -> old == null ? admin.schedule(name, schedule) : refused);
   }
 
   private static String nameIn(JsonNode body) throws Refusal {
@@ -102,7 +113,7 @@ public record BackupHandlers(Administration admin, BodyReader bodies, StoreCall 
     return name.textValue();
   }
 
-  private static HttpResponse started(String name, BackupCoordinator.Started begun) {
+  private static HttpResponse started(String name, Started begun) {
     if (begun.conflict() != null) {
       return Problems.response(ProblemType.BACKUP_CONFLICT, begun.conflict());
     }

@@ -2,6 +2,8 @@ package aitta.server.frontend.http.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.api.BackupReport;
+import aitta.cli.CommandLineRun;
 import aitta.server.frontend.http.RawConnection;
 import aitta.server.frontend.http.TestHttpServer;
 import aitta.server.store.backup.restore.RestoreBatch;
@@ -22,6 +24,7 @@ class BackupRoutesTest {
   @BeforeEach
   void forget() {
     http.backend.administration.backups.clear();
+    http.backend.administration.settings.remove("backup.schedule");
     http.backend.administration.restored.clear();
     http.backend.administration.restore = new RestoreIntake.Outcome.Done(0);
   }
@@ -52,6 +55,43 @@ class BackupRoutesTest {
         .containsEntry("backup.schedule", "shop every 5m keep 30d");
     assertThat(begin("{\"name\":\"shop\",\"stop\":true}").status()).isEqualTo(202);
     assertThat(http.backend.administration.settings).containsEntry("backup.schedule", "");
+  }
+
+  private static String schedule() {
+    return http.backend.administration.settings.get("backup.schedule");
+  }
+
+  @Test
+  void omittedFieldOfTheScheduleKeepsItsValue() throws Exception {
+    begin("{\"name\":\"shop\",\"every\":\"10m\",\"keep\":\"90d\"}");
+    begin("{\"name\":\"shop\",\"every\":\"1m\"}");
+    assertThat(schedule()).isEqualTo("shop every 1m keep 90d");
+    begin("{\"name\":\"shop\",\"keep\":\"30d\"}");
+    assertThat(schedule()).isEqualTo("shop every 1m keep 30d");
+  }
+
+  @Test
+  void commandKeepsOmittedOptionsAndPrintsTheOldAndTheNewSchedule() {
+    CommandLineRun aitta =
+        new CommandLineRun("http://127.0.0.1:" + http.server.address().getPort());
+    assertThat(aitta.run("backup ledger --keep 90d")).isEqualTo(2);
+    assertThat(aitta.run("backup ledger --every 10m --no-wait")).isZero();
+    assertThat(aitta.err()).contains("none -> ledger every 10m keep 7d");
+    assertThat(aitta.run("backup ledger --keep 90d --no-wait")).isZero();
+    assertThat(aitta.run("backup ledger --every 1m --no-wait")).isZero();
+    assertThat(aitta.err()).contains("ledger every 10m keep 90d -> ledger every 1m keep 90d");
+    assertThat(aitta.run("backup ledger --status --stop")).isEqualTo(2);
+    assertThat(aitta.run("backup ledger --status --every 1h")).isEqualTo(2);
+    assertThat(schedule()).isEqualTo("ledger every 1m keep 90d");
+
+    aitta.run("backup ledger --stop");
+    assertThat(aitta.err()).contains("ledger every 1m keep 90d -> none");
+    http.backend.administration.backups.put(
+        "ledger", new BackupReport("ledger", BackupReport.State.DONE, null, 0, List.of()));
+    assertThat(aitta.run("backup ledger --every 1m --no-wait")).isOne();
+    assertThat(aitta.err()).contains("--keep");
+    assertThat(schedule()).isEmpty();
+    assertThat(aitta.run("backup ledger --every 1m --keep 90d --no-wait")).isZero();
   }
 
   @Test
@@ -87,6 +127,7 @@ class BackupRoutesTest {
         "{\"name\":\"a\",\"every\":\"1m\",\"keep\":\"x\"}",
         "{\"name\":\"a\",\"every\":\"1m\",\"stop\":true}",
         "{\"name\":\"a\",\"keep\":\"1d\"}",
+        "{\"name\":\"a\",\"every\":\"1h\",\"keep\":\"3m\"}",
         "{\"name\":\"a\",\"stop\":false}",
         "{\"name\":\"a\"} more"
       })
