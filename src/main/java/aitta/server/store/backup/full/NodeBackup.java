@@ -101,6 +101,7 @@ public final class NodeBackup {
   }
 
   private final BackupStorage root;
+  private final BackupStorage retryingRoot; // For writing a share. Reports must fail quickly.
   private final NodeIdentity identity;
   private final Source source;
   private final Clock clock;
@@ -119,6 +120,7 @@ public final class NodeBackup {
       Clock clock,
       TimeFactor timeFactor) {
     this.root = root;
+    this.retryingRoot = root.withLongRetries();
     this.identity = identity;
     this.source = source;
     this.clock = clock;
@@ -165,7 +167,8 @@ public final class NodeBackup {
    */
   public String prepare(String name) throws IOException {
     abortIfStalled();
-    Running mine = new Running(name, folder(name), clock.instant());
+    Running mine =
+        new Running(name, retryingRoot.folder(name).folder(identity.node()), clock.instant());
     synchronized (this) {
       if (running != null) {
         return "backup '" + running.name + "' is running at node " + identity.node();

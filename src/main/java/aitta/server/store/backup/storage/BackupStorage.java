@@ -63,6 +63,14 @@ public interface BackupStorage {
   /** Returns a subfolder, without accessing it. */
   BackupStorage folder(String name);
 
+  /**
+   * Returns this folder with requests that outlast an outage of an object store of one minute. Keep
+   * the result, because it has its own client.
+   */
+  default BackupStorage withLongRetries() {
+    return this;
+  }
+
   Listing list() throws IOException;
 
   /**

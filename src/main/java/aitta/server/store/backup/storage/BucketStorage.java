@@ -41,6 +41,11 @@ record BucketStorage(Bucket location, S3Connection connection, OpenUploads uploa
   }
 
   @Override
+  public BackupStorage withLongRetries() {
+    return new BucketStorage(location, connection.withLongRetries(), uploads, scratch);
+  }
+
+  @Override
   public Listing list() throws IOException {
     return connection.send("list", toString(), this::list);
   }

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
@@ -26,6 +27,8 @@ import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
+import software.amazon.awssdk.retries.api.BackoffStrategy;
+import software.amazon.awssdk.retries.api.RetryStrategy;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
@@ -37,8 +40,8 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  * the variables {@code AWS_ENDPOINT_URL}, {@code AWS_REGION} and {@code AWS_ACCESS_KEY_ID}.
  *
  * <p>The first request creates the SDK's client, so that neither the time that this takes nor a
- * wrong setting affects the start of a node. The SDK sends each request up to three times. This
- * class is thread-safe.
+ * wrong setting affects the start of a node. By default, the SDK sends each request up to three
+ * times. This class is thread-safe.
  */
 final class S3Connection {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -54,6 +57,7 @@ final class S3Connection {
   record Target(URI endpoint, AwsCredentialsProvider credentials) {}
 
   private final Duration timeout;
+  private final Supplier<RetryStrategy> retries;
   private final @Nullable Target target;
   private @Nullable S3Client client; // This object's monitor guards it.
   private volatile String store = "the object store";
@@ -69,8 +73,30 @@ final class S3Connection {
    * @param timeout how long the store may be silent
    */
   S3Connection(Duration timeout, @Nullable Target target) {
+    this(timeout, target, AwsRetryStrategy::standardRetryStrategy);
+  }
+
+  private S3Connection(Duration timeout, @Nullable Target target, Supplier<RetryStrategy> retries) {
     this.timeout = timeout;
     this.target = target;
+    this.retries = retries;
+  }
+
+  /** Returns a connection that sends each request up to 12 times, with 65 s of pauses in all. */
+  S3Connection withLongRetries() {
+    BackoffStrategy pauses =
+        BackoffStrategy.exponentialDelayWithoutJitter(
+            Duration.ofMillis(250), Duration.ofSeconds(10));
+    return new S3Connection(
+        timeout,
+        target,
+        () ->
+            AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                .maxAttempts(12)
+                .backoffStrategy(pauses)
+                .throttlingBackoffStrategy(pauses)
+                .circuitBreakerEnabled(false)
+                .build());
   }
 
   /**
@@ -185,8 +211,7 @@ final class S3Connection {
         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
         // After "Expect: 100-continue", the JDK discards the body that explains a refusal.
         .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false).expectContinueEnabled(false))
-        .overrideConfiguration(
-            calls -> calls.retryStrategy(AwsRetryStrategy.standardRetryStrategy()));
+        .overrideConfiguration(calls -> calls.retryStrategy(retries.get()));
   }
 
   private HttpURLConnection connect(URI uri, SSLSocketFactory sockets) {

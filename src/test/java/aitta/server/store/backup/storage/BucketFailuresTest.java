@@ -2,10 +2,12 @@ package aitta.server.store.backup.storage;
 
 import static aitta.server.store.backup.storage.BackupStorageContractTest.PART;
 import static aitta.server.store.backup.storage.BackupStorageContractTest.random;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import aitta.server.store.backup.SavedNode;
 import aitta.server.support.config.BackupLocation.Bucket;
 import aitta.server.support.security.TestAuthority;
 import aitta.testing.Background;
@@ -22,11 +24,13 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -81,10 +85,14 @@ class BucketFailuresTest {
               while (!server.isClosed()) {
                 try (Socket socket = server.accept()) {
                   BufferedReader in =
-                      new BufferedReader(new InputStreamReader(socket.getInputStream(), US_ASCII));
+                      new BufferedReader(
+                          new InputStreamReader(socket.getInputStream(), ISO_8859_1));
                   List<String> head = in.lines().takeWhile(line -> !line.isEmpty()).toList();
-                  responder.respond(
-                      String.join("\n", head).toLowerCase(Locale.ROOT), socket.getOutputStream());
+                  String text = String.join("\n", head).toLowerCase(Locale.ROOT);
+                  long body =
+                      Long.parseLong(text.replaceFirst("(?s).*content-length: (\\d+).*|.*", "0$1"));
+                  assertThat(in.skip(body)).isEqualTo(body);
+                  responder.respond(text, socket.getOutputStream());
                 } catch (IOException | UncheckedIOException e) {
                   // The client has given up, or the test has ended.
                 }
@@ -105,6 +113,27 @@ class BucketFailuresTest {
     String body = "<Error><Code>%s</Code><Message>%s</Message></Error>".formatted(code, message);
     writeHead(out, status, body.length());
     out.write(body.getBytes(US_ASCII));
+  }
+
+  @Test
+  void oneTimeBackupOutlastsAnOutageOfTheStore(@TempDir Path home) throws IOException {
+    AtomicInteger uploads = new AtomicInteger();
+    BackupStorage storage =
+        serve(
+            (head, out) -> {
+              if (head.startsWith("get")) {
+                byte[] empty = "<ListBucketResult/>".getBytes(US_ASCII);
+                writeHead(out, 200, empty.length);
+                out.write(empty);
+              } else if (uploads.incrementAndGet()
+                  > 4) { // The first four attempts get no response.
+                writeHead(out, 200, 0);
+              }
+            });
+    try (SavedNode node = new SavedNode(home, storage, "n1", Clock.systemUTC())) {
+      node.save("monday", "n1");
+    }
+    assertThat(uploads).hasValue(5);
   }
 
   @Test
