@@ -277,6 +277,8 @@ public final class ContinuousBackup implements AutoCloseable {
         new IncrementCompaction(
                 folder, identity.ranges(), schedule.keep(), IncrementCompaction.DEFAULT_WIDTH)
             .run(now.number());
+        new FormerMembers(root.folder(now.name()), identity.node(), schedule.keep())
+            .expire(source.members());
         compacted = now.number();
         isCompactionFailing = false;
       } catch (BackupDamagedException e) {

@@ -92,6 +92,7 @@ final class IncrementSaver {
   // The start time of the last backup. The files contain every earlier write.
   private Instant startedAt;
   private boolean hasBase; // If false, the next backup writes all data.
+  private IncrementHeader lastHeader; // The header of the last file; set if hasBase is true.
   private long bytes; // The size of the last backup.
   private Increment mark; // The marker file that records that nothing has changed, or null.
 
@@ -184,7 +185,8 @@ final class IncrementSaver {
 
   private void continueAfter(Increment last) throws IOException {
     try {
-      places = byPart(folder.header(last).places());
+      lastHeader = folder.header(last);
+      places = byPart(lastHeader.places());
       savedUntil = last.until();
       startedAt = savedUntil;
       hasBase = true;
@@ -288,7 +290,7 @@ final class IncrementSaver {
           changes.add(change);
         }
       }
-      if (changes.isEmpty() && hasBase && isSoonAfterLastFile(now)) {
+      if (changes.isEmpty() && hasBase && isSoonAfterLastFile(now) && isHeaderCurrent()) {
         mark(begun);
         bytes = 0;
       } else {
@@ -307,6 +309,13 @@ final class IncrementSaver {
   /** See {@link OpenSnapshots#closeIfStalled}. Any thread may call this method. */
   void abandonIfStalled() {
     snapshots.closeIfStalled();
+  }
+
+  /** Returns whether the last file has the current members and bucket properties. */
+  private boolean isHeaderCurrent() {
+    List<String> members = source.manifest(lastHeader.fileName(), startedAt).members();
+    return members.equals(lastHeader.manifest().members())
+        && Arrays.equals(source.secrets().settings(), lastHeader.secrets().settings());
   }
 
   private boolean isSoonAfterLastFile(Instant now) {
@@ -385,6 +394,7 @@ final class IncrementSaver {
       bytes = writer.finish();
     }
     failedAt = null;
+    lastHeader = header;
     if (!hasBase) {
       chain.clear();
     }

@@ -181,10 +181,17 @@ public final class SavedCluster implements AutoCloseable {
     return first().ranges();
   }
 
+  private boolean hasLeft(String node) {
+    return !node.equals(first().node()) && !first().members().contains(node);
+  }
+
   /** Returns the members of the ring whose backup files are not in the opened folders. */
   public List<String> missing() {
     TreeSet<String> missing = new TreeSet<>();
-    shares.forEach(share -> missing.addAll(share.manifest().members()));
+    // A former member may list other former members, whose files have expired.
+    shares.stream()
+        .filter(share -> !hasLeft(share.manifest().node()))
+        .forEach(share -> missing.addAll(share.manifest().members()));
     shares.forEach(share -> missing.remove(share.manifest().node()));
     missing.removeAll(newcomers.keySet());
     return List.copyOf(missing);
@@ -204,8 +211,7 @@ public final class SavedCluster implements AutoCloseable {
     for (NodeShare share : shares) {
       all.put(share.manifest().node(), share.savedUntil().toString());
     }
-    all.keySet()
-        .removeIf(node -> !node.equals(first().node()) && !first().members().contains(node));
+    all.keySet().removeIf(this::hasLeft);
     return all;
   }
 

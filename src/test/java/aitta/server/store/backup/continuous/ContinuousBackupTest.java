@@ -13,6 +13,7 @@ import aitta.core.model.Key;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
+import aitta.server.cluster.settings.BucketSamples;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.store.backup.SavedNode;
 import aitta.server.store.backup.format.NodeIdentity;
@@ -34,6 +35,7 @@ import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -138,6 +140,22 @@ class ContinuousBackupTest {
     passes(Duration.ofMinutes(1));
     assertThat(backup.age()).isZero();
     assertThat(backup.alert()).isEmpty();
+  }
+
+  @Test
+  void changeOfOnlyThePropertiesOrTheMembersIsBackedUp() throws IOException {
+    schedule = BackupSchedule.parse("shop every 1m keep 7d");
+    passes(Duration.ZERO);
+    node.settings = BucketSamples.stored("barn", Map.of("ttl", "5s"));
+    passes(Duration.ofMinutes(1));
+    try (SavedCluster cluster = SavedCluster.open(List.of(storage.folder("shop")), null)) {
+      assertThat(cluster.buckets()).containsOnlyKeys("barn");
+    }
+    node.members = List.of("n1", "n3");
+    passes(Duration.ofMinutes(1));
+    try (SavedCluster cluster = SavedCluster.open(List.of(storage.folder("shop")), null)) {
+      assertThat(cluster.missing()).containsExactly("n3");
+    }
   }
 
   @Test
