@@ -14,6 +14,7 @@
       <item name="Command line" href="command-line.html"/>
       <item name="Configuration" href="configuration.html"/>
       <item name="Operations" href="operations.html"/>
+      <item name="Backups" href="backups.html"/>
       <item name="Replicas and regions" href="regions.html"/>
       <item name="Docker and Kubernetes" href="containers.html"/>
       <item name="Security" href="security.html"/>

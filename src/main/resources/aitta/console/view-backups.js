@@ -172,7 +172,7 @@ function details(backup) {
 function verification(id) {
   return h('p', { class: 'hint' }, 'This page does not check the contents of the files. To check them, run ',
     h('code', {}, 'aitta restore --verify-only'), ' with the directories of all nodes. The operations guide explains ',
-    h('a', { id, href: '/docs/operations.html#backup-and-restore' }, 'how to restore a backup'), '.');
+    h('a', { id, href: '/docs/backups.html#restore' }, 'how to restore a backup'), '.');
 }
 
 function facts(rows) {
