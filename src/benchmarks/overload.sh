@@ -8,7 +8,7 @@
 #
 # After the warm-up, the nodes share core 0 and the load generator has core 1, so that it can keep to its schedule.
 #
-# Needs target/aitta (or $AITTA), bash 5, curl, taskset, and a hard limit of at least 10,000 open files. Works in
+# Needs target/aitta (or $AITTA), bash 5, curl, taskset, and a hard limit of at least 20,000 open files. Works in
 # target/overload, on ports from 18500 (or $PORT).
 set -eu -o pipefail
 export LC_ALL=C

@@ -150,6 +150,7 @@ class RegionLatencyIT {
       }
       regions.awaitLeadersIn("eu");
       paused.forEach(TestNode::resume);
+      regions.cluster().awaitAllUp();
       awaitFollowers();
       regions.awaitLeadersIn("eu");
       await("the Raft terms to stay the same under load")

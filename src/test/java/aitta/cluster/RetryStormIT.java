@@ -7,27 +7,23 @@ import aitta.server.frontend.redis.RespClient;
 import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.net.Socket;
-import java.net.SocketException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Floods all client ports of a node with clients that give up after 500 ms and reconnect. The node
- * runs one request at a time, so that a few hundred clients overload it on any machine.
+ * Floods all client ports of a node with clients that close before their response and reconnect.
+ * The node runs one request at a time, so that a few hundred clients overload it on any machine.
  */
 @AcceptanceTest
 @Tag("extended")
 class RetryStormIT {
   private static final int CLIENTS_PER_PORT = 300;
-  private static final int MIN_WAVES = 4;
-  private static final int MAX_WAVES = 30;
-  private static final int CHECKED_PER_PORT = 200;
-  private static final Duration CLIENT_TIMEOUT = Duration.ofMillis(500);
+  private static final int WAVES = 2;
+  private static final String DROPPED = "aitta_writes_dropped_total";
 
   private enum Port {
     HTTP,
@@ -40,38 +36,32 @@ class RetryStormIT {
   private record Attempt(Write write, Socket socket) {}
 
   private final String bucket = Paths.fresh("storm");
-  private final List<Write> dropped = new ArrayList<>(); // closed without a response
 
   @Test
   @FaultyCluster(
       nodes = 1,
       discardAfterTest = true,
       config = {"aitta.http.max-requests-in-flight = 1"})
-  void nodeDropsTheWorkOfClientsThatLeftAndServesAPatientClient(Faults faults) throws IOException {
+  void nodeRunsOrCountsEveryWriteAndServesAPatientClient(Faults faults) throws IOException {
     TestNode node = faults.node(0);
-    try (RespClient patient = node.redis();
-        RespClient patientOfCluster = node.redisCluster()) {
+    long dropped = NodeContents.metric(node, DROPPED);
+    try (RespClient patient = node.redis()) {
       await().until(() -> patient.ask("SET", "a", "1").equals("+OK"));
-      for (int wave = 0; wave < MIN_WAVES || wave < MAX_WAVES && !hasDroppedOnAllPorts(); wave++) {
+      for (int wave = 0; wave < WAVES; wave++) {
         List<Attempt> attempts = sendWave(node, wave);
         patient.send("INCR", bucket);
         node.client().get("/health/ready").expect(200);
-        Faults.sleep(CLIENT_TIMEOUT);
-        giveUp(attempts);
+        // Only the sending sides close, so that the test sees what became of each request.
+        for (Attempt attempt : attempts) {
+          attempt.socket().shutdownOutput();
+        }
+        for (Attempt attempt : attempts) {
+          dropped += wasDropped(node, attempt) ? 1 : 0;
+        }
         assertThat(patient.read()).isEqualTo(Integer.toString(wave + 1));
       }
-
-      assertThat(hasDroppedOnAllPorts()).as("the node has dropped requests on all ports").isTrue();
-      for (String key : droppedKeys(Port.HTTP)) {
-        node.client().get(Paths.key(bucket, key)).expect(404);
-      }
-      for (String key : droppedKeys(Port.REDIS)) {
-        assertThat(patient.ask("EXISTS", key)).as(key).isEqualTo("0");
-      }
-      for (String key : droppedKeys(Port.REDIS_CLUSTER)) {
-        assertThat(patientOfCluster.ask("EXISTS", key)).as(key).isEqualTo("0");
-      }
     }
+    assertThat(NodeContents.metric(node, DROPPED)).isEqualTo(dropped);
     assertThat(node.isReady()).isTrue();
   }
 
@@ -100,33 +90,18 @@ class RetryStormIT {
     return attempts;
   }
 
-  /** Closes only the sending sides first, so that the test sees what became of each request. */
-  private void giveUp(List<Attempt> attempts) throws IOException {
-    for (Attempt attempt : attempts) {
-      attempt.socket().shutdownOutput();
-    }
-    for (Attempt attempt : attempts) {
-      try (Socket socket = attempt.socket()) {
-        String response =
-            new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (response.isEmpty()) {
-          dropped.add(attempt.write());
-        }
-      } catch (SocketException reset) {
-        // A reset may have destroyed a response, so the outcome of this request is unknown.
+  /** Checks the response to an attempt. A close may drop a queued HTTP write, but no command. */
+  private boolean wasDropped(TestNode node, Attempt attempt) throws IOException {
+    try (Socket socket = attempt.socket()) {
+      String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      if (attempt.write().port() != Port.HTTP) {
+        assertThat(response).isEqualTo("+OK\r\n");
+        return false;
       }
+      assertThat(response).containsPattern("^HTTP/1.1 (204|429)");
+      boolean isRefused = response.startsWith("HTTP/1.1 429");
+      node.client().get(Paths.key(bucket, attempt.write().key())).expect(isRefused ? 404 : 200);
+      return isRefused;
     }
-  }
-
-  private boolean hasDroppedOnAllPorts() {
-    return dropped.stream().map(Write::port).distinct().count() == Port.values().length;
-  }
-
-  private List<String> droppedKeys(Port port) {
-    return dropped.stream()
-        .filter(write -> write.port() == port)
-        .map(Write::key)
-        .limit(CHECKED_PER_PORT)
-        .toList();
   }
 }

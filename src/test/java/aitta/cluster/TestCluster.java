@@ -63,6 +63,7 @@ final class TestCluster implements AutoCloseable {
   private Path program = Packaged.LAUNCHER;
   private String heap = "384m";
   private List<String> arguments;
+  private List<String> commandPrefix = List.of();
   private String limits = TestLimits.NODE_CONFIG;
   private List<String> config = List.of();
   private TestNetwork network;
@@ -110,6 +111,12 @@ final class TestCluster implements AutoCloseable {
   /** Sets each node's maximum heap size ({@code -Xmx}). */
   TestCluster heap(String size) {
     heap = size;
+    return this;
+  }
+
+  /** Sets the soft and the hard limit on the file descriptors of each node. */
+  TestCluster openFiles(int limit) {
+    commandPrefix = List.of("sh", "-c", "ulimit -n " + limit + " && exec \"$@\"", "sh");
     return this;
   }
 
@@ -232,7 +239,7 @@ final class TestCluster implements AutoCloseable {
   }
 
   private List<String> command(int index) {
-    List<String> command = new ArrayList<>();
+    List<String> command = new ArrayList<>(commandPrefix);
     if (network != null) {
       command.addAll(network.runIn(index));
     }

@@ -258,6 +258,9 @@ final class TestNode {
     }
   }
 
+  /**
+   * Continues the process. For up to 1 s, the pause counts towards the timeouts of new requests.
+   */
   void resume() {
     signal("CONT");
   }
