@@ -227,6 +227,11 @@ public final class AdmissionQueue {
     return unseenNanos.getAsLong();
   }
 
+  /** Returns the earliest time at which input that is seen now may have arrived. */
+  public long arrivalNanos() {
+    return nanos.getAsLong() - unseenNanos();
+  }
+
   /** Enqueues a request. The slot is already complete unless the request has to wait. */
   public Slot enter(Duration timeout) {
     long now = nanos.getAsLong();

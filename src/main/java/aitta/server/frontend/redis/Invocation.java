@@ -215,7 +215,9 @@ final class Invocation extends Arguments {
     if (trace == RequestTrace.NONE) {
       trace = RequestTrace.withoutSteps();
     }
-    return new RequestScope(startNanos, trace, null, null);
+    // Like a command, the leader's response that restarted the timeout may have waited in a pause.
+    return new RequestScope(trace, null)
+        .since(startNanos.orElseGet(runner.admissionQueue()::arrivalNanos));
   }
 
   RequestTrace trace() {

@@ -3,12 +3,14 @@ package aitta.server.frontend.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import aitta.core.quorum.Outcome;
 import aitta.server.frontend.connection.AdmissionQueue;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -125,6 +127,22 @@ class CommandAdmissionTest {
     }
     await().until(() -> REDIS.store.has("redis-0", "a"));
     assertThat(REDIS.backend.scope.startNanos()).hasValue(CLOCK.get() - REDIS.unseen.toNanos());
+  }
+
+  @Test
+  void pauseCountsTowardsTheTimeoutOfAWriteThatIsResentForItsLargeReply() {
+    running.leave();
+    REDIS.backend.script =
+        first -> {
+          REDIS.unseen = HOUR;
+          REDIS.backend.script = REDIS.store::submit;
+          return CompletableFuture.completedFuture(new Outcome.TooLarge(2 << 20));
+        };
+    try (RespClient client = REDIS.connect()) {
+      client.ask("GETSET", "a", "1");
+    }
+    assertThat(REDIS.backend.requests).hasSize(2);
+    assertThat(REDIS.backend.scope.startNanos()).hasValue(CLOCK.get() - HOUR.toNanos());
   }
 
   @Test
