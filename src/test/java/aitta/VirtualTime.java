@@ -76,12 +76,21 @@ public final class VirtualTime {
     timers.add(delay.toNanos(), what);
   }
 
-  /** Advances the time. Due timers fire in order, and the actors become idle after each one. */
+  /**
+   * Advances the time. Due timers fire in order, and the actors become idle after each one. All
+   * work that a timer causes runs on the calling thread, so its order is the same in every run.
+   */
   public void advance(Duration duration) {
     long until = timers.nanos() + duration.toNanos();
     settle();
-    while (timers.fireNext(until)) {
-      settle();
+    boolean hasFired = true;
+    while (hasFired) {
+      beginSettling();
+      try {
+        hasFired = timers.fireNext(until);
+      } finally {
+        settle();
+      }
     }
   }
 
@@ -113,9 +122,7 @@ public final class VirtualTime {
   /** Runs pending actor tasks until all actors are idle, without advancing the time. */
   public void settle() {
     long begin = System.nanoTime();
-    synchronized (TEST_THREAD_TASKS) {
-      isSettling = true;
-    }
+    beginSettling();
     while (!isSettled()) {
       Runnable task = next();
       if (task != null) {
@@ -125,6 +132,12 @@ public final class VirtualTime {
       } else {
         LockSupport.parkNanos(20_000); // A dispatcher thread is still running a task.
       }
+    }
+  }
+
+  private static void beginSettling() {
+    synchronized (TEST_THREAD_TASKS) {
+      isSettling = true;
     }
   }
 

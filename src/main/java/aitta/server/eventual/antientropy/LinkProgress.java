@@ -11,8 +11,10 @@ import java.util.Map;
  * their requests make progress, and how large a piece of a range should be. All times are from the
  * monotonic clock. This class is thread-safe.
  *
- * <p>Responses queue behind each other on a slow link. A request therefore makes progress whenever
- * an earlier request of any exchange is answered, and it does not time out before those requests.
+ * <p>Responses queue behind each other on a slow link, and not in the order of their requests,
+ * because each range has its own actors. A node serves a request at any time until its timeout, so
+ * every request that is sent by then may be ahead of it. A request makes progress whenever one of
+ * those is answered, and it does not time out before them.
  */
 final class LinkProgress {
   /** The time without progress after which a request counts as lost, unless it moves much data. */
@@ -45,13 +47,19 @@ final class LinkProgress {
       return timeout;
     }
 
-    /** Returns the time until this request and all earlier ones have timed out, or 0. */
+    private boolean mayBeBehind(Flight other) {
+      return other.sentNanos - sentNanos < timeout.toNanos();
+    }
+
+    /** Returns the time until this request and all that may be ahead of it have timed out, or 0. */
     long remainingNanos(long nowNanos) {
       synchronized (LinkProgress.this) {
         long remaining = 0;
-        for (Flight flight : flights.subList(0, flights.indexOf(this) + 1)) {
-          remaining =
-              Math.max(remaining, flight.timeout.toNanos() - (nowNanos - flight.progressNanos));
+        for (Flight flight : flights) {
+          if (mayBeBehind(flight)) {
+            remaining =
+                Math.max(remaining, flight.timeout.toNanos() - (nowNanos - flight.progressNanos));
+          }
         }
         return remaining;
       }
@@ -59,9 +67,12 @@ final class LinkProgress {
 
     void answered(long nowNanos) {
       synchronized (LinkProgress.this) {
-        int index = flights.indexOf(this);
-        flights.remove(index);
-        flights.subList(index, flights.size()).forEach(later -> later.progressNanos = nowNanos);
+        flights.remove(this);
+        for (Flight other : flights) {
+          if (other.mayBeBehind(this)) {
+            other.progressNanos = nowNanos;
+          }
+        }
       }
     }
 
@@ -83,7 +94,7 @@ final class LinkProgress {
     }
   }
 
-  private final List<Flight> flights = new ArrayList<>(); // oldest first
+  private final List<Flight> flights = new ArrayList<>();
   private final Map<Integer, Integer> doublings = new HashMap<>(); // by range
   private long pieceBytes = MIN_PIECE_BYTES;
 

@@ -129,6 +129,7 @@ final class ExchangingNode implements LocalHandlers {
   volatile int busy; // number of requests to refuse as overloaded
   volatile int busyAfterEachResponse; // the value to which each served request resets the above
   volatile long linkBytesPerSecond; // 0 for a link without delay
+  volatile Duration nextResponseDelay = Duration.ZERO; // before that response reaches the link
   private long linkFreeNanos;
 
   ExchangingNode(ExchangingCluster cluster, NodeId id, NodeClock clock) {
@@ -201,13 +202,20 @@ final class ExchangingNode implements LocalHandlers {
 
   /** Sends a response through the link, behind all earlier responses. */
   private void respond(PeerMessage.PeerResponse response, ActorRef<PeerMessage.PeerResponse> to) {
+    ActorSystem<Void> system = cluster.kit().system();
+    if (!nextResponseDelay.isZero()) {
+      system
+          .scheduler()
+          .scheduleOnce(nextResponseDelay, () -> respond(response, to), system.executionContext());
+      nextResponseDelay = Duration.ZERO;
+      return;
+    }
     if (linkBytesPerSecond == 0) {
       to.tell(response);
       return;
     }
     long nanos = 1_000_000_000L * PeerFormat.sizeOf(response) / linkBytesPerSecond;
     linkFreeNanos = Math.max(linkFreeNanos, clock.nanos()) + nanos;
-    ActorSystem<Void> system = cluster.kit().system();
     Duration delay = Duration.ofNanos(linkFreeNanos - clock.nanos());
     system.scheduler().scheduleOnce(delay, () -> to.tell(response), system.executionContext());
   }

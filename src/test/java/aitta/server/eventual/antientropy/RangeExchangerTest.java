@@ -128,6 +128,36 @@ class RangeExchangerTest {
   }
 
   @Test
+  void requestDoesNotTimeOutBehindTheLargeResponseToALaterRequest() {
+    fillPeerForCopy(1, 1 << 20);
+    peer.linkBytesPerSecond = 40_000;
+    peer.nextResponseDelay = Duration.ofSeconds(1);
+    for (int range = 0; range < 2; range++) {
+      start(new Task(range, TASK.peer(), true), cluster.throttling(32 << 20), true);
+      cluster.pass(PAUSE);
+    }
+
+    cluster.pass(Duration.ofMinutes(2));
+
+    assertThat(ends).hasSize(2).allMatch(end -> end.end() instanceof ExchangeStep.Completed);
+  }
+
+  @Test
+  void lostRequestTimesOutAlthoughLaterRequestsAreAnswered() {
+    fillPeerForCopy(200, 20_000);
+    peer.linkBytesPerSecond = 40_000;
+    peer.nextResponseDelay = Duration.ofDays(1);
+    start(TASK, 1 << 30);
+    cluster.settle();
+    start(new Task(TASK.range() + 1, TASK.peer(), true), cluster.throttling(32 << 20), true);
+
+    cluster.pass(LinkProgress.TIMEOUT.multipliedBy(3));
+
+    assertThat(end().end()).isEqualTo(new ExchangeStep.Failed("no response within 10 s"));
+    expectNoEnd();
+  }
+
+  @Test
   void copyRunsAtTheRateLimitAlthoughItsRoundTripsTakeTime() {
     fillPeerForCopy(1000, 20_000);
     // The link takes half as long for a piece as the rate limit does.
