@@ -81,7 +81,7 @@ final class Election {
       raft.wakeIn((STAGGER_MILLIS / 2 + raft.random.nextInt(STAGGER_MILLIS / 2)) << raft.trials);
       raft.trials = Math.min(MAX_BACKOFF_DOUBLINGS, raft.trials + 1);
     } else {
-      raft.state = raft.state.vote(raft.state.term() + 1, raft.self);
+      raft.beginTerm(raft.state.term() + 1, raft.self);
     }
     raft.become(new Candidate(isTrial, Set.of(raft.self)));
     raft.others()

@@ -48,7 +48,7 @@ final class MessageDispatch {
       }
     } else {
       if (message.term() > raft.state.term()) {
-        raft.state = raft.state.vote(message.term(), null);
+        raft.beginTerm(message.term(), null);
         Election.begin(raft);
       }
       if (body.impliesSelfVote()) {

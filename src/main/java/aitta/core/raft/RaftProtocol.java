@@ -50,6 +50,8 @@ public final class RaftProtocol {
 
   static final int RESPONSE_TIMEOUT_MILLIS = 500;
 
+  private static final int MAX_TIMEOUT_DOUBLINGS = 4;
+
   final NodeId self;
   private long maxBytes = Long.MAX_VALUE;
   // The lowest index after which the caller needs the entries for a snapshot that it serves.
@@ -75,6 +77,7 @@ public final class RaftProtocol {
   // The number of pre-vote rounds since a leader was last known, up to a limit. Each round doubles
   // the delay before the next.
   int trials;
+  private int termsWithoutCommit; // consecutive terms, including the current one
   private Set<NodeId> unreachable = Set.of();
   private boolean avoidsLeadership;
   private DeferredResponses held = DeferredResponses.NONE;
@@ -476,6 +479,11 @@ public final class RaftProtocol {
     trials = leader().isPresent() ? 0 : trials;
   }
 
+  void beginTerm(long term, @Nullable NodeId vote) {
+    state = state.vote(term, vote);
+    termsWithoutCommit = Math.min(termsWithoutCommit, MAX_TIMEOUT_DOUBLINGS) + 1;
+  }
+
   void follow(NodeId leader) {
     if (!(role instanceof Follower follower && leader.equals(follower.leader()))) {
       become(new Follower(leader, false));
@@ -536,6 +544,9 @@ public final class RaftProtocol {
    * snapshot.
    */
   void deliver() {
+    if (termsWithoutCommit > 0 && entries.at(commitIndex).term() == state.term()) {
+      termsWithoutCommit = 0;
+    }
     long upTo = Math.min(commitIndex, disk.durableIndex());
     if (upTo > lastApplied && isWhole()) {
       List<Entry> loaded = load(lastApplied, upTo, stored::loadToApply);
@@ -545,8 +556,13 @@ public final class RaftProtocol {
     entries = entries.trimmed(isWhole() ? minMatchIndex : lastApplied, lastApplied, maxBytes);
   }
 
+  /**
+   * Sets the timer. Each term that has ended without a commit doubles the delay, as in PBFT's view
+   * change. With fixed timeouts, replicas that need longer to store and exchange their votes would
+   * never elect a leader.
+   */
   void wakeIn(long millis) {
-    wakeAt = reaction().nowMillis + millis;
+    wakeAt = reaction().nowMillis + (millis << Math.max(0, termsWithoutCommit - 1));
   }
 
   /** Returns whether this replica has an entry of the current epoch. */

@@ -25,6 +25,7 @@ final class Clones {
                           "stored",
                           "wakeAt",
                           "trials",
+                          "termsWithoutCommit",
                           "disk",
                           "held",
                           "reaction",
