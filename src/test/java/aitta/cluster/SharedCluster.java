@@ -55,7 +55,6 @@ final class SharedCluster implements ParameterResolver {
     (separate ? cluster : cluster.embedded()).start();
     // A node can be ready before it sees all other nodes up and its replicas have caught up.
     cluster.awaitHealthy();
-    Leaders.awaitElections(cluster.client(0), cluster.client(0).createStrongBucket("leaders"));
     return new Faults(cluster, null);
   }
 }

@@ -98,7 +98,6 @@ class WholeClusterIT {
 
     dead.startAndAwaitReady();
     cluster.awaitAllUp();
-    Leaders.awaitElections(dead.client(), bucket);
     for (String key : keys) {
       dead.client().put(key, "back", "If-Match", tags.get(key)).expect(204);
     }
@@ -156,7 +155,6 @@ class WholeClusterIT {
 
   private void fill(Faults faults) {
     strong = faults.node(0).client().createStrongBucket("strong");
-    Leaders.awaitElections(faults.node(0).client(), strong);
     write(faults.node(0), "first");
   }
 

@@ -64,6 +64,8 @@ enum Option {
   SLOW_REQUESTS,
   /** Clients stay connected to the feed of the strong bucket, see {@link ConnectedReaders}. */
   CONNECTED_READERS,
+  /** Most strong writes have no deduplication id, like those of the HTTP API. */
+  HTTP_WRITES,
   /**
    * The nodes start from empty directories and run the production membership; see {@link
    * WholeNodeRun}. Only the {@link WholeNodeScenarios} support this option and those below.

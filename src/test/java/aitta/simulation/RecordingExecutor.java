@@ -1,6 +1,7 @@
 package aitta.simulation;
 
 import aitta.core.model.Key;
+import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.strong.Bucket;
@@ -57,10 +58,23 @@ final class RecordingExecutor implements RequestExecutor {
   /**
    * Registers a request, and returns a message that refers to the request by its number. Requests
    * must be numbered consecutively from 1.
+   *
+   * @param isHttp whether a write is sent as an HTTP request instead of a Redis command
    */
-  Request register(StrongRequest request) {
+  Request register(StrongRequest request, boolean isHttp) {
     requests.add(request);
     byte[] number = String.valueOf(request.number()).getBytes(StandardCharsets.US_ASCII);
+    if (isHttp && !request.kind().isRead()) {
+      return new Request.Write(
+          history,
+          new Request.Content(number, "text/plain", "", 0),
+          Request.Supersedes.AllKnown.INSTANCE,
+          null,
+          ConsistencyLevel.QUORUM,
+          true,
+          false,
+          request.request().timeout());
+    }
     return new Request.RunCommands(
         history, number, request.kind().isRead(), request.request().timeout());
   }
@@ -78,6 +92,10 @@ final class RecordingExecutor implements RequestExecutor {
    * #register}.
    */
   StrongRequest requestIn(Request message) {
+    if (message instanceof Request.Write write) {
+      return request(
+          Integer.parseInt(new String(write.content().value(), StandardCharsets.US_ASCII)));
+    }
     return message instanceof Request.RunCommands run && run.key().equals(history)
         ? request(Integer.parseInt(new String(run.commands(), StandardCharsets.US_ASCII)))
         : null;

@@ -98,6 +98,8 @@ enum Scenario {
   STRONG_FEEDS(StrongScenarios::feeds),
   /** Writes to a strong bucket are held up on a link until their deadlines have passed. */
   STRONG_LATE_WRITES(StrongScenarios::lateWrites),
+  /** Strong writes that must not be resent are in flight while their leaders change. */
+  STRONG_HTTP_WRITES(StrongScenarios::httpWrites),
   /** Workers block on a list to which other clients push jobs. */
   JOBS(StrongScenarios::jobs),
   /** Like {@link #JOBS}, but the jobs are pushed in pipelines. */

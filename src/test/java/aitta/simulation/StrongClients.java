@@ -129,7 +129,7 @@ final class StrongClients {
             key,
             shown == null ? 0 : shown.write(),
             requestOf(done, key, number, shown, end));
-    Request sent = executor.register(request);
+    Request sent = executor.register(request, cluster.has(Option.HTTP_WRITES) && number % 5 != 0);
     StrongHistory.Known known = history.known();
     SimulatedProcess process = node.process();
     waiting.put(request, process);

@@ -142,6 +142,11 @@ final class StrongScenarios {
         .with(Option.HELD_MESSAGES);
   }
 
+  static Plan httpWrites(long seed, SplittableRandom random) {
+    return (random.nextBoolean() ? plain(seed, random) : storageFaults(seed, random))
+        .with(Option.HTTP_WRITES);
+  }
+
   static Plan timesToLive(long seed, SplittableRandom random) {
     return mixed(seed, random).with(Option.STRONG_TTLS);
   }

@@ -46,7 +46,7 @@ public record Effects(
 
   /**
    * This replica has lost its leadership. The proposal may still be committed, so it must not be
-   * proposed again.
+   * proposed again unless another entry is committed at its index.
    */
   public record ProposalUncertain(Position at) implements Notification {}
 

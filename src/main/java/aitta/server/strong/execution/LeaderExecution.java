@@ -293,11 +293,12 @@ public final class LeaderExecution {
     return longRunning != null
         || !slow.isEmpty()
         || !reports.isEmpty()
+        || pending.isUncertain()
         || isReplicatingLargeEntry();
   }
 
   private boolean isReplicatingLargeEntry() {
-    return pending.hasProposal() && clock.nanos() - replicatingUntilNanos < 0;
+    return pending.isReplicating() && clock.nanos() - replicatingUntilNanos < 0;
   }
 
   /**
@@ -320,11 +321,12 @@ public final class LeaderExecution {
     reviewedAtNanos = nowNanos;
     reviewedBatches = pending.completed();
     reports.expire(nowNanos);
+    long soonNanos = nowNanos + RESPONSE_MARGIN_NANOS;
+    pending.giveUpIf(request -> request.isLate(soonNanos), null);
     if (!isProgressing) {
       redirectSlowIf(request -> request.isLate(nowNanos), null);
       return null;
     }
-    long soonNanos = nowNanos + RESPONSE_MARGIN_NANOS;
     List<LeaderRequest> late = new ArrayList<>();
     waiting.removeIf(
         request ->

@@ -1,5 +1,6 @@
 package aitta.server.strong.execution;
 
+import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
 import aitta.core.raft.Position;
@@ -21,6 +22,10 @@ import org.jspecify.annotations.Nullable;
  * Holds a leader's responses until they are safe to send: until their entry is committed or, for
  * requests that changed nothing, until a majority has confirmed the leadership. Confined to the
  * replica's actor.
+ *
+ * <p>The responses of a proposed entry outlast the leadership. For example, A proposes entry 7 and
+ * is replaced by B. If B commits that entry, A responds as usual. If B commits another entry 7, A's
+ * entry can never take effect, so A redirects its requests to B.
  */
 public final class PendingResponses {
   /**
@@ -64,6 +69,7 @@ public final class PendingResponses {
   private List<Notice> ended = List.of(); // notifications for objects that expire in that entry
   private @Nullable Permit proposedMemory; // covers that entry and its responses
   private long proposedNanos;
+  private boolean isUncertain; // whether the leadership has ended since that entry was proposed
   private long lastRead;
   private long completed;
 
@@ -83,8 +89,12 @@ public final class PendingResponses {
     return completed;
   }
 
-  boolean hasProposal() {
-    return proposedAt != null;
+  boolean isReplicating() {
+    return proposedAt != null && !isUncertain;
+  }
+
+  boolean isUncertain() {
+    return isUncertain;
   }
 
   void forEach(Consumer<LeaderRequest> action) {
@@ -131,6 +141,7 @@ public final class PendingResponses {
    */
   void holdUntilCommitted(
       Position at, List<PendingResponse> answers, List<Notice> notices, Permit memory) {
+    Invariant.check(proposedAt == null, "entry %s is proposed while %s is pending", at, proposedAt);
     proposedAt = at;
     proposedMemory = memory;
     proposedNanos = clock.nanos();
@@ -138,18 +149,23 @@ public final class PendingResponses {
     ended = notices;
   }
 
-  /** Sends the responses that were waiting for the committed entry at {@code at}. */
-  public void decided(Position at) {
+  /**
+   * Sends the responses of a committed entry, or redirects the requests of the entry it replaces.
+   */
+  public void decided(Position at, @Nullable NodeId leader) {
     if (at.equals(proposedAt)) {
-      proposedAt = null;
       sendAll(decided, proposedNanos);
       executor.publish(ended, () -> {});
       completed++;
       forgetProposal();
+    } else if (proposedAt != null && proposedAt.index() == at.index()) {
+      rejected(proposedAt, leader);
     }
   }
 
   private void forgetProposal() {
+    proposedAt = null;
+    isUncertain = false;
     decided = List.of();
     ended = List.of();
     Objects.requireNonNull(proposedMemory).release();
@@ -192,28 +208,47 @@ public final class PendingResponses {
     }
   }
 
-  /**
-   * Fails the requests of a proposed Raft entry that was rejected, or that may or may not be
-   * committed later. Requests that are safe to retry are redirected. The other requests get an
-   * error which says that the write may have taken effect.
-   */
-  public void lost(Position at, boolean mayBeDecided, NodeId leader) {
-    if (at != null && at.equals(proposedAt)) {
-      proposedAt = null;
-      for (PendingResponse answer : decided) {
-        if (mayBeDecided && !answer.request().request().mayRepeat()) {
-          answer.request().respond(unknownOutcome());
-        } else {
-          answer.request().redirect(leader);
-        }
-      }
+  /** Redirects the requests of a proposed entry that will never be committed. */
+  public void rejected(Position at, @Nullable NodeId leader) {
+    if (at.equals(proposedAt)) {
+      decided.forEach(answer -> answer.request().redirect(leader));
       forgetProposal();
     }
   }
 
-  /** Fails all pending responses. A proposed entry may still be committed by the next leader. */
+  /**
+   * Handles the end of the leadership. Only the requests that are unsafe to resend keep waiting.
+   */
+  public void deposed(@Nullable NodeId leader) {
+    isUncertain = proposedAt != null;
+    giveUpIf(request -> request.request().mayRepeat(), leader);
+  }
+
+  /** Stops waiting for the fate of an uncertain entry on behalf of the matching requests. */
+  void giveUpIf(Predicate<LeaderRequest> condition, @Nullable NodeId leader) {
+    if (!isUncertain) {
+      return;
+    }
+    List<PendingResponse> kept = new ArrayList<>();
+    for (PendingResponse answer : decided) {
+      if (!condition.test(answer.request())) {
+        kept.add(answer);
+      } else if (answer.request().request().mayRepeat()) {
+        answer.request().redirect(leader);
+      } else {
+        answer.request().respond(unknownOutcome());
+      }
+    }
+    decided = kept;
+    if (kept.isEmpty()) {
+      forgetProposal();
+    }
+  }
+
+  /** Fails all pending responses, because this replica will not learn what is committed next. */
   public void fail() {
-    lost(proposedAt, true, null);
+    deposed(null);
+    giveUpIf(request -> true, null);
     unconfirmed(lastRead, null);
   }
 

@@ -462,7 +462,7 @@ final class ActiveRaftReplica {
       }
     }
     execution.onCommitted(changes);
-    pending.decided(entry.at());
+    pending.decided(entry.at(), raft.leader().orElse(null));
   }
 
   private void onAnswer(Effects.Notification answer) {
@@ -472,13 +472,15 @@ final class ActiveRaftReplica {
     } else if (answer instanceof Effects.ReadRejected read) {
       pending.unconfirmed(read.number(), leader);
     } else if (answer instanceof Effects.ProposalRejected proposal) {
-      pending.lost(proposal.at(), false, leader);
-    } else if (answer instanceof Effects.ProposalUncertain proposal) {
-      pending.lost(proposal.at(), true, leader);
+      pending.rejected(proposal.at(), leader);
+    } else if (answer instanceof Effects.ProposalUncertain) {
+      pending.deposed(leader);
     } else if (answer instanceof Effects.OwnershipEnded) {
+      pending.fail();
       snapshotReceiver.end();
       events.discardObjects(true);
     } else {
+      pending.fail();
       events.discardObjects(false);
       snapshotReceiver.begin(((Effects.FetchSnapshot) answer).leader());
     }
