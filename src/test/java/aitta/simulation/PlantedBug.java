@@ -139,7 +139,7 @@ enum PlantedBug implements Supplier<BugHooks> {
   SIGNALS_OF_FIRST_OWNER_ONLY(
       FeedBugs::signalsOfFirstOwnerOnly, Check.FEED_KEEPS_UP, "strong-feeds:398"),
   /** A job that arrives just as a worker starts to wait does not wake it. */
-  LOST_WAKEUP(JobBugs::lostWakeup, Check.JOB_WAKEUP, "pipelined-jobs:398"),
+  LOST_WAKEUP(JobBugs::lostWakeup, Check.JOB_WAKEUP, "jobs:10543"),
   /** A follower acknowledges an entry although it lacks the previous one. */
   ENTRY_AFTER_GAP(LostEntryBugs::entryAfterGap, Check.ONE_WRITE_ORDER, "raft-gap:5500000000"),
   /** A leader commits an entry of an earlier term by counting its copies. */
@@ -157,7 +157,7 @@ enum PlantedBug implements Supplier<BugHooks> {
       "raft-late-leader:5500000288/7,-abbreviated-contexts"),
   /** The first Raft leader after an ownership change does not consult the previous owners. */
   PREVIOUS_OWNERS_IGNORED(
-      LostEntryBugs::previousOwnersIgnored, Check.ONE_WRITE_ORDER, "raft-owner-leaves:2780/3"),
+      LostEntryBugs::previousOwnersIgnored, Check.ONE_WRITE_ORDER, "raft-owner-leaves:3971"),
   /** The owners of a range change twice without a Raft leader being elected in between. */
   EPOCH_WITHOUT_LEADER(
       LostEntryBugs::epochWithoutLeader, Check.ONE_WRITE_ORDER, "raft-two-owners-leave:5500000007"),
@@ -355,7 +355,7 @@ enum PlantedBug implements Supplier<BugHooks> {
   /** A follower applies entries before they are committed. */
   APPLY_BEFORE_COMMIT(StrongBugs::applyBeforeCommit, Check.NO_ACTOR_FAILURE, "strong:5000000331"),
   /** A write is sent to another leader after its response was lost. */
-  WRITE_RETRIED(StrongBugs::writeRetried, Check.EXECUTED_ONCE, "strong:1986"),
+  WRITE_RETRIED(StrongBugs::writeRetried, Check.EXECUTED_ONCE, "strong:1192"),
   /** A leader executes a write after its deadline. */
   LEADER_IGNORES_DEADLINE(
       StrongBugs::leaderIgnoresDeadline, Check.NO_LATE_WRITE, "strong-late-writes:1"),
