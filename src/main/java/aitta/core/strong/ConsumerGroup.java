@@ -66,33 +66,36 @@ public final class ConsumerGroup {
    */
   public void advanceTo(StreamId id) {
     long mark = store.meter().mark();
-    long read = state().entriesRead();
-    boolean isExact = read != Group.UNKNOWN && !mayHaveGapsFrom(id);
-    moveTo(id, isExact ? read + 1 : entriesUpTo(id));
+    Group group = state();
+    moveTo(id, isCounterExact(group) ? group.entriesRead() + 1 : entriesUpTo(id));
     store.meter().discardSince(mark);
   }
 
   /**
-   * Returns the number of undelivered entries, computed as in Redis 7.0. The result is empty if
-   * deleted entries make the number unknown.
+   * Returns the number of {@link #undelivered} entries. The result is empty if there are some, but
+   * only a scan could count them.
    */
   public OptionalLong lag() {
     Group group = state();
-    long added = stream.head().added();
-    if (added == 0) {
+    if (group.lastDelivered().compareTo(stream.head().first()) < 0) {
+      return OptionalLong.of(stream.count());
+    }
+    if (!store.meter().discarding(() -> undelivered().iterator().hasNext())) {
       return OptionalLong.of(0);
     }
-    boolean isExact =
-        group.entriesRead() != Group.UNKNOWN && !mayHaveGapsFrom(group.lastDelivered());
-    long read = isExact ? group.entriesRead() : entriesUpTo(group.lastDelivered());
-    return read == Group.UNKNOWN ? OptionalLong.empty() : OptionalLong.of(added - read);
+    long read = isCounterExact(group) ? group.entriesRead() : entriesUpTo(group.lastDelivered());
+    long lag = stream.head().added() - read;
+    // A client can set both counters to impossible values.
+    boolean isKnown = read != Group.UNKNOWN && lag > 0 && lag < stream.count();
+    return isKnown ? OptionalLong.of(lag) : OptionalLong.empty();
   }
 
-  /**
-   * Returns whether an entry with this or a higher id was deleted from the middle of the stream.
-   */
-  private boolean mayHaveGapsFrom(StreamId id) {
-    return hasGaps() && id.compareTo(stream.head().deleted()) <= 0;
+  /** Returns whether the read counter is known, and no unread entry can have been removed. */
+  private boolean isCounterExact(Group group) {
+    StreamHead head = stream.head();
+    return group.entriesRead() != Group.UNKNOWN
+        && group.lastDelivered().compareTo(head.first()) >= 0
+        && group.lastDelivered().compareTo(head.deleted()) >= 0;
   }
 
   private boolean hasGaps() {

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.server.support.security.Protection;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.Random;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -102,6 +105,35 @@ class ConsumerGroupCommandsTest {
       assertThat(ask(client, "XGROUP CREATE s x" + longest + " 0")).contains("up to 500 bytes");
       assertThat(client.ask("XREADGROUP", "GROUP", longest, "x" + longest, "STREAMS", "s", ">"))
           .contains("up to 500 bytes");
+    }
+  }
+
+  @Test
+  void lagIsTheNumberOfUndeliveredEntriesOrNilAndIsZeroAtTheEnd() {
+    Random random = new Random(1);
+    Pattern info = Pattern.compile("\"last-delivered-id\", \"(.*?)\".*\"lag\", (\\w+)");
+    try (RespClient client = REDIS.connect()) {
+      ask(client, "XGROUP CREATE s g 0 MKSTREAM");
+      int last = 0;
+      for (int step = 0; step < 2_000; step++) {
+        boolean onlyAddsAndReads = step < 50;
+        int recent = Math.max(0, last - random.nextInt(5));
+        ask(
+            client,
+            switch (random.nextInt(onlyAddsAndReads ? 9 : 12)) {
+              case 0, 1, 2, 3, 4, 5 -> "XADD s " + ++last + " n 1";
+              case 6, 7, 8 -> "XREADGROUP GROUP g anna COUNT 1 NOACK STREAMS s >";
+              case 9 -> "XDEL s " + recent;
+              case 10 -> "XTRIM s MAXLEN " + random.nextInt(8);
+              default -> "XCLAIM s g anna 0 1 LASTID " + recent;
+            });
+        MatchResult group =
+            info.matcher(ask(client, "XINFO GROUPS s")).results().findFirst().orElseThrow();
+        int unread = ask(client, "XRANGE s (" + group.group(1) + " +").split("\"n\"").length - 1;
+        if (onlyAddsAndReads || unread == 0 || !group.group(2).equals("nil")) {
+          assertThat(group.group(2)).as("the lag in step %d", step).isEqualTo("" + unread);
+        }
+      }
     }
   }
 }

@@ -107,7 +107,8 @@ final class Replies {
       // A pending entry begins with an id, and ends with a time and a delivery count.
       boolean isDelivery =
           i == items.size() - 2 && items.get(0).toString().matches("\"\\d+-\\d+\"");
-      if (label.startsWith("radix-tree")) {
+      // Redis 7.0 miscounts the lag and the entries read once unread entries have been removed.
+      if (label.matches("radix-tree.*|lag|entries-read")) {
         items.set(i, ANY);
       } else if (items.get(i).type() == ':' && (isDelivery || label.matches("idle|seen-time"))) {
         items.set(i, time(items.get(i)));

@@ -166,7 +166,7 @@ public final class PendingCommands {
     }
     Group state = group.state();
     if (lastId.compareTo(state.lastDelivered()) > 0) {
-      group.moveTo(lastId, state.entriesRead());
+      group.moveTo(lastId, Group.UNKNOWN);
     }
     boolean isPlausible = delivered >= 0 && delivered <= call.now();
     Claim claim = new Claim(isPlausible ? delivered : call.now(), deliveries, idsOnly);
