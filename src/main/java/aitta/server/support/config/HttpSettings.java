@@ -36,7 +36,8 @@ public record HttpSettings(
     Set<String> allowedOrigins) {
   private static final Pattern NAME = Pattern.compile("[a-z0-9_][a-z0-9_.-]{0,252}");
   private static final Pattern ORIGIN =
-      Pattern.compile("(https?)://(" + NAME.pattern() + "|\\[[0-9a-f:]+])(?::([1-9][0-9]{0,4}))?");
+      Pattern.compile(
+          "([a-z][a-z0-9+.-]*)://(" + NAME.pattern() + "|\\[[0-9a-f:]+])(?::([1-9][0-9]{0,4}))?");
 
   public HttpSettings {
     InvalidSettingException.unless(
@@ -69,12 +70,10 @@ public record HttpSettings(
         parts.matches() && (parts.group(3) == null || Integer.parseInt(parts.group(3)) <= 65_535),
         "aitta.http.allowed-origins",
         word,
-        "must be origins such as https://shop.example.com or http://localhost:3000, without a"
+        "must be origins such as https://shop.example.com or capacitor://localhost, without a"
             + " wildcard, path or trailing slash");
-    String defaultPort = parts.group(1).equals("https") ? "443" : "80";
-    return defaultPort.equals(parts.group(3))
-        ? parts.group(1) + "://" + parts.group(2)
-        : parts.group();
+    boolean hasDefaultPort = parts.group().matches("http://.*:80|https://.*:443");
+    return hasDefaultPort ? parts.group(1) + "://" + parts.group(2) : parts.group();
   }
 
   private static Set<String> names(List<String> words) {

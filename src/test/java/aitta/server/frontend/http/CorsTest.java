@@ -38,7 +38,7 @@ class CorsTest {
   @RegisterExtension
   static final TestHttpServer secured =
       TestHttpServer.start(
-          TestHttpServer.options().allowedOrigins(SHOP, "http://localhost:3000").build(),
+          TestHttpServer.options().allowedOrigins(SHOP, "capacitor://localhost").build(),
           new Protection(CorsTest::tokens, null, audit::add));
 
   @RegisterExtension
@@ -115,18 +115,15 @@ class CorsTest {
   }
 
   @Test
-  void pageMaySendAndReadEveryHeaderOfTheOpenApiDocument() throws Exception {
+  void pageMaySendAnyHeaderAndReadEveryHeaderOfTheOpenApiDocument() throws Exception {
     JsonNode document = Json.MAPPER.readTree(open.send("GET /v1/openapi.json").body());
-    List<String> sent = new ArrayList<>(List.of("Authorization", "Content-Type"));
-    document.findParents("in").stream()
-        .filter(parameter -> parameter.get("in").asText().equals("header"))
-        .forEach(parameter -> sent.add(parameter.get("name").asText()));
     List<String> received = new ArrayList<>(List.of("Retry-After", "X-Request-Id"));
     document.findValues("headers").forEach(all -> all.fieldNames().forEachRemaining(received::add));
     received.removeIf("Last-Modified"::equals); // Browsers always expose this header.
 
     Response response = open.send("OPTIONS " + KEY, FROM_SHOP, ASKS_TO_PUT);
-    assertThat(values(response, "access-control-allow-headers")).containsAll(sent);
+    assertThat(values(response, "access-control-allow-headers"))
+        .containsExactly("Authorization", "*");
     assertThat(values(response, "access-control-expose-headers")).containsAll(received);
   }
 
@@ -169,5 +166,13 @@ class CorsTest {
     expectReadableByShop(204, open.send("OPTIONS " + KEY, FROM_SHOP, ASKS_TO_PUT));
     expectReadableByShop(429, open.send("PUT " + KEY, FROM_SHOP));
     expectUnreadable(429, open.send("OPTIONS " + KEY, "Origin: https://evil.example", ASKS_TO_PUT));
+  }
+
+  @Test
+  void originOfAWebViewCanBeAllowed() throws Exception {
+    Response response =
+        secured.send("OPTIONS " + KEY, "Origin: capacitor://localhost", ASKS_TO_PUT);
+    assertThat(values(response, "access-control-allow-origin"))
+        .containsExactly("capacitor://localhost");
   }
 }

@@ -67,7 +67,8 @@ class SettingsEnvironmentTest {
     environment.put("AITTA_HTTP_PORT", "8081");
     environment.put("AITTA_SERVER_NAMES", "Aitta.example, aitta");
     environment.put(
-        "AITTA_ALLOWED_ORIGINS", "https://Shop.example:443, http://[::1]:3000,http://a:443");
+        "AITTA_ALLOWED_ORIGINS",
+        "https://Shop.example:443, http://[::1]:3000,http://a:443,capacitor://localhost");
     environment.put("AITTA_REDIS_PORT", "6380");
     environment.put("AITTA_REDIS_CLUSTER_PORT", "7380");
     environment.put("AITTA_SEEDS", "a:7600, B:7601,[fe80::1]:7602,b:7601,localhost:7603");
@@ -110,7 +111,8 @@ class SettingsEnvironmentTest {
     assertThat(settings.http().port()).isEqualTo(8081);
     assertThat(settings.http().serverNames()).containsExactlyInAnyOrder("aitta.example", "aitta");
     assertThat(settings.http().allowedOrigins())
-        .containsExactlyInAnyOrder("https://shop.example", "http://[::1]:3000", "http://a:443");
+        .containsExactlyInAnyOrder(
+            "https://shop.example", "http://[::1]:3000", "http://a:443", "capacitor://localhost");
     assertThat(settings.redis()).isEqualTo(new RedisSettings(6380, 7380, "mymaster"));
     assertThat(settings.ring()).isEqualTo(new RingSettings(65536, 16));
     assertThat(settings.storage().durability()).isEqualTo(Durability.PERIODIC);

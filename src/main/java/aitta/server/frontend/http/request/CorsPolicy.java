@@ -29,12 +29,8 @@ public final class CorsPolicy {
           204,
           List.of(
               RawHeader.create("Access-Control-Allow-Methods", "GET, HEAD, PUT, POST, DELETE"),
-              RawHeader.create(
-                  "Access-Control-Allow-Headers",
-                  "Accept, Aitta-Context, Authorization, Cache-Control, Content-Encoding,"
-                      + " Content-Type, Idempotency-Key, If-Match, If-Modified-Since,"
-                      + " If-None-Match, If-Unmodified-Since, Last-Event-ID, X-Request-Id,"
-                      + " traceparent, tracestate"),
+              // The wildcard covers every header except Authorization.
+              RawHeader.create("Access-Control-Allow-Headers", "Authorization, *"),
               // Chromium caches a preflight response for at most two hours.
               RawHeader.create("Access-Control-Max-Age", "7200")));
 

@@ -6,6 +6,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.ResolverStyle;
 import java.time.temporal.ChronoField;
 import java.util.Locale;
 import org.apache.pekko.http.javadsl.model.DateTime;
@@ -20,7 +21,7 @@ public final class HttpDates {
   private static final long MAX_MILLIS = Instant.parse("9999-12-31T23:59:59.999Z").toEpochMilli();
 
   private static final DateTimeFormatter FIXED =
-      DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US);
+      DateTimeFormatter.ofPattern("EEE, dd MMM uuuu HH:mm:ss 'GMT'", Locale.US);
   private static final DateTimeFormatter RFC_850 =
       new DateTimeFormatterBuilder()
           .appendPattern("EEEE, dd-MMM-")
@@ -28,7 +29,7 @@ public final class HttpDates {
           .appendPattern(" HH:mm:ss 'GMT'")
           .toFormatter(Locale.US);
   private static final DateTimeFormatter ASCTIME =
-      DateTimeFormatter.ofPattern("EEE MMM ppd HH:mm:ss yyyy", Locale.US);
+      DateTimeFormatter.ofPattern("EEE MMM ppd HH:mm:ss uuuu", Locale.US);
 
   private HttpDates() {}
 
@@ -42,7 +43,9 @@ public final class HttpDates {
     int comma = text.indexOf(',');
     DateTimeFormatter form = comma < 0 ? ASCTIME : comma == 3 ? FIXED : RFC_850;
     try {
-      return LocalDateTime.parse(text, form).toInstant(ZoneOffset.UTC).toEpochMilli();
+      LocalDateTime time = LocalDateTime.parse(text, form.withResolverStyle(ResolverStyle.STRICT));
+      boolean hasFourDigitYear = time.getYear() >= 0 && time.getYear() <= 9999;
+      return hasFourDigitYear ? time.toInstant(ZoneOffset.UTC).toEpochMilli() : null;
     } catch (DateTimeException e) {
       return null;
     }

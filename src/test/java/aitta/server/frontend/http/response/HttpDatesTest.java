@@ -26,6 +26,10 @@ class HttpDatesTest {
       strings = {
         "",
         "yesterday",
+        "Fri, 31 Dec +999999999 08:49:37 GMT",
+        "Fri Dec 31 08:49:37 +999999999",
+        "Sat, 01 Jan +10000 08:49:37 GMT",
+        "Wed, 31 Nov 1994 08:49:37 GMT",
         "Sun, 06 Nov 1994 08:49:37",
         "Sun, 32 Nov 1994 08:49:37 GMT",
         "1994-11-06T08:49:37Z",
