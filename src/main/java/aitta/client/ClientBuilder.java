@@ -87,8 +87,8 @@ public final class ClientBuilder {
 
   /**
    * Sets whether the client discovers the ring and the other nodes, so that it can send each
-   * request directly to an owner of the key (default: true). Disable this if the nodes are not
-   * reachable at the addresses that they advertise.
+   * request directly to an owner of the key (default: true). Such a client stays with the first
+   * cluster that it reaches, and ignores advertised addresses that do not lead to that cluster.
    */
   public ClientBuilder followRing(boolean follows) {
     followsRing = follows;
@@ -216,6 +216,6 @@ public final class ClientBuilder {
     int salt = ThreadLocalRandom.current().nextInt(1 << 20);
     TopologyRefresher ring = new TopologyRefresher(transport, health, settings, salt);
     InFlightLimit slots = new InFlightLimit(maxInFlight, maxWaiting);
-    return new AittaClient(new Dispatcher(transport, ring, health, slots, settings, salt));
+    return new AittaClient(new Dispatcher(transport, ring, health, slots, settings));
   }
 }

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 
 /**
  * A fake cluster of in-process HTTP servers that share one {@link MemoryStore}. It implements a
@@ -36,6 +37,7 @@ public final class MemoryCluster implements AutoCloseable {
   private volatile Function<RecordedRequest, ScriptedResponse> intercept = request -> null;
   private volatile long ringVersion = 1;
   private final String ringId = UUID.randomUUID().toString();
+  private volatile IntFunction<String> advertised = i -> nodes.get(i).address();
   private int deletionReports;
 
   public MemoryCluster(int size) {
@@ -58,6 +60,11 @@ public final class MemoryCluster implements AutoCloseable {
    */
   public void intercept(Function<RecordedRequest, ScriptedResponse> other) {
     intercept = other;
+  }
+
+  /** Replaces the addresses that the cluster reports, by index of the node. */
+  void advertise(IntFunction<String> addresses) {
+    advertised = addresses;
   }
 
   /** Makes buckets strong without recording a request. */
@@ -362,7 +369,7 @@ public final class MemoryCluster implements AutoCloseable {
     ArrayNode array = report.putArray("nodes");
     for (int i = 0; i < nodes.size(); i++) {
       ObjectNode node = array.addObject().put("id", "n" + (i + 1));
-      node.put("address", "127.0.0.1:" + (7600 + i)).put("http", nodes.get(i).address());
+      node.put("address", "127.0.0.1:" + (7600 + i)).put("http", advertised.apply(i));
       node.put("zone", "default").put("weight", 1.0).put("status", "up").put("rangesOwned", RANGES);
       node.put("version", "1." + i + ".0").put("commit", "abc" + i);
       node.put("keys", 5).put("bytes", 2048).put("hintsHeld", 0).putObject("hintsFor");

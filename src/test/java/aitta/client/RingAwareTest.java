@@ -197,4 +197,37 @@ class RingAwareTest {
     assertThat(calls.stream().filter(CompletableFuture::isCompletedExceptionally)).hasSize(6);
     assertThat(most).hasSize(24).allMatch(count -> count <= 4);
   }
+
+  /** The other cluster ignores the id in requests, as release 1.1.0 does. */
+  @Test
+  void clientBehindATunnelSendsNoCallToAddressesThatLeadElsewhere() {
+    try (MemoryCluster other = new MemoryCluster(1);
+        ScriptedNode program = ScriptedNode.answering(ScriptedResponse.of(404));
+        ScriptedNode broken = ScriptedNode.answering(ScriptedResponse.DISCONNECT)) {
+      List<ScriptedNode> strangers = List.of(other.node(0), program, broken);
+      cluster.advertise(i -> strangers.get(i % 3).address());
+      await()
+          .until(
+              () -> {
+                client.put(Key.of("b", "k"), Value.text("x"));
+                return strangers.stream().allMatch(node -> node.requests().size() > 2);
+              });
+      strangers.forEach(node -> assertThat(node.lines()).containsOnly("GET /v1/cluster/ring"));
+    }
+  }
+
+  @Test
+  void clientFailsOverWhenAnotherClusterTakesOverAnAddress() {
+    awaitRingDiscovery();
+    String id = client.cluster().ring().id();
+    Key key = Key.of("b", "key-0");
+    ScriptedNode reused = cluster.node(cluster.firstOwner(key));
+    reused.script(
+        request ->
+            id.equals(request.header("Aitta-Cluster"))
+                ? ScriptedResponse.problem(421, "wrong-cluster")
+                : ScriptedResponse.of(204));
+    client.put(key, Value.text("ours"), CONDITIONAL);
+    assertThat(client.get(key).single()).contains(Value.text("ours"));
+  }
 }

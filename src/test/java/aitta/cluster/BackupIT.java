@@ -222,7 +222,15 @@ class BackupIT {
       String summary = aitta.out().lines().toList().get(1).strip();
       await("the list of buckets, which may lag behind writes")
           .untilAsserted(
-              () -> assertThat(summary).endsWith(" " + client.buckets().list(null).count()));
+              () ->
+                  assertThat(summary)
+                      .endsWith(
+                          " "
+                              + client
+                                  .buckets()
+                                  .sizes(null)
+                                  .filter(one -> one.keys() > 0)
+                                  .count()));
       check(client);
       checkNewWrites(client);
       exportAndImportNumbers(aitta, client, cluster.home().resolve("sums.ndjson"));

@@ -191,4 +191,11 @@ class ContractHeadersIT {
     client.delete(path).expect(204);
     client.get(path, "If-None-Match", etag).expect(404);
   }
+
+  @Test
+  void requestForAnotherClusterIsRefused() {
+    String id = client.get("/v1/cluster/ring").expect(200).json().path("id").asText();
+    client.put(path, "rye", "Aitta-Cluster", "other").expectProblem(421, "wrong-cluster");
+    client.get(path, "Aitta-Cluster", id).expect(404);
+  }
 }

@@ -216,4 +216,12 @@ class ContractListingIT {
     awaitKeys("", "o", "q");
     assertThat(client.get(keys + "/o").expect(200).text()).isEqualTo("v-o");
   }
+
+  @Test
+  void bucketWithoutKeysIsListedWhileItHasProperties() {
+    client.putJson(Paths.bucket(bucket), "{\"ttl\":\"1d\"}").expect(200);
+    assertThat(buckets("?prefix=" + bucket)).containsExactly(bucket);
+    client.delete(Paths.bucket(bucket)).expect(204);
+    assertThat(buckets("?prefix=" + bucket)).isEmpty();
+  }
 }

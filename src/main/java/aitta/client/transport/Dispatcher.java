@@ -16,7 +16,6 @@ public final class Dispatcher {
   private final NodeHealth health;
   private final InFlightLimit slots;
   private final ClientSettings settings;
-  private final int salt;
   private volatile boolean answered; // True once any node has responded.
   private volatile boolean closed;
 
@@ -25,14 +24,12 @@ public final class Dispatcher {
       TopologyRefresher ring,
       NodeHealth health,
       InFlightLimit slots,
-      ClientSettings settings,
-      int salt) {
+      ClientSettings settings) {
     this.transport = transport;
     this.ring = ring;
     this.health = health;
     this.slots = slots;
     this.settings = settings;
-    this.salt = salt;
   }
 
   /**
@@ -50,7 +47,6 @@ public final class Dispatcher {
     if (closed) {
       return CompletableFuture.failedFuture(new IllegalStateException("this client is closed"));
     }
-    ring.refreshIfDue();
     PendingCall sending = new PendingCall(this, call, deadline);
     sending.next();
     return sending.result();
@@ -74,9 +70,8 @@ public final class Dispatcher {
   }
 
   List<URI> order(HttpCall call) {
-    long now = System.nanoTime();
-    return NodeOrder.order(
-        call, ring.topology(), settings.nodes(), salt, node -> health.isHealthy(node, now));
+    ring.refreshIfDue();
+    return ring.order(call);
   }
 
   CompletableFuture<Void> slot() {

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /** Sends one HTTP request to one node, without retries. Connections are reused. */
@@ -22,6 +23,7 @@ public final class HttpTransport {
   private final HttpClient http;
   private final String token;
   private final int maxBytes;
+  private final AtomicReference<String> cluster = new AtomicReference<>();
 
   /**
    * Creates a transport.
@@ -33,6 +35,15 @@ public final class HttpTransport {
     this.http = http;
     this.token = token;
     this.maxBytes = maxBytes;
+  }
+
+  /**
+   * Sends this cluster id with all later requests, so that nodes of other clusters refuse them.
+   *
+   * @return false if the transport is already bound to another cluster, and remains so
+   */
+  boolean bindTo(String id) {
+    return id != null && (cluster.compareAndSet(null, id) || id.equals(cluster.get()));
   }
 
   /**
@@ -101,6 +112,9 @@ public final class HttpTransport {
                     ? BodyPublishers.noBody()
                     : BodyPublishers.ofByteArray(call.body()));
     call.headers().forEach(request::header);
+    if (cluster.get() != null) {
+      request.header("Aitta-Cluster", cluster.get());
+    }
     if (token != null) {
       request.header("Authorization", "Bearer " + token);
     }

@@ -61,6 +61,7 @@ public final class RetryPolicy {
   static Verdict classify(HttpReply reply) {
     return switch (reply.status()) {
       case 408, 429 -> Verdict.NOT_APPLIED;
+      case 421 -> Verdict.NODE_UNAVAILABLE; // The address leads to another cluster.
       case 500 -> Verdict.INTERNAL_ERROR;
       // These statuses come from a proxy in front of the nodes.
       case 502, 504 -> Verdict.RESPONSE_LOST;

@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -20,6 +22,9 @@ import java.util.concurrent.atomic.AtomicReference;
  *
  * <p>A refresh fetches the small cluster report first. It fetches the ring only if that report
  * shows a newer ring version.
+ *
+ * <p>From the client's machine, an advertised address may lead nowhere, to another cluster or to
+ * another program. Calls use it only after it has returned a ring with the same id as a seed node.
  */
 public final class TopologyRefresher {
   private static final Duration MIN_PAUSE = Duration.ofMillis(500);
@@ -32,6 +37,8 @@ public final class TopologyRefresher {
   private final AtomicReference<Topology> known;
   private final AtomicBoolean running = new AtomicBoolean();
   private final AtomicInteger nextSeed = new AtomicInteger();
+  // The value is false while the address is being verified.
+  private final Map<URI, Boolean> verified = new ConcurrentHashMap<>();
   private volatile long lastNanos;
   private volatile boolean started;
   private volatile boolean suspected;
@@ -46,8 +53,18 @@ public final class TopologyRefresher {
     this.known = new AtomicReference<>(Topology.unknown(settings.region()));
   }
 
-  Topology topology() {
-    return known.get();
+  /** Returns the seed nodes and the verified addresses, in the order of {@link NodeOrder}. */
+  List<URI> order(HttpCall call) {
+    return order(call, salt);
+  }
+
+  private List<URI> order(HttpCall call, int start) {
+    long now = System.nanoTime();
+    return NodeOrder.order(
+            call, known.get(), settings.nodes(), start, node -> health.isHealthy(node, now))
+        .stream()
+        .filter(node -> verified.getOrDefault(node, false) || settings.nodes().contains(node))
+        .toList();
   }
 
   /** Records that a node has failed, so that the topology is refreshed early. */
@@ -64,7 +81,23 @@ public final class TopologyRefresher {
     lastNanos = System.nanoTime();
     started = true;
     suspected = false;
-    refresh().whenComplete((done, failure) -> running.set(false));
+    refresh()
+        .whenComplete((done, failure) -> verifyAddresses(known.get()))
+        .whenComplete((done, failure) -> running.set(false));
+  }
+
+  private void verifyAddresses(Topology topology) {
+    if (topology.owners().isEmpty()) {
+      return; // No seed node has reported the cluster's id yet.
+    }
+    verified.keySet().retainAll(topology.nodes().values());
+    for (URI node : topology.nodes().values()) {
+      if (!settings.nodes().contains(node) && verified.putIfAbsent(node, false) == null) {
+        fetchRing(node)
+            .thenApply(fetched -> verified.put(node, true))
+            .exceptionally(failure -> verified.remove(node));
+      }
+    }
   }
 
   private boolean isDue(long now) {
@@ -74,13 +107,9 @@ public final class TopologyRefresher {
 
   private CompletableFuture<Void> refresh() {
     HttpCall call = HttpCall.read("/v1/cluster");
-    long now = System.nanoTime();
     // The first node that responds determines the client's region, so try the seeds in order.
     int start = known.get().home() == null ? nextSeed.get() : salt;
-    List<URI> order =
-        NodeOrder.order(
-            call, known.get(), settings.nodes(), start, node -> health.isHealthy(node, now));
-    URI node = order.get(0);
+    URI node = order(call, start).get(0);
     return transport
         .send(node, call, limit)
         .thenCompose(
@@ -113,15 +142,19 @@ public final class TopologyRefresher {
     }
   }
 
+  /**
+   * Fetches and stores the ring. Fails unless the node returns the ring of this client's cluster.
+   */
   private CompletableFuture<Void> fetchRing(URI node) {
     return transport
         .send(node, HttpCall.read("/v1/cluster/ring"), limit)
         .thenAccept(
             reply -> {
-              if (reply.status() == 200) {
-                RingReport ring = parsed(reply, RingReport.class);
-                known.updateAndGet(topology -> topology.with(ring));
+              RingReport ring = reply.status() == 200 ? parsed(reply, RingReport.class) : null;
+              if (ring == null || !transport.bindTo(ring.id())) {
+                throw new BadAnswerException(node + " did not return our ring", false, null);
               }
+              known.updateAndGet(topology -> topology.with(ring));
             });
   }
 

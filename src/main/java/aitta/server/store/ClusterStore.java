@@ -10,6 +10,7 @@ import aitta.core.quorum.ListOutcome;
 import aitta.core.quorum.ListRequest;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
+import aitta.core.ring.Ring;
 import aitta.core.version.ContextTokens;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.membership.view.Readiness;
@@ -28,6 +29,8 @@ import aitta.server.store.listing.ListingService;
 import aitta.server.store.sharding.Deletions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -213,6 +216,16 @@ public final class ClusterStore implements Store {
       codecs = known;
     }
     return known;
+  }
+
+  @Override
+  public Optional<String> clusterId() {
+    return node.view().get().ring().map(Ring::id);
+  }
+
+  @Override
+  public Set<String> configuredBuckets() {
+    return node.buckets().snapshot().properties().keySet();
   }
 
   @Override

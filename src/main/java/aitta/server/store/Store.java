@@ -18,6 +18,8 @@ import aitta.server.store.admin.Administration;
 import aitta.server.store.feed.FeedOutcome;
 import aitta.server.store.feed.FeedRequest;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -27,8 +29,8 @@ import java.util.concurrent.CompletionStage;
  * <p>All methods are thread-safe and non-blocking. Expected failures are returned as outcome
  * values; a stage that completes exceptionally indicates a bug, unless the method documents the
  * exception. While the node is not ready (see {@link #notReadyBecause}), only {@link #submit},
- * {@link #release}, {@link #properties}, {@link #ranges}, {@link #activity}, {@link #clusterMillis}
- * and {@link #administration} may be called.
+ * {@link #release}, {@link #properties}, {@link #clusterId}, {@link #ranges}, {@link #activity},
+ * {@link #clusterMillis} and {@link #administration} may be called.
  */
 public interface Store {
   /**
@@ -95,6 +97,12 @@ public interface Store {
    * node is ready.
    */
   String notReadyBecause();
+
+  /** Returns the id of the cluster's ring, which is empty until this node has joined one. */
+  Optional<String> clusterId();
+
+  /** Returns the names of the buckets whose properties differ from the defaults. */
+  Set<String> configuredBuckets();
 
   /** Returns the number of key ranges in the ring (Q in the Dynamo paper). */
   int ranges();

@@ -10,6 +10,7 @@ import aitta.server.frontend.http.request.RequestKind;
 import aitta.server.frontend.http.response.Problems;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.response.Responses;
+import aitta.server.store.Store;
 import aitta.server.support.concurrent.Stages;
 import aitta.server.support.security.RequiredAccess;
 import aitta.server.support.security.Role;
@@ -63,16 +64,11 @@ abstract class ApiDirectives extends AllDirectives {
   }
 
   private final AccessGuard guard;
-  private final Supplier<String> notReadyReason;
+  private final Store store;
 
-  /**
-   * Creates the directives.
-   *
-   * @param notReadyReason returns why the node is not ready, or null while it is ready
-   */
-  ApiDirectives(AccessGuard guard, Supplier<String> notReadyReason) {
+  ApiDirectives(AccessGuard guard, Store store) {
     this.guard = guard;
-    this.notReadyReason = notReadyReason;
+    this.store = store;
   }
 
   /**
@@ -143,7 +139,7 @@ abstract class ApiDirectives extends AllDirectives {
   /** Responds with 503 instead of calling the handler while the node is starting or leaving. */
   final Handler whenReady(Handler handler) {
     return call -> {
-      String reason = notReadyReason.get();
+      String reason = store.notReadyBecause();
       if (reason != null) {
         throw Problems.notReady(reason + "; nothing was done");
       }
@@ -168,11 +164,29 @@ abstract class ApiDirectives extends AllDirectives {
     return handle(
         request -> {
           try {
-            return handler.handle(call(request));
+            ApiCall call = call(request);
+            if (call.cluster() != null) {
+              checkCluster(call.cluster());
+            }
+            return handler.handle(call);
           } catch (Refusal refusal) {
             return CompletableFuture.completedFuture(Problems.response(refusal));
           }
         });
+  }
+
+  /** Runs before the access check, because a client does not try another node after a 401. */
+  private void checkCluster(String wanted) throws Refusal {
+    String own =
+        store
+            .clusterId()
+            .orElseThrow(
+                () -> Problems.notReady("this node has not joined a cluster; nothing was done"));
+    if (!own.equals(wanted)) {
+      throw new Refusal(
+          ProblemType.WRONG_CLUSTER,
+          "nothing was done; check the address, or restart the client if its cluster was replaced");
+    }
   }
 
   /**

@@ -32,11 +32,13 @@ import aitta.server.frontend.http.cluster.NodeHandlers;
 import aitta.server.frontend.http.cluster.ReplicationHandlers;
 import aitta.server.frontend.http.cluster.SettingsHandlers;
 import aitta.server.frontend.http.limit.StoreCall;
+import aitta.server.frontend.http.limit.UnreadBody;
 import aitta.server.frontend.http.object.BatchHandlers;
 import aitta.server.frontend.http.object.FieldHandlers;
 import aitta.server.frontend.http.object.ObjectHandlers;
 import aitta.server.frontend.http.request.AccessGuard;
 import aitta.server.frontend.http.request.BodyReader;
+import aitta.server.frontend.http.request.JsonBodies;
 import aitta.server.frontend.http.request.Telemetry;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.settings.HttpServerSettings;
@@ -62,6 +64,7 @@ import org.apache.pekko.http.javadsl.server.Route;
  */
 final class ApiRoutes extends ApiDirectives {
 
+  private final BodyReader bodies;
   private final ObjectHandlers objects;
   private final FieldHandlers fields;
   private final BatchHandlers batches;
@@ -85,7 +88,8 @@ final class ApiRoutes extends ApiDirectives {
       StoreCall storeCall,
       OpenFeeds openFeeds,
       Telemetry telemetry) {
-    super(guard, store::notReadyBecause);
+    super(guard, store);
+    this.bodies = bodies;
     LongSupplier clock = store::clusterMillis;
     fields = new FieldHandlers(store, settings, storeCall);
     objects = new ObjectHandlers(store, settings, bodies, storeCall, fields, clock);
@@ -235,7 +239,7 @@ final class ApiRoutes extends ApiDirectives {
             () ->
                 concat(
                     getOrHead(() -> asAdmin(cluster::repairs)),
-                    post(() -> asAdmin(cluster::repair)))),
+                    post(() -> asAdmin(withoutBody(cluster::repair))))),
         path(
             "settings",
             () ->
@@ -265,8 +269,22 @@ final class ApiRoutes extends ApiDirectives {
         path(
             "ok-to-stop",
             () -> getOrHead(() -> withToken(CLUSTER, call -> members.okToStop(call, id)))),
-        path("leave", () -> post(() -> asAdmin(call -> members.leave(call, id)))),
-        path("remove", () -> post(() -> asAdmin(call -> members.remove(call, id)))));
+        path("leave", () -> post(() -> asAdmin(withoutBody(call -> members.leave(call, id))))),
+        path("remove", () -> post(() -> asAdmin(withoutBody(call -> members.remove(call, id))))));
+  }
+
+  /** Refuses options in a body, because ignoring {@code {"dry-run":true}} would be harmful. */
+  private Handler withoutBody(Handler handler) {
+    return call ->
+        bodies.readThen(
+            call,
+            UnreadBody.SHORT_BODY_BYTES,
+            bytes -> {
+              if (bytes.length > 0 && !JsonBodies.object(bytes).isEmpty()) {
+                throw Refusal.invalid("this request takes no body; put its options in the query");
+              }
+              return handler.handle(call);
+            });
   }
 
   private Route monitoring() {

@@ -161,4 +161,12 @@ class BucketPermissionsTest {
         .contains("\"principal\":\"ops\"", "range=3&accept-loss=true", "\"outcome\":\"done\"");
     assertThat(audit.poll().line()).contains("\"outcome\":\"failed\"").doesNotContain(SHOP);
   }
+
+  @Test
+  void requestForAnotherClusterIsRefusedBeforeItsTokenIsChecked() throws Exception {
+    assertThat(http.send("DELETE /v1/buckets/b/keys/k", "Aitta-Cluster: other").status())
+        .isEqualTo(421);
+    assertThat(http.send("DELETE /v1/buckets/b/keys/k", "Aitta-Cluster: ring").status())
+        .isEqualTo(401);
+  }
 }

@@ -37,7 +37,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -325,6 +327,16 @@ public final class FakeStore implements Store {
   @Override
   public ContextTokens tokens() {
     return tokens;
+  }
+
+  @Override
+  public Optional<String> clusterId() {
+    return Optional.of("ring");
+  }
+
+  @Override
+  public Set<String> configuredBuckets() {
+    return properties.keySet();
   }
 
   @Override

@@ -6,6 +6,7 @@ import aitta.api.Json;
 import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.ListOutcome;
 import aitta.core.quorum.ListRequest;
+import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.cluster.settings.BucketSamples;
 import aitta.server.frontend.http.limit.BodyMemory;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -335,5 +336,25 @@ class ListTest {
       // Only a complete chunked response ends with this terminator.
       assertThat(connection.readToEnd()).doesNotEndWith("0\r\n\r\n");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"limit=1", "limit=2", "limit=9", "limit=1&include=size"})
+  void bucketsWithOnlyPropertiesAreListedOnceAndInOrder(String query) throws Exception {
+    for (String bucket : List.of("b1", "b2", "b4")) {
+      http.sendWithBody("PUT /v1/buckets/" + bucket + "/keys/k", "v");
+    }
+    for (String bucket : List.of("a", "b", "b2", "b3", "b5", "b6", "c")) {
+      http.backend.properties.put(bucket, BucketProperties.of(Map.of("strict", "true")));
+    }
+    List<String> found = new ArrayList<>();
+    for (String cursor = ""; cursor != null; ) {
+      JsonNode page =
+          Json.MAPPER.readTree(http.send("GET /v1/buckets?prefix=b&" + query + cursor).body());
+      assertThat(page.get("buckets").size()).isLessThanOrEqualTo(query.charAt(6) - '0');
+      page.get("buckets").forEach(one -> found.add(one.path("bucket").asText(one.asText())));
+      cursor = page.has("next") ? "&cursor=" + page.get("next").asText() : null;
+    }
+    assertThat(found).containsExactly("b", "b1", "b2", "b3", "b4", "b5", "b6");
   }
 }

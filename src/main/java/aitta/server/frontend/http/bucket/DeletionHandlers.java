@@ -38,10 +38,10 @@ public record DeletionHandlers(Store store, HttpServerSettings settings, StoreCa
           "a bulk deletion does not accept Idempotency-Key, because a retry also"
               + " deletes keys written in the meantime; omit the header");
     }
-    if (call.ifMatch() != null || call.ifNoneMatch() != null) {
+    if (call.context() != null || call.ifMatch() != null || call.ifNoneMatch() != null) {
       throw Refusal.invalid(
-          "headers If-Match and If-None-Match do not apply to a deletion of many keys; send them"
-              + " with the deletion of a single key instead");
+          "Aitta-Context, If-Match and If-None-Match do not apply to a deletion of many keys;"
+              + " send them with the deletion of a single key instead");
     }
     return storeCall.run(
         TIMEOUT,

@@ -2,6 +2,7 @@ package aitta.server.frontend.http.bucket;
 
 import aitta.api.ProblemType;
 import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.quorum.ListEntry;
 import aitta.core.quorum.ListOutcome;
 import aitta.core.quorum.ListRequest;
 import aitta.server.frontend.http.limit.StoreCall;
@@ -13,6 +14,7 @@ import aitta.server.frontend.http.syntax.PercentText;
 import aitta.server.frontend.http.syntax.Query;
 import aitta.server.store.Store;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -45,8 +47,38 @@ public record ListHandlers(
     List<String> prefixes = call.principal().readable();
     return storeCall.run(
         request.timeout(),
-        () -> new PermittedBuckets(store::list, prefixes).list(request),
+        () -> new PermittedBuckets(this::allBuckets, prefixes).list(request),
         sizes ? ListResponses::sizes : ListResponses::buckets);
+  }
+
+  private CompletionStage<ListOutcome> allBuckets(ListRequest request) {
+    return store
+        .list(request)
+        .thenApply(
+            found -> found instanceof ListOutcome.Page page ? withEmpty(page, request) : found);
+  }
+
+  /**
+   * Adds the buckets that have properties but no keys. Such a bucket belongs to the page in which
+   * its rows end, because an earlier page cannot know that it has no keys.
+   */
+  private ListOutcome withEmpty(ListOutcome.Page page, ListRequest request) {
+    String to = page.next() == null ? request.to() : page.next();
+    TreeMap<String, ListEntry> byEnd = new TreeMap<>();
+    page.entries().forEach(entry -> byEnd.put(entry.name().replace("\0", "") + '\1', entry));
+    for (String bucket : store.configuredBuckets()) {
+      String end = bucket + '\1';
+      if (end.compareTo(request.from()) > 0 && (to.isEmpty() || end.compareTo(to) <= 0)) {
+        String name = request.show() == ListRequest.Show.SIZES ? bucket + '\0' : bucket;
+        byEnd.putIfAbsent(end, new ListEntry(name, List.of(), List.of(0L, 0L, 0L, 0L)));
+      }
+    }
+    String next = page.next();
+    while (byEnd.size() > request.limit()) {
+      byEnd.pollLastEntry();
+      next = byEnd.lastKey();
+    }
+    return new ListOutcome.Page(List.copyOf(byEnd.values()), next);
   }
 
   /**

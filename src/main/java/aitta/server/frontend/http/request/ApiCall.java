@@ -39,6 +39,7 @@ public final class ApiCall {
       Set.of("accept", "content-encoding", "if-match", "if-none-match");
   private static final Set<String> SINGLE =
       Set.of(
+          "aitta-cluster",
           "aitta-context",
           "authorization",
           "content-range",
@@ -119,6 +120,11 @@ public final class ApiCall {
    */
   String authorization() {
     return repeated.contains("authorization") ? "" : headers.get("authorization");
+  }
+
+  /** Returns the id of the cluster that the client means to reach, or null if it names none. */
+  public String cluster() {
+    return repeated.contains("aitta-cluster") ? "" : headers.get("aitta-cluster");
   }
 
   /** Returns the Host header. */

@@ -67,4 +67,10 @@ class DeletionRoutesTest {
     }
     assertThat(http.send(ALL).status()).isEqualTo(429);
   }
+
+  @Test
+  void causalContextIsRefusedBecauseItWouldProtectNothing() throws Exception {
+    assertThat(http.send("DELETE /v1/buckets/b/keys?all=true", "Aitta-Context: none").status())
+        .isEqualTo(400);
+  }
 }

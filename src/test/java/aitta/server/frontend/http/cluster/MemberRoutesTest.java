@@ -69,4 +69,14 @@ class MemberRoutesTest {
     assertThat(http.send("POST /v1/cluster/nodes/n1/remove").status()).isEqualTo(503);
     assertThat(http.backend.memberChanges).isEmpty();
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"nodes/n1/leave", "nodes/n1/remove", "repair"})
+  void optionsInTheBodyAreRefused(String path) throws Exception {
+    String request = "POST /v1/cluster/" + path;
+    assertThat(http.sendWithBody(request, "{\"dry-run\":true}").status()).isEqualTo(400);
+    assertThat(http.sendWithBody(request, "dry-run=true").status()).isEqualTo(400);
+    assertThat(http.backend.memberChanges).isEmpty();
+    assertThat(http.sendWithBody(request, "{}").status()).isEqualTo(202);
+  }
 }
