@@ -115,8 +115,10 @@ final class ImportCommand extends ClientSubcommand {
     Format form = format != null ? format : Format.of(standard ? "" : file.toString());
     ProgressBar bar = progress.bar(console(), verifyOnly ? "compare" : "import", "keys");
     Path checkpointFile = checkpoint != null || standard ? checkpoint : defaultCheckpoint(file);
-    if (bad != null && !standard && Files.exists(bad) && Files.isSameFile(bad, file)) {
-      throw usageError("--skip-bad must name a different file from the one being imported");
+    if (Transfers.isSameFile(bad, file)
+        || Transfers.isSameFile(checkpointFile, file)
+        || Transfers.isSameFile(checkpointFile, bad)) {
+      throw usageError("FILE, --skip-bad and --checkpoint must name different files");
     }
     SkippedRecords leftOut = new SkippedRecords(bad);
     Import work = new Import(client, validBucket(bucket), form, verify, leftOut, bar);

@@ -70,15 +70,16 @@ final class CsvReader implements ItemReader {
   /**
    * Creates a reader and reads the header line.
    *
-   * @param delimiters the candidate delimiters; the most frequent one in the header line is used
+   * @param isTsv whether cells are separated by tabs and never quoted
    * @param isStrong whether the target bucket is strong
    */
-  CsvReader(InputStream in, String delimiters, SkippedRecords skipped, boolean isStrong)
+  CsvReader(InputStream in, boolean isTsv, SkippedRecords skipped, boolean isStrong)
       throws IOException {
     this.isStrong = isStrong;
     this.skipped = skipped;
     BufferedReader text = new BufferedReader(decoded(in));
-    format = CSVFormat.RFC4180.builder().setDelimiter(delimiter(text, delimiters)).get();
+    char delimiter = isTsv ? '\t' : delimiter(text, ",;\t");
+    format = CSVFormat.RFC4180.builder().setDelimiter(delimiter).setQuote(isTsv ? null : '"').get();
     rows = new RowReader(text);
     parser = CSVParser.parse(rows, format);
     records = parser.iterator();
@@ -145,6 +146,9 @@ final class CsvReader implements ItemReader {
   private void checkHeader() throws IOException {
     Set<String> known = new HashSet<>();
     for (String name : columns) {
+      if (name.contains(UNREADABLE)) {
+        throw new IOException("line 1 is not valid UTF-8; save the file as CSV UTF-8");
+      }
       if (!name.isEmpty() && !known.add(name)) {
         throw new IOException("line 1 names two columns '" + name + "'");
       }
@@ -205,7 +209,11 @@ final class CsvReader implements ItemReader {
           "the row is not valid UTF-8; save the file as CSV UTF-8, or convert it with a command such as iconv -f"
               + " WINDOWS-1252 -t UTF-8");
     }
-    String key = keyColumn < row.size() ? row.get(keyColumn) : "";
+    if (columns.stream().skip(row.size()).anyMatch(name -> !name.isEmpty())) {
+      throw new IllegalArgumentException(
+          "the row has fewer cells than the header line; an empty cell needs its delimiter too");
+    }
+    String key = row.get(keyColumn);
     if (key.isEmpty()) {
       throw new IllegalArgumentException("the key cell is empty");
     }

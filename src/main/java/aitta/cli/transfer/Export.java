@@ -76,6 +76,9 @@ public final class Export {
     if (folder != null && !Files.isDirectory(folder)) {
       return "there is no folder " + folder + "; create it first";
     }
+    if (Transfers.isSameFile(file, checkpointFile)) {
+      return "FILE and --checkpoint must name different files";
+    }
     cluster = client.cluster().ring().id();
     Checkpoint fresh = checkpoint(0, 0, null);
     Checkpoint earlier = restart ? null : Checkpoint.read(checkpointFile);

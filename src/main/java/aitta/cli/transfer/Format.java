@@ -43,15 +43,15 @@ public enum Format {
     @Override
     ItemReader reader(InputStream in, SkippedRecords skipped, BooleanSupplier isStrong)
         throws IOException {
-      return new CsvReader(in, ",;\t", skipped, isStrong.getAsBoolean());
+      return new CsvReader(in, false, skipped, isStrong.getAsBoolean());
     }
   },
-  /** Like {@link #CSV}, but with tab-separated cells. */
+  /** Like {@link #CSV}, but with tab-separated cells, in which a quote is an ordinary character. */
   TSV {
     @Override
     ItemReader reader(InputStream in, SkippedRecords skipped, BooleanSupplier isStrong)
         throws IOException {
-      return new CsvReader(in, "\t", skipped, isStrong.getAsBoolean());
+      return new CsvReader(in, true, skipped, isStrong.getAsBoolean());
     }
   };
 

@@ -103,6 +103,9 @@ final class NdjsonReader implements ItemReader {
     if (!json.has("siblings")) {
       return new Item(key, kind, field, List.of(version(json, kind)));
     }
+    if (json.has("value") || json.has("number") || json.has("ttl")) {
+      throw new IllegalArgumentException("value, number and ttl belong inside each sibling");
+    }
     List<Item.Version> versions = new ArrayList<>();
     for (JsonNode sibling : json.path("siblings")) {
       refuseUnknown(sibling, null);
@@ -117,6 +120,10 @@ final class NdjsonReader implements ItemReader {
     for (Iterator<String> names = json.fieldNames(); names.hasNext(); ) {
       String name = names.next();
       boolean isField = kind != null && kind.label().equals(name);
+      JsonNode value = json.get(name);
+      if (value.isContainerNode() && !name.equals("siblings") || isField && value.isNull()) {
+        throw new IllegalArgumentException("'" + name + "' must be a string");
+      }
       if (!OF_VALUE.contains(name) && !IGNORED.contains(name) && !isField) {
         throw new IllegalArgumentException(
             "'"
@@ -142,7 +149,7 @@ final class NdjsonReader implements ItemReader {
       }
       return Value.of(number.getBytes(StandardCharsets.US_ASCII), Item.Version.NUMBER);
     }
-    if (!json.path("value").isTextual() && kind != PartKind.SET) {
+    if (!json.path("value").isTextual() && (kind != PartKind.SET || json.has("value"))) {
       throw new IllegalArgumentException("the record has no \"value\" field with a base64 string");
     }
     return new Value(

@@ -19,6 +19,16 @@ public final class Transfers {
     return file.resolveSibling(file.getFileName() + ".checkpoint");
   }
 
+  /** Returns whether two paths name the same file, which need not exist. Null names no file. */
+  public static boolean isSameFile(Path one, Path other) throws IOException {
+    if (one == null || other == null) {
+      return false;
+    }
+    return Files.exists(one) && Files.exists(other)
+        ? Files.isSameFile(one, other)
+        : one.toAbsolutePath().normalize().equals(other.toAbsolutePath().normalize());
+  }
+
   /**
    * Replaces a file atomically, so that a crash leaves either the old content or the new content.
    */

@@ -47,7 +47,7 @@ class CsvReaderTest {
       strings = {
         "key,value\nrye,\"a,b;\nc \"\"d\"\"\"\noats,\n",
         "key;value\r\nrye;\"a,b;\nc \"\"d\"\"\"\r\noats;\r\n;\r\n\r\n",
-        "\ufeff\"Key\"\t Value \nrye\t\"a,b;\nc \"\"d\"\"\"\noats",
+        "\ufeff\"Key\"\t Value \nrye\t\"a,b;\nc \"\"d\"\"\"\noats\t",
         "value;key;\n\"a,b;\nc \"\"d\"\"\";rye;\n;oats;"
       })
   void detectsCommaSemicolonAndTabDelimiters(String table) throws IOException {
@@ -95,6 +95,7 @@ class CsvReaderTest {
         "key,name,price;a,b,c;d,,         | line 3 can't be read: key 'd' has no field",
         "key,value;a,b;c,\"d;e,f;g,h      | line 3 can't be read: a quoted cell is never closed",
         "key,value;a,b;c,\"d\"e           | line 3 can't be read: a cell contains an unescaped quote",
+        "key,value;a,b;c d                | line 3 can't be read: the row has fewer cells",
         "key,name,name;a,b,c              | line 1 names two columns 'name'",
         "sku,price;a,b                    | line 1 must name the columns: key and value, or",
         "key;a                            | line 1 must name the columns",
@@ -143,5 +144,22 @@ class CsvReaderTest {
     InputStream in = new SequenceInputStream(new ByteArrayInputStream(start), endless);
     assertThatThrownBy(() -> read(in, Format.CSV, new SkippedRecords(null)))
         .hasMessageContaining("line 2 can't be read: the row is longer than 32 MiB");
+  }
+
+  @Test
+  void quotesInTsvAreOrdinaryCharacters() throws IOException {
+    Path bad = folder.resolve("bad");
+    byte[] table =
+        "key\tvalue\na\t\"Deluxe rake\nb\t\"Hoe\"\n\t\"x\nc\tNail 3\"\n"
+            .getBytes(StandardCharsets.UTF_8);
+    assertThat(read(new ByteArrayInputStream(table), Format.TSV, new SkippedRecords(bad)))
+        .containsExactly("a=\"Deluxe rake", "b=\"Hoe\"", "c=Nail 3\"");
+    assertThat(bad).hasContent("\t\"x");
+  }
+
+  @Test
+  void columnNameInAnotherEncodingIsRefused() {
+    assertThatThrownBy(() -> read("key,jyvä\na,b\n".getBytes(StandardCharsets.ISO_8859_1)))
+        .hasMessageContaining("line 1 is not valid UTF-8");
   }
 }

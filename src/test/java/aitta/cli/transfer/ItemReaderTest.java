@@ -73,6 +73,10 @@ class ItemReaderTest {
   @ValueSource(
       strings = {
         "nonsense",
+        "{\"key\":\"k\",\"set\":[\"a\",\"b\"]}",
+        "{\"key\":\"k\",\"map\":null,\"value\":\"\"}",
+        "{\"key\":\"k\",\"set\":\"a\",\"value\":7}",
+        "{\"key\":\"k\",\"ttl\":\"1d\",\"siblings\":[{\"value\":\"\"}]}",
         "7",
         "{}",
         "{\"key\":\"k\"}",
