@@ -22,6 +22,7 @@ import aitta.client.WriteOptions;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectReader;
@@ -68,6 +69,7 @@ final class BatchCommand extends ClientSubcommand {
   private static final ObjectReader OPERATIONS =
       Json.MAPPER
           .readerFor(BatchRequest.Operation.class)
+          .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           .with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
   @Parameters(

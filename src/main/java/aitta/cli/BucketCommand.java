@@ -68,7 +68,8 @@ final class BucketCommand implements Runnable {
         throw usageError(
             "--strong is missing. Add it to create a strong bucket; an eventual bucket exists as soon as you write to it");
       }
-      printTable(report(client.buckets().createStrong(validBucket(bucket))));
+      BucketDocument before = client.buckets().properties(validBucket(bucket));
+      printTable(report(printChanges(this, before, client.buckets().createStrong(bucket))));
       return ExitCodes.OK;
     }
   }
@@ -76,7 +77,10 @@ final class BucketCommand implements Runnable {
   /** {@code aitta bucket list}: lists buckets. */
   @Command(
       name = "list",
-      description = {"List the buckets.", "--output json prints one document per line."})
+      description = {
+        "List the buckets that have keys or properties.",
+        "--output json prints one document per line."
+      })
   static final class BucketListCommand extends ClientSubcommand {
     @Option(
         names = "--prefix",
@@ -159,9 +163,13 @@ final class BucketCommand implements Runnable {
               "'" + text + "' must have the form PROPERTY=VALUE, such as conflicts=latest");
         }
         String name = text.substring(0, equals);
+        if (change.properties().containsKey(name)) {
+          throw usageError("'" + name + "' is given twice; keep only one value");
+        }
         change = change.with(name, value(name, text.substring(equals + 1)));
       }
-      printTable(report(client.buckets().change(validBucket(bucket), change)));
+      BucketDocument before = client.buckets().properties(validBucket(bucket));
+      printTable(report(printChanges(this, before, client.buckets().change(bucket, change))));
       return ExitCodes.OK;
     }
 
@@ -189,16 +197,31 @@ final class BucketCommand implements Runnable {
 
     @Override
     int run(AittaClient client) {
-      client.buckets().reset(validBucket(bucket));
+      BucketDocument before = client.buckets().properties(validBucket(bucket));
+      client.buckets().reset(bucket);
+      printChanges(this, before, client.buckets().properties(bucket));
       return ExitCodes.OK;
     }
+  }
+
+  /** Prints the properties that have changed, and returns {@code after}. */
+  private static BucketDocument printChanges(
+      Subcommand command, BucketDocument before, BucketDocument after) {
+    for (BucketProperty one : BucketProperty.values()) {
+      command.printChange(one.label(), shown(before.get(one)), shown(after.get(one)));
+    }
+    return after;
+  }
+
+  private static Object shown(Object value) {
+    return value == null ? "none" : value;
   }
 
   private static Report report(BucketDocument bucket) {
     return new Report(
         List.of("PROPERTY", "VALUE"),
         bucket.properties().entrySet().stream()
-            .map(one -> row(one.getKey(), one.getValue() == null ? "none" : one.getValue()))
+            .map(one -> row(one.getKey(), shown(one.getValue())))
             .toList(),
         bucket);
   }

@@ -1,6 +1,7 @@
 package aitta.cli;
 
 import aitta.cli.option.ExitCodes;
+import java.io.IOException;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 
@@ -16,9 +17,9 @@ import picocli.CommandLine.Command;
 final class CompletionCommand extends Subcommand {
 
   @Override
-  public Integer call() {
+  public Integer call() throws IOException {
     console().out().print(AutoComplete.bash("aitta", AittaCommand.commandLine(console())));
-    console().out().flush();
+    console().strictOutput().flush();
     return ExitCodes.OK;
   }
 }

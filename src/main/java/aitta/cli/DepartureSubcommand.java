@@ -86,6 +86,7 @@ abstract class DepartureSubcommand extends ClientSubcommand {
     try {
       report = client.cluster().status();
     } catch (AittaException e) {
+      printNotice("The progress is unknown: " + e.getMessage());
       return false; // The contacted node may have just left; the next poll tries another node.
     }
     Optional<ClusterReport.Node> found =

@@ -142,7 +142,7 @@ final class LoadCommand extends Subcommand {
       paramLabel = "POLICY",
       description =
           "Conflict policy to set on the bucket: latest, siblings, or keep to leave it"
-              + " unchanged (default: latest).")
+              + " unchanged (default: keep with --bucket, otherwise latest).")
   private String conflicts;
 
   @Option(
@@ -213,7 +213,7 @@ final class LoadCommand extends Subcommand {
 
   private LoadPlan plan() {
     boolean isRedis = protocol == Protocol.REDIS || isRedis(urls.get(0));
-    String policy = conflicts == null && !isRedis ? "latest" : conflicts;
+    String policy = conflicts == null && bucket == null && !isRedis ? "latest" : conflicts;
     try {
       return new LoadPlan(
           isRedis ? redisPorts() : urls,

@@ -25,7 +25,8 @@ import picocli.CommandLine.Option;
       "The owners of each range compare their replicas and exchange missing data. The"
           + " command then shows the state of the ranges. Unreachable owners are skipped and"
           + " listed under WAITING-FOR.",
-      "Exit code 6 means that --wait expired; the repair continues in the background."
+      "Exit code 6 means that --wait expired and the repair continues in the background, or"
+          + " that a node did not respond to --accept-loss."
     })
 final class RepairCommand extends ClientSubcommand {
   @Option(
@@ -56,6 +57,9 @@ final class RepairCommand extends ClientSubcommand {
 
   @Override
   int run(AittaClient client) throws InterruptedException {
+    if (statusOnly && acceptLoss) {
+      throw usageError("--status changes nothing, so it cannot be used with --accept-loss");
+    }
     if (dryRun) {
       if (!acceptLoss) {
         throw usageError("--dry-run requires --accept-loss");
@@ -65,11 +69,18 @@ final class RepairCommand extends ClientSubcommand {
     }
     RepairReport before = client.cluster().repairs();
     if (statusOnly) {
+      if (range != null && wanted(before).isEmpty()) {
+        throw usageError("there is no range " + range + "; 'aitta ring' lists the ranges");
+      }
       print(before);
       return ExitCodes.OK;
     }
     if (acceptLoss) {
-      printLossReport(client.cluster().acceptLoss(range));
+      LossReport loss = client.cluster().acceptLoss(range);
+      printLossReport(loss);
+      if (!loss.silent().isEmpty()) {
+        return ExitCodes.UNAVAILABLE;
+      }
     } else {
       client.cluster().repair(range);
     }

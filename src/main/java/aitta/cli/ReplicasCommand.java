@@ -63,10 +63,13 @@ final class ReplicasCommand extends ClientSubcommand {
 
   private ReplicationReport send(AittaClient client) {
     try {
-      if (plan == null) {
-        return client.cluster().replicas();
+      if (dryRun) {
+        return client.cluster().planReplicas(plan);
       }
-      return dryRun ? client.cluster().planReplicas(plan) : client.cluster().setReplicas(plan);
+      ReplicationReport before = client.cluster().replicas();
+      ReplicationReport after = plan == null ? before : client.cluster().setReplicas(plan);
+      printChange("plan", before.plan(), after.plan());
+      return after;
     } catch (RefusedException e) {
       if (e.type().filter(ProblemType.NOT_FOUND::equals).isPresent()) {
         printNotice(

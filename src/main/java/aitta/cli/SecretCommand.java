@@ -37,7 +37,7 @@ final class SecretCommand extends Subcommand {
     String secret = PeerSecret.fresh(new SecureRandom());
     if (file == null) {
       console().out().println(secret);
-      console().out().flush();
+      console().strictOutput().flush();
       return ExitCodes.OK;
     }
     if (!Files.exists(file)) {

@@ -18,4 +18,11 @@ abstract class Subcommand implements Callable<Integer> {
   final ParameterException usageError(String message) {
     return new ParameterException(spec.commandLine(), message);
   }
+
+  /** Prints the old and the new value of a setting to standard error, if they differ. */
+  final void printChange(String setting, Object before, Object after) {
+    if (!before.equals(after)) {
+      console().err().println(setting + ": " + before + " -> " + after);
+    }
+  }
 }

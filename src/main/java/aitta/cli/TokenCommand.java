@@ -106,12 +106,13 @@ final class TokenCommand extends Subcommand {
       throw usageError(replace ? "--replace requires --file" : "--keep requires --replace");
     }
     String before = file != null && Files.exists(file) ? Files.readString(file) : "";
-    List<Grant> granted = replace && grants.isEmpty() ? check(before).grants(id) : grants;
+    List<Grant> old = replace ? check(before).grants(id) : List.of();
+    if (replace && old.isEmpty()) {
+      throw usageError("there is no token '" + id + "' in " + file);
+    }
+    List<Grant> granted = grants.isEmpty() ? old : grants;
     if (granted.isEmpty()) {
-      throw usageError(
-          replace && grants.isEmpty()
-              ? "there is no token '" + id + "' in " + file
-              : "a role is missing; add reader, writer or admin");
+      throw usageError("a role is missing; add reader, writer or admin");
     }
     String token = TokenText.fresh(id, new SecureRandom());
     String line = TokensFile.line(id, TokenText.hash(token), granted);
@@ -123,8 +124,17 @@ final class TokenCommand extends Subcommand {
       write(before, line);
       console().out().println(token);
     }
-    console().out().flush();
+    if (replace) {
+      printChange("roles", shown(old), shown(granted));
+    }
+    console().strictOutput().flush();
     return ExitCodes.OK;
+  }
+
+  private static List<String> shown(List<Grant> grants) {
+    return grants.stream()
+        .map(one -> one.role().word() + (one.prefix().isEmpty() ? "" : ":" + one.prefix()))
+        .toList();
   }
 
   private TokenTable check(String lines) {
@@ -148,8 +158,7 @@ final class TokenCommand extends Subcommand {
     }
     String whole = others + (others.isEmpty() || others.endsWith("\n") ? "" : "\n") + line + "\n";
     check(whole);
-    if (before.isEmpty()) {
-      Files.deleteIfExists(file);
+    if (!Files.exists(file)) {
       Files.createFile(
           file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----")));
     }

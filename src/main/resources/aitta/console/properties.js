@@ -43,7 +43,9 @@ export function properties(bucket, changed) {
     const wanted = () => ({
       r: number(r.value), w: number(w.value), strict: strict.checked, conflicts: conflicts.value, ttl: ttl.value.trim() || null,
     });
-    const save = change('PUT', wanted, 'Properties saved.');
+    const loaded = wanted(); // Only edited properties are sent, because the others may have changed since.
+    const edited = () => Object.fromEntries(Object.entries(wanted()).filter(([name, value]) => value !== loaded[name]));
+    const save = change('PUT', edited, 'Properties saved.');
     return h('form', { class: 'editor', novalidate: true, onsubmit: (event) => {
       event.preventDefault();
       save();

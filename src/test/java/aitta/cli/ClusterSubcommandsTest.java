@@ -81,12 +81,14 @@ class ClusterSubcommandsTest {
         .isEqualTo(
             "{\"conflicts\":\"latest\",\"w\":2,\"strict\":true,\"ttl\":\"7d\",\"r\":\"one\"}");
     assertThat(aitta.run("bucket set barn ttl=none")).isZero();
+    assertThat(aitta.err().lines()).containsExactly("ttl: 7d -> none");
     assertThat(aitta.run("bucket get barn -o raw")).isZero();
     assertThat(aitta.out()).contains("conflicts\tlatest", "ttl\tnone");
     assertThat(aitta.run("bucket reset barn")).isZero();
+    assertThat(aitta.err().lines()).contains("conflicts: latest -> siblings", "w: 2 -> quorum");
     assertThat(aitta.run("bucket get barn -o json")).isZero();
     assertThat(aitta.out()).contains("\"conflicts\" : \"siblings\"");
-    assertThat(aitta.run("bucket delete-keys barn --prefix r")).isZero();
+    assertThat(aitta.run("bucket delete-keys barn --prefix r --wait 999999d")).isZero();
     assertThat(aitta.err()).contains("delete: 7 keys").contains("done");
     assertThat(aitta.run("bucket delete-keys bird --all --no-wait")).isZero();
     assertThat(aitta.err()).contains("/v1/buckets/bird/deletions/1");
@@ -217,9 +219,10 @@ class ClusterSubcommandsTest {
   void repairTimeoutExitsWithCodeSix() {
     assertThat(aitta.run("repair --wait 1ms --progress none")).isEqualTo(6);
     assertThat(aitta.err()).isEmpty();
-    assertThat(aitta.run("repair --no-wait --range 3 --accept-loss")).isZero();
+    assertThat(aitta.run("repair --no-wait --range 3 --accept-loss")).isEqualTo(6);
     assertThat(cluster.requests("POST").get(1).target()).contains("range=3", "accept-loss=true");
     assertThat(aitta.err()).contains("accepted: 2", "no answer from n2, n3");
+    assertThat(aitta.run("repair --status --range 99")).isEqualTo(2);
     assertThat(aitta.run("repair --status")).isZero();
     assertThat(aitta.out()).contains("LAST-RUN").contains("2026-11-22T00:00:00Z");
     assertThat(cluster.requests("POST")).hasSize(2);
@@ -377,6 +380,7 @@ class ClusterSubcommandsTest {
     assertThat(aitta.run("get barn 17")).isZero();
     assertThat(aitta.out()).isEqualTo("{\"name\":\"Rye\",\"price\":\"2,50\"}");
     assertThat(aitta.run("bucket create shop --strong")).isZero();
+    assertThat(aitta.err()).contains("consistency: eventual -> strong");
     assertThat(aitta.run("import shop --format csv -o raw")).as(aitta.err()).isZero();
     assertThat(aitta.out()).isEqualTo("shop\t2\t0\tno\t0\n");
     assertThat(aitta.run("get shop 17 --map price")).isZero();
@@ -401,5 +405,16 @@ class ClusterSubcommandsTest {
     assertThat(aitta.run("import b " + file + " --verify --skip-bad " + bad)).isZero();
     assertThat(aitta.err()).contains("skipped 1 entries; those that could be saved are in ");
     assertThat(bad).content().contains("\"key\":\"a\"").doesNotContain("\"key\":\"b\"");
+  }
+
+  @Test
+  void leaveReportsThatItCannotFollowTheProgress() {
+    cluster.intercept(
+        request ->
+            request.method().equals("GET")
+                ? ScriptedResponse.problem(401, "unauthenticated")
+                : null);
+    assertThat(aitta.run("leave n2 --wait 1ms")).isEqualTo(6);
+    assertThat(aitta.err()).contains("The progress is unknown");
   }
 }

@@ -257,6 +257,10 @@ class KeySubcommandsTest {
         "bucket create b",
         "bucket create .b --strong",
         "bucket set b conflicts",
+        "bucket set b ttl=1d ttl=1s",
+        "repair --status --accept-loss",
+        "export b same --checkpoint ./same",
+        "import b same --checkpoint ./same --restart",
         "bucket delete-keys b",
         "bucket delete-keys b --all --prefix x",
         "bucket delete-keys b --prefix=",
@@ -466,5 +470,11 @@ class KeySubcommandsTest {
     assertThat(aitta.input(line).run("batch")).isEqualTo(2);
     assertThat(aitta.err()).contains("line 1", why, "nothing was done");
     assertThat(cluster.requests("POST")).isEmpty();
+  }
+
+  @Test
+  void batchRefusesAnOperationThatRepeatsAField() {
+    aitta.input("{\"op\":\"delete\",\"bucket\":\"b\",\"key\":\"a\",\"key\":\"b\"}");
+    assertThat(aitta.run("batch")).isEqualTo(2);
   }
 }

@@ -58,15 +58,15 @@ class ReplicasCommandTest {
 
   @Test
   void waitsForTheChangeAndIgnoresANodeThatStillHasTheOldPlan() {
-    respond(report("5", 2, 8), report("3", 1, 0), report("5", 2, 0));
+    respond(report("3", 1, 0), report("5", 2, 8), report("3", 1, 0), report("5", 2, 0));
     assertThat(aitta.run("replicas 5")).isZero();
-    assertThat(aitta.err()).contains("replicas 5: 8 replicas", "done");
+    assertThat(aitta.err()).contains("plan: 3 -> 5", "replicas 5: 8 replicas", "done");
     assertThat(aitta.out()).contains("Plan 5: all 16 ranges");
   }
 
   @Test
   void failsIfAnotherPlanReplacesItsOwn() {
-    respond(report("5", 2, 8), report("3", 3, 0));
+    respond(report("3", 1, 0), report("5", 2, 8), report("3", 3, 0));
     assertThat(aitta.run("replicas 5")).isEqualTo(1);
     assertThat(aitta.err()).contains("replaced the plan with 3").doesNotContain("done");
   }

@@ -2,11 +2,14 @@ package aitta.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.cli.output.Console;
 import aitta.server.support.security.Grant;
 import aitta.server.support.security.Principal;
 import aitta.server.support.security.Role;
 import aitta.server.support.security.TokenTable;
 import aitta.server.support.security.TokensFile;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -75,6 +78,8 @@ class TokenCommandTest {
     assertThat(Files.readString(file)).startsWith("# ours").contains("\"until\":\"");
 
     String last = createToken("token shop reader --replace --file " + file);
+    assertThat(aitta.err()).contains("roles: [writer:shop-, reader] -> [reader]");
+    assertThat(aitta.run("token shpo reader --replace --file " + file)).isEqualTo(2);
     table = TokensFile.parse(Files.readString(file));
     assertThat(table.authenticate(old)).isNull();
     assertThat(table.authenticate(next)).isNull();
@@ -96,5 +101,21 @@ class TokenCommandTest {
     assertThat(aitta.run("token ops admin --file " + file)).isEqualTo(2);
     assertThat(aitta.err()).contains("'ops' occurs twice");
     assertThat(Files.readString(file)).isEqualTo(before);
+  }
+
+  @Test
+  void emptyFileIsWrittenInPlace() throws Exception {
+    Path file = Files.createFile(folder.resolve("tokens"));
+    createToken("token ops admin --file " + Files.createSymbolicLink(folder.resolve("link"), file));
+    assertThat(file).content().contains("ops");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"token ops admin", "secret", "completion"})
+  void failsIfTheOutputCannotBeWritten(String line) {
+    PrintStream closed = new PrintStream(OutputStream.nullOutputStream());
+    closed.close();
+    Console console = new Console(System.in, closed, closed, false);
+    assertThat(CommandLineRun.commandLine(console).execute(line.split(" "))).isEqualTo(1);
   }
 }

@@ -41,7 +41,7 @@ class LoadIT {
     command.addAll(List.of("--url", urls, "--workload", "A", "--zipf", "--keys", "500"));
     command.addAll(List.of("--connections", "16", "--warmup", "1s", "--duration", "3s"));
     command.addAll(List.of("--value-size", "200", "--bucket", Paths.fresh("load")));
-    command.addAll(List.of("--timeout", "60s"));
+    command.addAll(List.of("--timeout", "60s", "--conflicts", "latest"));
     command.addAll(List.of("--json", json.toString()));
     command.addAll(List.of("--hdr", folder.resolve("run.hlog").toString()));
     Path said = folder.resolve("said");

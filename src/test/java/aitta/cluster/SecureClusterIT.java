@@ -102,7 +102,7 @@ class SecureClusterIT {
     assertThat(nodes.run(0, shop, "bucket list -o raw").lines()).containsExactly("barn", "shop-1");
     String load =
         "load --workload A --keys 20 --operations 200 --connections 4 --duration 3m --timeout 60s";
-    nodes.run(0, admin, load + " --warmup 0s --bucket shop-2 --quiet");
+    nodes.run(0, admin, load + " --warmup 0s --bucket shop-2 --quiet --conflicts latest");
     nodes.run(1, shop, load + " --warmup 0s --bucket barn --quiet --conflicts keep");
     await("all nodes to be up")
         .untilAsserted(

@@ -194,6 +194,7 @@ public final class LoadRun {
    */
   private void setPolicy() throws IOException, InterruptedException, CannotRunException {
     HttpClient client = adminClient();
+    String before = policyAt(client, plan.urls().get(0));
     String body = "{\"conflicts\":\"" + plan.conflicts() + "\"}";
     HttpRequest put =
         request(plan.urls().get(0))
@@ -207,6 +208,9 @@ public final class LoadRun {
               + response.statusCode()
               + ": "
               + response.body());
+    }
+    if (!before.equals(plan.conflicts())) {
+      progressOutput.accept("conflicts: " + before + " -> " + plan.conflicts());
     }
     long limit = System.nanoTime() + POLICY_PROPAGATION_TIMEOUT.toNanos();
     for (URI url : plan.urls()) {

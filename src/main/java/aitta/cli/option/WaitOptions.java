@@ -1,6 +1,7 @@
 package aitta.cli.option;
 
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import picocli.CommandLine.Option;
 
@@ -38,7 +39,7 @@ public final class WaitOptions {
 
   /** Like {@link #until(BooleanSupplier)}, with the given timeout. Polls at least once. */
   public static boolean until(BooleanSupplier done, Duration limit) throws InterruptedException {
-    long deadline = System.nanoTime() + limit.toNanos();
+    long deadline = System.nanoTime() + TimeUnit.NANOSECONDS.convert(limit);
     long pause = FIRST_PAUSE_MILLIS;
     while (!done.getAsBoolean()) {
       if (System.nanoTime() - deadline >= 0) {

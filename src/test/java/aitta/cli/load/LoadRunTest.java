@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.api.Json;
+import aitta.cli.CommandLineRun;
 import aitta.testing.TestLimits;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
@@ -188,5 +189,16 @@ class LoadRunTest {
         TestLimits.REQUEST,
         1,
         LoadPlan.Access.OPEN);
+  }
+
+  @Test
+  void namedBucketKeepsItsConflictPolicyUnlessOneIsGiven() {
+    CommandLineRun aitta = new CommandLineRun(store.url().toString());
+    String line =
+        "load --bucket load --keys 5 --operations 5 --connections 1 --warmup 0s --timeout 60s";
+    assertThat(aitta.run(line)).isZero();
+    assertThat(store.policy).isEqualTo("siblings");
+    assertThat(aitta.run(line + " --conflicts latest")).isZero();
+    assertThat(aitta.err()).contains("conflicts: siblings -> latest");
   }
 }
