@@ -251,7 +251,7 @@ final class ApiRoutes extends ApiDirectives {
                 concat(
                     getOrHead(() -> withToken(CLUSTER, replication::read)),
                     put(() -> asAdmin(replication::update)))),
-        path("finalize", () -> post(() -> asAdmin(members::finalizeUpgrade))),
+        path("finalize-upgrade", () -> post(() -> asAdmin(withoutBody(members::finalizeUpgrade)))),
         pathPrefix(segment("nodes").slash(NAME), this::member),
         path(
             "backup",
