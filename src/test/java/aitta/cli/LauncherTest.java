@@ -11,9 +11,8 @@ import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -79,7 +78,7 @@ class LauncherTest {
   }
 
   @Test
-  @EnabledOnOs(OS.LINUX)
+  @Tag("external") // It needs Linux.
   void nodeLogsForJournaldOnlyIfItsOutputGoesThere() throws IOException {
     String script =
         "touch a b; JOURNAL_STREAM=$(stat -c %d:%i a) JAVA_HOME=. sh aitta node > $0; cat $0";
