@@ -18,4 +18,3 @@ spec:
             matchLabels: { app.kubernetes.io/name: aitta }
       ports:
         - { protocol: TCP, port: 7600 }
-        - { protocol: TCP, port: 7700, endPort: 7799 }

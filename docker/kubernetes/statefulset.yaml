@@ -66,8 +66,6 @@ spec:
             - name: AITTA_SEEDS
               value: >-
                 aitta-0.aitta-peers.$(POD_NAMESPACE).svc.cluster.local:7600,aitta-1.aitta-peers.$(POD_NAMESPACE).svc.cluster.local:7600,aitta-2.aitta-peers.$(POD_NAMESPACE).svc.cluster.local:7600
-            - name: AITTA_FALLBACK_PORTS
-              value: 7700-7799
             # Kubernetes 1.35 copies the zone label to pods, as do earlier versions with PodTopologyLabelsAdmission
             # enabled. Without the label, this variable is empty and all nodes are in one zone.
             - name: AITTA_ZONE

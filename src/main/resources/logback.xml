@@ -63,6 +63,7 @@
   <logger name="org.apache.pekko.cluster.singleton" level="error"/>
   <!-- Late heartbeats are normal while nodes start concurrently. A member that becomes unreachable is still logged. -->
   <logger name="org.apache.pekko.cluster.ClusterHeartbeat" level="error"/>
+  <logger name="org.apache.pekko.remote.PhiAccrualFailureDetector" level="error"/>
   <!-- The messages of the AWS SDK can contain credentials. Backups report the failures of their requests themselves. -->
   <logger name="software.amazon" level="off"/>
   <root level="warn">

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -223,7 +222,7 @@ class PartitionIT {
   @Test
   @Tag("endurance") // RestartClusterTest covers this in a single process.
   @FaultyCluster(nodes = 4, separate = true)
-  void clustersFormedSeparatelyAfterAnOutageMergeWhenThePartitionHeals(Faults faults) {
+  void nodesThatRestartedDuringAPartitionReuniteWhenItHeals(Faults faults) {
     begin(faults);
     for (int i = 0; i < KEYS; i++) {
       cluster.client(i % 4).put(path("k", i) + "?w=all&timeout=10s", "v" + i).expect(204);
@@ -253,9 +252,6 @@ class PartitionIT {
 
   private static void awaitSeesUp(TestNode node, List<TestNode> all) {
     await(node.id() + " to see " + all)
-        // A node that joins another Pekko cluster restarts its actor system and is briefly
-        // unavailable.
-        .ignoreExceptionsInstanceOf(UncheckedIOException.class)
         .untilAsserted(
             () ->
                 assertThat(all)

@@ -93,17 +93,12 @@ class RegionLatencyIT {
         new RegionalCluster(
             Paths.fresh("region-latency"),
             plan,
-            // A slow join must not move a node to a fallback port, which has no delay.
-            "aitta.cluster.join-timeout = 60s",
             "aitta.request.timeout = 5s",
             "aitta.request.fallback-after = " + Math.max(250, 2 * roundTripMillis) + "ms",
             "aitta.storage.raft-log-size = 16MiB");
     regions.cluster().heap("512m");
     regions.start(Duration.ofMillis(roundTripMillis));
     TestNode first = regions.cluster().node(0);
-    assertThat(first.client().get("/v1/cluster").json().findValuesAsText("address"))
-        .as("addresses of the nodes; traffic to a fallback port would not be delayed")
-        .allMatch(address -> address.endsWith(":" + RegionalCluster.PEER_PORT));
     strong = first.client().createStrongBucket("strong");
     // The first request for a range makes it elect a leader.
     Workers.inParallel(100, i -> RingChecks.getWhenAvailable(first, Paths.key(strong, "k" + i)));

@@ -15,6 +15,8 @@ import java.util.TreeMap;
  * @param ranges the number of key ranges (Q in the Dynamo paper)
  * @param ringVersion increases with every change of the ring
  * @param heldUpBy the nodes that are blocking ranges from moving to their new owners
+ * @param outsiders the reachable nodes that serve outside the reporting node's Pekko cluster; all
+ *     reachable nodes if the reporting node is outside itself
  * @param plan the replication plan, such as {@code eu=3,us=3}; null if the node runs release 1.0.0
  * @param alerts whatever needs an operator, critical alerts first; empty before release 2.0.0
  * @param upgrade the feature level; null if the node runs a release before 2.0.0
@@ -27,6 +29,7 @@ public record ClusterReport(
     List<Node> nodes,
     List<Transfer> transfers,
     List<HeldUpBy> heldUpBy,
+    List<String> outsiders,
     String plan,
     List<Alert> alerts,
     Upgrade upgrade) {
@@ -35,6 +38,7 @@ public record ClusterReport(
     nodes = List.copyOf(nodes);
     transfers = List.copyOf(transfers);
     heldUpBy = List.copyOf(heldUpBy);
+    outsiders = outsiders == null ? List.of() : List.copyOf(outsiders);
     alerts = alerts == null ? List.of() : List.copyOf(alerts);
   }
 

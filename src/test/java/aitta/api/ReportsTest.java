@@ -49,6 +49,7 @@ class ReportsTest {
                     "a")),
             List.of(new ClusterReport.Transfer(5, "n1", "n2", 1, 2, 3, null)),
             List.of(new HeldUpBy("n3", HeldUpBy.Reason.DISK_FULL, 4)),
+            List.of("n2"),
             "a=3",
             List.of(Alert.warning("clock", "n1", "Late.")),
             new ClusterReport.Upgrade(2, 3, List.of("n3")));
@@ -64,7 +65,7 @@ class ReportsTest {
                 + "],\"transfers\":[{\"range\":5,"
                 + "\"from\":\"n1\",\"to\":\"n2\",\"bytesDone\":1,\"bytesTotal\":2,"
                 + "\"bytesPerSecond\":3,\"etaSeconds\":null}],\"heldUpBy\":[{\"node\":\"n3\","
-                + "\"reason\":\"disk-full\",\"ranges\":4}],\"plan\":\"a=3\","
+                + "\"reason\":\"disk-full\",\"ranges\":4}],\"outsiders\":[\"n2\"],\"plan\":\"a=3\","
                 + "\"alerts\":[{\"kind\":\"clock\",\"severity\":\"warning\",\"node\":\"n1\","
                 + "\"message\":\"Late.\"}],"
                 + "\"upgrade\":{\"level\":2,\"newestLevel\":3,\"waitingFor\":[\"n3\"]}}");

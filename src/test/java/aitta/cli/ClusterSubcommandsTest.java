@@ -155,7 +155,8 @@ class ClusterSubcommandsTest {
   private String statusAtLevel(int level, String... behind) {
     ClusterReport.Upgrade upgrade = new ClusterReport.Upgrade(level, 3, List.of(behind));
     ClusterReport report =
-        new ClusterReport("n1", 3, 16, 2, List.of(), List.of(), List.of(), "3", List.of(), upgrade);
+        new ClusterReport(
+            "n1", 3, 16, 2, List.of(), List.of(), List.of(), List.of(), "3", List.of(), upgrade);
     cluster.intercept(request -> ScriptedResponse.json(200, Json.text(report)));
     assertThat(aitta.run("status")).isZero();
     return aitta.out();

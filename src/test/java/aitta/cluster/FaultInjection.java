@@ -1,9 +1,12 @@
 package aitta.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
@@ -73,6 +76,7 @@ final class FaultInjection implements ParameterResolver, AfterEachCallback {
       } else {
         cluster.awaitHealthy();
       }
+      await("one Pekko cluster").until(cluster::hasNoOutsiders);
       return faults;
     } catch (RuntimeException | Error e) {
       ShowLogs.print("starting a cluster for fault injection");
@@ -95,10 +99,25 @@ final class FaultInjection implements ParameterResolver, AfterEachCallback {
     }
     try {
       faults.repair();
+      dropIfStranded(faults);
     } catch (RuntimeException | Error e) {
       ShowLogs.print("repairing the cluster after " + context.getDisplayName());
       ClusterPool.drop(faults);
       throw e;
+    }
+  }
+
+  /**
+   * A kill during a join can strand a node as an outsider. The next test then gets a new cluster.
+   */
+  private static void dropIfStranded(Faults faults) {
+    try {
+      await()
+          .pollDelay(Duration.ZERO)
+          .atMost(Duration.ofSeconds(20))
+          .until(faults.cluster()::hasNoOutsiders);
+    } catch (ConditionTimeoutException e) {
+      ClusterPool.drop(faults);
     }
   }
 }

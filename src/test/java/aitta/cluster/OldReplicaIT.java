@@ -83,11 +83,7 @@ class OldReplicaIT {
     }
   }
 
-  /**
-   * Reads every key, validates the results, and returns how many reads succeeded. A read may get no
-   * response at all, because a node restarts its actor system when two separately formed clusters
-   * merge.
-   */
+  /** Reads every key, validates the results, and returns how many reads succeeded. */
   private int readAll(TestNode node) {
     int succeeded = 0;
     for (RegisterLedger ledger : ledgers) {

@@ -288,9 +288,6 @@ final class TestCluster implements AutoCloseable {
     for (TestNode observer : running) {
       await("all nodes up, as " + observer.id() + " sees them")
           .pollInterval(Duration.ofMillis(200))
-          // A node that joins another Pekko cluster restarts its actor system and is briefly
-          // unavailable.
-          .ignoreExceptionsInstanceOf(UncheckedIOException.class)
           .untilAsserted(
               () -> {
                 Map<String, String> seen = statuses(observer);
@@ -298,6 +295,14 @@ final class TestCluster implements AutoCloseable {
                 assertThat(seen.values()).containsOnly("up");
               });
     }
+  }
+
+  /** Returns whether no node reports a node outside its Pekko cluster. */
+  boolean hasNoOutsiders() {
+    return nodes.stream()
+        .allMatch(
+            node ->
+                node.client().get("/v1/cluster").expect(200).json().path("outsiders").isEmpty());
   }
 
   /** Suspends all nodes with SIGSTOP, so that they use no CPU time. */

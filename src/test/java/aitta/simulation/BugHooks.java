@@ -193,6 +193,10 @@ class BugHooks {
     return configured;
   }
 
+  boolean downsUnreachableMembers() {
+    return false;
+  }
+
   /** Rewrites a message between the membership actors of two nodes. */
   Object membershipMessage(Object message) {
     return message;

@@ -125,6 +125,12 @@ enum Check {
   ONE_REPLICA_SET(Guarantee.EXPLICIT_MEMBERSHIP),
   /** All nodes that ever serve a key have the same ring, so at most one cluster serves the key. */
   ONE_CLUSTER(Guarantee.EXPLICIT_MEMBERSHIP),
+  /** No crash, pause or partition makes an actor system restart or a process give up. */
+  NO_RESTART(Guarantee.ALWAYS_WRITABLE),
+  /** No Pekko cluster is formed while another node of the ring is in one. */
+  ONE_PEKKO_CLUSTER(Guarantee.EXPLICIT_MEMBERSHIP),
+  /** At rest, all nodes are up in one Pekko cluster. */
+  ALL_UP(Guarantee.EXPLICIT_MEMBERSHIP),
   /** Seeds that have created a second ring stop serving once a member of the first reaches them. */
   SECOND_CLUSTER_STOPS(Guarantee.EXPLICIT_MEMBERSHIP),
   /** A removed node stops once it reaches its remover, and never runs on the same disk again. */

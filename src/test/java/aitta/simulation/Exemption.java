@@ -77,6 +77,11 @@ enum Exemption {
   UNKNOWN_VALUE,
   /** A second ring was created after every seed had lost its copy of the first ring. */
   RING_LOST_BY_ALL_SEEDS,
+  /**
+   * The member that admitted a node died before gossiping that. The node must be up after its next
+   * start.
+   */
+  STRANDED_NODE,
   /** The node that acknowledged a change of settings later lost its disk. */
   SETTING_ON_LOST_DISK
 }

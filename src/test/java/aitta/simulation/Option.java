@@ -71,6 +71,8 @@ enum Option {
    * WholeNodeRun}. Only the {@link WholeNodeScenarios} support this option and those below.
    */
   WHOLE_NODES,
+  /** Pekko Cluster admits no node, so all nodes remain outsiders to each other. */
+  NO_ADMISSION,
   /** All seeds may lose their disks, which the guarantee of explicit membership does not cover. */
   ALL_SEEDS_LOST;
 

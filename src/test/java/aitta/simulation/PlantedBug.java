@@ -418,6 +418,16 @@ enum PlantedBug implements Supplier<BugHooks> {
       BootstrapBugs::missingMemberNotNamed, Check.SECOND_CLUSTER_STOPS, "second-cluster:1"),
   /** A node does not record in its data directory that it was removed. */
   REMOVAL_FORGOTTEN(BootstrapBugs::removalForgotten, Check.REMOVED_STAYS_OUT, "mutual-removal:1"),
+  /** A member downs the members that it cannot reach. */
+  UNREACHABLE_MEMBER_DOWNED(
+      BootstrapBugs::unreachableMemberDowned, Check.NO_RESTART, "restarts:2383"),
+  /** Only the node with the lowest id reports that it is in a Pekko cluster. */
+  MEMBERSHIP_CONCEALED(
+      BootstrapBugs::membershipConcealed, Check.ONE_PEKKO_CLUSTER, "restarts:3574"),
+  /** A node reports an unchanged status after it has formed the Pekko cluster. */
+  STATUS_NEVER_RENEWED(BootstrapBugs::statusNeverRenewed, Check.ALL_UP, "restarts:1"),
+  /** Nodes whose digests differ do not exchange their states. */
+  DIGESTS_IGNORED(BootstrapBugs::digestsIgnored, Check.COMES_TO_REST, "outsiders:1192"),
   /** After N was lowered, a replica that lost its disk catches up without the dropped owner. */
   DROPPED_OWNER_NOT_ASKED(OwnerBugs::droppedOwnerNotAsked, Check.QUORUM_OVERLAP, "shrinking:9132"),
   /** After N was lowered, a Raft replica that lost its disk recovers without the dropped owner. */

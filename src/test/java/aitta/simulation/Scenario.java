@@ -142,6 +142,10 @@ enum Scenario {
    * The feature level rises on all nodes if an operator finalizes an upgrade, otherwise on none.
    */
   UPGRADE(WholeNodeScenarios::upgrade),
+  /** Up to nine nodes start at once. Some or all then restart, during pauses and partitions. */
+  RESTARTS(WholeNodeScenarios::restarts),
+  /** Pekko Cluster admits no node during another scenario with whole nodes. */
+  OUTSIDERS(WholeNodeScenarios::outsiders),
   /** Several nodes return with empty disks, while the nodes that have the ring are unreachable. */
   REPLACED_DISKS(WholeNodeScenarios::replacedDisks),
   /** All seeds lose their disks and create a second cluster, which the first one then finds. */

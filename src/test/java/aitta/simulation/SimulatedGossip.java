@@ -1,6 +1,5 @@
 package aitta.simulation;
 
-import aitta.server.cluster.membership.Membership;
 import aitta.server.cluster.membership.directory.MemberRoles;
 import aitta.server.cluster.membership.view.Gossip;
 import aitta.server.cluster.membership.view.MemberStage;
@@ -14,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -21,6 +21,9 @@ import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.cluster.ddata.typed.javadsl.Replicator;
+import org.apache.pekko.remote.FailureDetector;
+import org.apache.pekko.remote.PhiAccrualFailureDetector;
+import scala.concurrent.duration.FiniteDuration;
 
 /**
  * A model of Pekko Cluster for one actor system. It has the properties of Pekko that shape Aitta's
@@ -59,7 +62,8 @@ final class SimulatedGossip implements Gossip {
   private final SortedMap<Long, Member> members = new TreeMap<>(); // by uid
   private final Set<Long> removed = new HashSet<>();
   private final Map<Long, Long> heardAt = new HashMap<>(); // the last heartbeat, by uid
-  private List<HostPort> joiningThrough = List.of();
+  private HostPort joiningThrough;
+  private SimulatedGossip admitter; // null unless another system has admitted this one
   private List<ObservedMember> announced = List.of();
   private Runnable onChanged = () -> {};
   private Runnable onQuarantined = () -> {};
@@ -113,10 +117,6 @@ final class SimulatedGossip implements Gossip {
 
   /** Sends a message to whichever actor system listens at {@code at} when the message arrives. */
   void sendTo(HostPort at, Consumer<SimulatedGossip> arrival) {
-    carry(at, false, arrival);
-  }
-
-  private void carry(HostPort at, boolean isForwarded, Consumer<SimulatedGossip> arrival) {
     if (closed) {
       return;
     }
@@ -127,8 +127,7 @@ final class SimulatedGossip implements Gossip {
             target.id,
             () -> {
               SimulatedGossip receiver = target.gossip();
-              if (receiver != null
-                  && (at.equals(receiver.address()) || isForwarded && at.equals(target.address))) {
+              if (receiver != null) {
                 receiver.execute(() -> arrival.accept(receiver));
               }
             });
@@ -180,16 +179,47 @@ final class SimulatedGossip implements Gossip {
   }
 
   @Override
-  public void join(List<HostPort> through) {
+  public void join(HostPort through) {
+    if (!members.isEmpty()) {
+      return;
+    }
     joiningThrough = through;
+    if (through.equals(address())) {
+      run.onForming(node);
+      members.put(uid(), self.in(MemberStage.UP, now()));
+      announce();
+    } else if (!run.plan().has(Option.NO_ADMISSION)) {
+      sendTo(through, member -> member.onJoin(self));
+    }
   }
 
   @Override
-  public void formAlone() {
-    if (members.isEmpty()) {
-      members.put(uid(), self.in(MemberStage.UP, now()));
-      announce();
-    }
+  public FailureDetector newDetector() {
+    return new PhiAccrualFailureDetector(
+        8,
+        1000,
+        millis(100),
+        millis(2500),
+        millis(500),
+        new FailureDetector.Clock() {
+          @Override
+          public Object apply() {
+            return now() / 1_000_000;
+          }
+        });
+  }
+
+  private static FiniteDuration millis(long count) {
+    return FiniteDuration.create(count, TimeUnit.MILLISECONDS);
+  }
+
+  @Override
+  public void watch(List<ObservedMember> systems) {}
+
+  /** The model has no connections, so only the failure detectors notice a crash. */
+  @Override
+  public boolean hasExited(ObservedMember system) {
+    return false;
   }
 
   @Override
@@ -201,11 +231,10 @@ final class SimulatedGossip implements Gossip {
     announce();
   }
 
-  /** A probe also reaches a node on a fallback port, as it does through the address forwarder. */
   @Override
   public void send(HostPort at, String name, Object message) {
     Object sent = run.bug().membershipMessage(message);
-    carry(at, sent instanceof Membership.Probe, receiver -> receiver.actors.accept(name, sent));
+    sendTo(at, receiver -> receiver.actors.accept(name, sent));
   }
 
   @Override
@@ -214,6 +243,17 @@ final class SimulatedGossip implements Gossip {
   }
 
   // The model
+
+  /**
+   * Returns whether the other system has never heard of this member, and never will, because the
+   * system that admitted it has terminated or is stranded itself.
+   */
+  boolean isStrandedFrom(SimulatedGossip other) {
+    return admitter != null
+        && !other.members.isEmpty()
+        && !other.members.containsKey(uid())
+        && (admitter.closed || admitter.isStrandedFrom(other));
+  }
 
   private long now() {
     return run.timeline().now();
@@ -246,9 +286,6 @@ final class SimulatedGossip implements Gossip {
 
   private void tick() {
     ticks++;
-    if (members.isEmpty() && !joiningThrough.isEmpty()) {
-      sendTo(joiningThrough.get(ticks % joiningThrough.size()), seed -> seed.onJoin(self));
-    }
     for (Member other : others()) {
       SimulatedGossip peer = responding(other);
       if (peer != null) {
@@ -256,6 +293,8 @@ final class SimulatedGossip implements Gossip {
         if (ticks % 3 == 0 && other.stage().isUp()) {
           data.gossipTo(other.at(), peer.data);
         }
+      } else if (run.bug().downsUnreachableMembers() && !isReachable(other)) {
+        down(other.at());
       }
     }
     if (isLeader()) {
@@ -355,7 +394,11 @@ final class SimulatedGossip implements Gossip {
     sendTo(
         joiner.at(),
         welcomed -> {
-          if (welcomed.uid() == joiner.uid() && welcomed.members.isEmpty()) {
+          if (welcomed.uid() == joiner.uid()
+              && welcomed.members.isEmpty()
+              && address().equals(welcomed.joiningThrough)) {
+            welcomed.admitter = this;
+            welcomed.node.log("is admitted by " + node.id);
             welcomed.merge(known, gone);
           }
         });

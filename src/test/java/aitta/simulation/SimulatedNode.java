@@ -8,6 +8,7 @@ import aitta.core.ring.Owners;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
 import aitta.server.cluster.membership.view.ClusterView;
+import aitta.server.cluster.membership.view.MemberDirectory;
 import aitta.server.cluster.membership.view.Peer;
 import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.SiblingLimits;
@@ -448,7 +449,14 @@ final class SimulatedNode {
       }
       view =
           new ClusterView(
-              id, disk.start, Optional.of(ring), List.of(), peers, disk.isNew, FeatureLevel.NEWEST);
+              id,
+              disk.start,
+              Optional.of(ring),
+              List.of(),
+              peers,
+              disk.isNew,
+              FeatureLevel.NEWEST,
+              MemberDirectory.EMPTY);
     }
     return view;
   }

@@ -62,7 +62,7 @@ final class SimulatedReplicator {
     Key<A> key = subscribe.key();
     Consumer<ReplicatedData> subscriber =
         changed -> subscribe.subscriber().tell(new Replicator.Changed<>(key, valueOf(key)));
-    subscribers.put(key.id(), subscriber);
+    subscribers.merge(key.id(), subscriber, Consumer::andThen);
     if (valueOf(key) != null) {
       subscriber.accept(valueOf(key));
     }

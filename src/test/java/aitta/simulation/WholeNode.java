@@ -131,8 +131,8 @@ final class WholeNode {
         () -> {
           Settings settings = settings();
           directory = DataDirectory.open(path, id, CLUSTER, random.split());
-          JoinTimeouts times = JoinTimeouts.of(settings.cluster().joinTimeout());
-          lifecycle = new Lifecycle(settings, directory, clock, random.split(), times);
+          lifecycle =
+              new Lifecycle(settings, directory, clock, random.split(), JoinTimeouts.DEFAULT);
           if (lifecycle.begin().isPresent()) {
             exit();
           } else {
@@ -142,7 +142,7 @@ final class WholeNode {
                     !hasDeparted,
                     () -> id + " runs again after its removal");
             log("starts" + (joinsOnly ? " with AITTA_INITIAL_NODES=0" : ""));
-            system = new Incarnation(PORT);
+            system = new Incarnation();
             system.start();
           }
         });
@@ -237,11 +237,9 @@ final class WholeNode {
   }
 
   /** Does what {@code NodeLoop} does after an actor system has terminated. */
-  private void afterTermination(ExitReason reason, int port) throws IOException {
-    if (reason instanceof ExitReason.Restart restart) {
+  private void afterTermination(ExitReason reason) throws IOException {
+    if (reason instanceof ExitReason.Restart) {
       DataDirectory open = directory;
-      int wanted = lifecycle.restart(restart, port).get(0);
-      int next = wanted == 0 ? PORT + (int) run.nextUid() : wanted;
       run.timeline()
           .after(
               RESTART_NANOS,
@@ -249,7 +247,7 @@ final class WholeNode {
                 if (directory == open) {
                   unchecked(
                       () -> {
-                        system = new Incarnation(next);
+                        system = new Incarnation();
                         system.start();
                       });
                 }
@@ -274,13 +272,12 @@ final class WholeNode {
     private NodeContext context; // null until the guardian has started
     private boolean isEnding;
 
-    Incarnation(int port) throws IOException {
+    Incarnation() throws IOException {
       SplittableRandom latency = random.split();
       journal =
           new JournalWrites(
               disk, run.timeline(), () -> latency.nextLong(MILLI / 10, MILLI), event -> {});
-      HostPort at = new HostPort(address.host(), port);
-      gossip = new SimulatedGossip(WholeNode.this, run, roles, at, run.nextUid());
+      gossip = new SimulatedGossip(WholeNode.this, run, roles, address, run.nextUid());
       data = new WholeNodeData(WholeNode.this, run, tables, journal, random.split());
     }
 
@@ -310,12 +307,13 @@ final class WholeNode {
               Check.NO_ACTOR_FAILURE,
               !reason.reason().contains("failed"),
               () -> id + " stops: " + reason.reason());
+      run.onStopping(WholeNode.this, reason);
       Runnable stopped =
           () -> {
             if (system == this) {
               tables.flush();
               terminate();
-              unchecked(() -> afterTermination(reason, gossip.address().port()));
+              unchecked(() -> afterTermination(reason));
             }
           };
       guardian.tell(new Node.Stop(DirectRef.of(done -> run.timeline().after(MILLI, stopped))));

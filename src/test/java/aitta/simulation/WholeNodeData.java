@@ -27,7 +27,6 @@ import aitta.server.store.RequestScope;
 import aitta.server.strong.table.LostRaftLogs;
 import aitta.server.strong.table.RaftTables;
 import aitta.server.strong.table.StoredRaftLogs;
-import aitta.server.support.config.HostPort;
 import aitta.testing.DirectRef;
 import java.util.List;
 import java.util.Map;
@@ -159,9 +158,7 @@ final class WholeNodeData implements Part {
     if (tables.isClosed() || to == null || to.address() == null) {
       return false;
     }
-    HostPort at = Addresses.of(to.address());
-    SimulatedGossip listener = run.nodeAt(at).gossip();
-    if (listener != null && listener.address().equals(at)) {
+    if (run.nodeAt(Addresses.of(to.address())).gossip() != null) {
       run.network().send(to.id(), envelope);
     }
     return true;

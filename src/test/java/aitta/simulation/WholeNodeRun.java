@@ -5,6 +5,8 @@ import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Ring;
 import aitta.server.cluster.membership.RingChange;
+import aitta.server.cluster.membership.view.ExitReason;
+import aitta.server.cluster.membership.view.MemberStage;
 import aitta.server.cluster.peer.Envelope;
 import aitta.server.support.config.HostPort;
 import aitta.server.support.io.Folders;
@@ -13,10 +15,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -32,6 +36,7 @@ final class WholeNodeRun {
   private static final long MILLI = 1_000_000;
   private static final long SECOND = 1_000 * MILLI;
   private static final int MAX_REST_SECONDS = 400;
+  private static final int MAX_JOIN_SECONDS = 30;
   private static final long FAST_BYTES_PER_SECOND = 8 << 20;
 
   /** The time in which a second cluster must have stopped, once it is reachable. */
@@ -246,6 +251,84 @@ final class WholeNodeRun {
     }
   }
 
+  /** Is called when a node is about to stop its actor system. */
+  void onStopping(WholeNode node, ExitReason reason) {
+    boolean wasRequested =
+        reason instanceof ExitReason.Exit exit && exit.code() == 0 || removers.containsKey(node);
+    // A second ring stops its nodes, and a single founder refuses all others.
+    boolean isRefusal =
+        !(reason instanceof ExitReason.Restart)
+            && (haveAllSeedsLostTheRing || plan.founders() == 1 && !node.isReady());
+    audit.require(
+        Check.NO_RESTART, wasRequested || isRefusal, () -> node.id + " stops: " + reason.reason());
+  }
+
+  /** Is called when a node is about to form a Pekko cluster. */
+  void onForming(WholeNode node) {
+    node.log("forms a Pekko cluster");
+    for (WholeNode other : nodes) {
+      boolean isMember = other.gossip() != null && !other.gossip().members().isEmpty();
+      audit.require(
+          Check.ONE_PEKKO_CLUSTER,
+          !isMember || !other.ring().isSameRing(node.ring()) || node.ring().isRemoved(other.id),
+          () -> node.id + " forms a Pekko cluster, although " + other.id + " is in one");
+    }
+  }
+
+  private void checkThatAllComeUp() {
+    for (int restarts = 0; !awaitAllUp(); restarts++) {
+      Optional<WholeNode> stranded =
+          nodes.stream()
+              .filter(
+                  node ->
+                      nodes.stream()
+                          .anyMatch(other -> node.gossip().isStrandedFrom(other.gossip())))
+              .min(Comparator.comparingLong(this::timesListed));
+      if (!audit.exempts(
+          Exemption.STRANDED_NODE, stranded.isPresent() && restarts < nodes.size())) {
+        audit.fail(
+            Check.ALL_UP,
+            "the members are "
+                + nodes.stream()
+                    .map(
+                        node ->
+                            node.gossip().members().stream()
+                                .map(
+                                    member ->
+                                        member.node() + "#" + member.uid() + " " + member.status())
+                                .toList())
+                    .toList());
+        return;
+      }
+      stranded.orElseThrow().crash();
+      stranded.orElseThrow().startAfter(MILLI);
+    }
+    audit.pass(Check.ALL_UP);
+  }
+
+  private boolean awaitAllUp() {
+    for (int i = 0; i < MAX_JOIN_SECONDS && audit.isClean(); i++) {
+      timeline.runUntil(timeline.now() + SECOND);
+      if (audit.isClean()
+          && nodes.stream()
+              .allMatch(
+                  node ->
+                      timesListed(node) == nodes.size()
+                          && node.context().view().get().outsiders().isEmpty())) {
+        return true;
+      }
+    }
+    return !audit.isClean();
+  }
+
+  /** Returns how many nodes list this node's actor system as up. */
+  private long timesListed(WholeNode node) {
+    return nodes.stream()
+        .flatMap(other -> other.gossip().members().stream())
+        .filter(member -> member.uid() == node.gossip().uid() && member.status() == MemberStage.UP)
+        .count();
+  }
+
   private void rest() {
     log(() -> "everything heals");
     network.calm();
@@ -275,6 +358,9 @@ final class WholeNodeRun {
     if (audit.isClean()) {
       String problem = unsettled;
       audit.require(Check.COMES_TO_REST, problem == null, () -> problem);
+    }
+    if (audit.isClean() && !plan.has(Option.NO_ADMISSION)) {
+      checkThatAllComeUp();
     }
   }
 
@@ -361,10 +447,9 @@ final class WholeNodeRun {
     }
   }
 
-  /** Returns the node on the host of this address, whichever port it uses. */
   WholeNode nodeAt(HostPort at) {
     for (WholeNode node : nodes) {
-      if (node.address.host().equals(at.host())) {
+      if (node.address.equals(at)) {
         return node;
       }
     }

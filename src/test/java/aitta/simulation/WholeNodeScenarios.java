@@ -78,6 +78,42 @@ final class WholeNodeScenarios {
     return story.plan(seed);
   }
 
+  static Plan restarts(long seed, SplittableRandom random) {
+    WholeNodeScenarios story =
+        new WholeNodeScenarios(random, 3, seed % 8 == 0 ? 6 : random.nextInt(3));
+    Kind[] faults = {Kind.CRASH, Kind.FREEZE, Kind.ISOLATE, Kind.CUT, Kind.DISTURB};
+    story.startAll(20);
+    story.requests(6_000);
+    for (int rounds = 1 + random.nextInt(3); rounds > 0; rounds--) {
+      story.script.add(
+          faults[random.nextInt(faults.length)], 0, Plan.ANY, random.nextLong(20, 20_000));
+      boolean isPowerFailure = random.nextInt(3) == 0;
+      for (int node = 0; node < story.nodes; node++) {
+        if (isPowerFailure || random.nextInt(3) == 0) {
+          story.add(Kind.CRASH, node, random.nextLong(20, 6_000));
+        }
+      }
+      story.requests(random.nextLong(12_000));
+    }
+    return story.plan(seed);
+  }
+
+  static Plan outsiders(long seed, SplittableRandom random) {
+    List<Scenario> scenarios =
+        List.of(
+            Scenario.FIRST_START,
+            Scenario.RESTARTS,
+            Scenario.INTERRUPTED_JOIN,
+            Scenario.REPLACED_DISKS,
+            Scenario.SECOND_CLUSTER,
+            Scenario.GOSSIPED_PLANS,
+            Scenario.MUTUAL_REMOVAL);
+    return scenarios
+        .get(Math.floorMod(seed, scenarios.size()))
+        .plan(seed)
+        .with(Option.NO_ADMISSION);
+  }
+
   static Plan replacedDisks(long seed, SplittableRandom random) {
     WholeNodeScenarios story = new WholeNodeScenarios(random, 3, random.nextInt(3));
     story.startAll(500);

@@ -39,13 +39,11 @@ public final class TestLimits {
 
   /**
    * Further limits for a cluster in which no node fails. Its nodes never give up on a slow peer:
-   * they do not suspect it, disconnect from it, replace it with a fallback node, or stop waiting
-   * for it to admit them.
+   * they do not suspect it, disconnect from it, or replace it with a fallback node.
    */
   public static final String FAULTLESS_CLUSTER_CONFIG =
       """
       aitta.request.fallback-after = %ss
-      aitta.cluster.join-timeout = 60s
       pekko.remote.artery.advanced.stop-idle-outbound-after = 1h
       pekko.cluster.failure-detector.acceptable-heartbeat-pause = %ss
       """

@@ -320,6 +320,7 @@ final class DataWiring {
             dispatcher,
             entities::bulkDeletion,
             control,
+            origin -> node.view().get().outsiders().contains(origin),
             system.scheduler());
     control.on(Deletions.TOPIC, started::serve);
     return started;

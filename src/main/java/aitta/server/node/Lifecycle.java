@@ -13,8 +13,8 @@ import aitta.server.cluster.membership.join.JoinTimeouts;
 import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.cluster.membership.view.Founders;
 import aitta.server.cluster.membership.view.Gossip;
-import aitta.server.cluster.membership.view.RestartHistory;
 import aitta.server.support.clock.NodeClock;
+import aitta.server.support.config.HostPort;
 import aitta.server.support.config.Settings;
 import java.io.IOException;
 import java.util.List;
@@ -28,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides what one process does before, between and after its actor systems, and assembles the
- * guardian actor of each. It never waits, so both {@link NodeLoop} and the simulation can drive it.
- * Not thread-safe.
+ * Decides what one process does before and after its actor systems, and assembles the guardian
+ * actor of each. It never waits, so both {@link NodeLoop} and the simulation can drive it. Not
+ * thread-safe.
  */
 public final class Lifecycle {
 
@@ -41,7 +41,6 @@ public final class Lifecycle {
   private final NodeClock clock;
   private final RandomGenerator random;
   private final JoinTimeouts times;
-  private RestartHistory history;
 
   /**
    * Creates the lifecycle of a process that is starting now.
@@ -59,7 +58,6 @@ public final class Lifecycle {
     this.clock = clock;
     this.random = random;
     this.times = times;
-    this.history = RestartHistory.startingAt(clock.nanos() / 1_000_000);
   }
 
   /**
@@ -79,19 +77,6 @@ public final class Lifecycle {
     requireReadableMetadata();
     requireMatchingRing();
     return Optional.empty();
-  }
-
-  /**
-   * Prepares for another actor system.
-   *
-   * @param port the port of the previous actor system
-   * @return the ports to try, in order, where 0 means any free port
-   */
-  public List<Integer> restart(ExitReason.Restart restart, int port) {
-    history = history.after(restart, clock.nanos() / 1_000_000);
-    return restart.port() == ExitReason.Port.SAME
-        ? List.of(port)
-        : Ports.fallback(settings.cluster().port(), port, settings.cluster().fallbackPorts());
   }
 
   /**
@@ -122,7 +107,14 @@ public final class Lifecycle {
         directory.id(),
         FeatureLevel.NEWEST.number(),
         settings.cluster().port(),
-        Founders.of(settings.cluster()).isOnly(settings.cluster().address()));
+        Founders.of(settings.cluster()).isOnly(settings.cluster().address()),
+        clock.ownMillis(),
+        redisAddress(settings.redis().port()),
+        redisAddress(settings.redis().clusterPort()));
+  }
+
+  private String redisAddress(int port) {
+    return port == 0 ? "" : new HostPort(settings.cluster().host(), port).toString();
   }
 
   /**
@@ -140,8 +132,7 @@ public final class Lifecycle {
       Consumer<ExitReason> end,
       Consumer<NodeContext> made) {
     return Node.create(
-        new Node.Wiring(
-            settings, directory, clock, random, times, history, front, dataPlane, end, made),
+        new Node.Wiring(settings, directory, clock, random, times, front, dataPlane, end, made),
         roles,
         gossip);
   }

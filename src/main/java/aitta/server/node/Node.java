@@ -3,6 +3,8 @@ package aitta.server.node;
 import aitta.core.codec.FeatureLevel;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.membership.Membership;
+import aitta.server.cluster.membership.MembershipSerializer;
+import aitta.server.cluster.membership.OutsiderReplicator;
 import aitta.server.cluster.membership.RingBootstrap;
 import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.membership.directory.DataDirectory;
@@ -13,14 +15,16 @@ import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.cluster.membership.view.Founders;
 import aitta.server.cluster.membership.view.Gossip;
 import aitta.server.cluster.membership.view.LocalNode;
+import aitta.server.cluster.membership.view.MemberDirectory;
 import aitta.server.cluster.membership.view.Readiness;
-import aitta.server.cluster.membership.view.RestartHistory;
+import aitta.server.cluster.membership.view.RingRegistry;
 import aitta.server.cluster.membership.view.ViewBoard;
 import aitta.server.cluster.settings.BucketRegistry;
 import aitta.server.cluster.settings.BucketSnapshot;
 import aitta.server.cluster.settings.LogLevels;
 import aitta.server.cluster.settings.RuntimeSettings;
 import aitta.server.cluster.settings.SettingsKeeper;
+import aitta.server.cluster.settings.SettingsSerializer;
 import aitta.server.cluster.settings.SettingsTable;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.concurrent.Stages;
@@ -29,6 +33,7 @@ import aitta.server.support.config.TimeFactor;
 import aitta.server.support.memory.Accounts;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -92,7 +97,6 @@ public final class Node extends AbstractBehavior<Node.Command> {
       NodeClock clock,
       RandomGenerator random,
       JoinTimeouts times,
-      RestartHistory history,
       Part front,
       Part dataPlane,
       Consumer<ExitReason> end,
@@ -135,7 +139,11 @@ public final class Node extends AbstractBehavior<Node.Command> {
                 List.of(),
                 Map.of(),
                 directory.isNew(),
-                FeatureLevel.FIRST));
+                FeatureLevel.FIRST,
+                MemberDirectory.EMPTY));
+    ActorRef<Object> replicator =
+        context.spawn(
+            OutsiderReplicator.create(gossip, board, replicatedItems()), OutsiderReplicator.NAME);
     ActorRef<Membership.Command> membership =
         context.spawn(
             Membership.create(
@@ -145,7 +153,7 @@ public final class Node extends AbstractBehavior<Node.Command> {
                     wiring.clock(),
                     wiring.settings().cluster(),
                     wiring.times(),
-                    wiring.history(),
+                    replicator.narrow(),
                     directory,
                     board,
                     context.messageAdapter(Readiness.class, ReadinessChanged::new),
@@ -154,7 +162,7 @@ public final class Node extends AbstractBehavior<Node.Command> {
     ActorRef<RingKeeper.Command> keeper =
         context.spawn(
             RingKeeper.create(
-                self.node(), directory, wiring.clock(), gossip.replicator(), membership),
+                self.node(), directory, wiring.clock(), replicator.narrow(), membership),
             "ring-keeper",
             DispatcherSelector.blocking());
     ActorRef<RingBootstrap.Command> bootstrap =
@@ -177,7 +185,7 @@ public final class Node extends AbstractBehavior<Node.Command> {
         context.spawn(
             SettingsKeeper.create(
                 directory,
-                gossip.replicator(),
+                replicator.narrow(),
                 (scope, values) -> {
                   if (scope.equals(SettingsTable.NODES)) {
                     runtimeSettings.publish(values);
@@ -190,7 +198,7 @@ public final class Node extends AbstractBehavior<Node.Command> {
                 () -> pushFactor(board.get())),
             "settings-keeper",
             DispatcherSelector.blocking());
-    List.of(membership, keeper, bootstrap, settingsKeeper).forEach(context::watch);
+    List.of(replicator, membership, keeper, bootstrap, settingsKeeper).forEach(context::watch);
     node =
         new NodeContext(
             wiring.settings(),
@@ -209,6 +217,20 @@ public final class Node extends AbstractBehavior<Node.Command> {
             keeper);
     wiring.made().accept(node);
     start(wiring.front(), "front end", null);
+  }
+
+  private static List<OutsiderReplicator.Item<?>> replicatedItems() {
+    List<OutsiderReplicator.Item<?>> items = new ArrayList<>();
+    items.add(
+        new OutsiderReplicator.Item<>(
+            RingRegistry.KEY, RingRegistry.EMPTY, new MembershipSerializer()));
+    SettingsKeeper.keys()
+        .forEach(
+            key ->
+                items.add(
+                    new OutsiderReplicator.Item<>(
+                        key, SettingsTable.EMPTY, new SettingsSerializer())));
+    return items;
   }
 
   /** A change of settings gives extra time to slow nodes, but not to unreachable ones. */

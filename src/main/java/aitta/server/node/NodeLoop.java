@@ -1,7 +1,6 @@
 package aitta.server.node;
 
 import aitta.server.cluster.NodeContext;
-import aitta.server.cluster.membership.AddressForwarder;
 import aitta.server.cluster.membership.PekkoGossip;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.directory.MemberRoles;
@@ -12,13 +11,11 @@ import aitta.server.persistence.state.table.StorageException;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.config.InvalidSettingException;
 import aitta.server.support.config.Settings;
-import com.typesafe.config.Config;
 import com.typesafe.config.ConfigRenderOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -26,13 +23,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.BootstrapSetup;
-import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.setup.Setup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
-import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.remote.RemoteTransportException;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
 import org.slf4j.Logger;
@@ -40,8 +35,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs a node's actor system and restarts it on the same data directory when necessary, until the
- * node exits. A node needs a new actor system when its peers have removed it, when it must change
- * its port, or when its cluster merges into another one.
+ * node exits. A node needs a new actor system after a failure of its storage or of an actor, or
+ * when Pekko has downed or quarantined the running one.
  */
 public final class NodeLoop {
   private static final Logger LOG = LoggerFactory.getLogger(NodeLoop.class);
@@ -78,7 +73,6 @@ public final class NodeLoop {
   private final CompletableFuture<ExitReason> stopRequested = new CompletableFuture<>();
   private final CompletableFuture<Void> finished = new CompletableFuture<>();
   private volatile Optional<NodeContext> context = Optional.empty();
-  private volatile int port;
   private volatile boolean crashed;
   private boolean isFirst = true;
 
@@ -93,7 +87,6 @@ public final class NodeLoop {
     this.parts = parts;
     NodeClock clock = NodeClock.system(settings.clock().maxSkew());
     this.lifecycle = new Lifecycle(settings, directory, clock, new SecureRandom(), times);
-    this.port = settings.cluster().port();
   }
 
   /**
@@ -115,11 +108,6 @@ public final class NodeLoop {
     return context;
   }
 
-  /** Returns the port on which the current or most recent actor system listens for other nodes. */
-  public int port() {
-    return port;
-  }
-
   /**
    * Runs the node and blocks until it has stopped.
    *
@@ -131,13 +119,13 @@ public final class NodeLoop {
       if (refusal.isPresent()) {
         return refusal.get();
       }
-      ExitReason reason = runActorSystem(List.of(port));
+      ExitReason reason = runActorSystem();
       int shortRuns = 0;
       while (reason instanceof ExitReason.Restart restart && !stopRequested.isDone()) {
         LOG.warn("Restarting the actor system: {}", restart.reason());
         long startedNanos = System.nanoTime();
         pause();
-        reason = runActorSystem(lifecycle.restart(restart, port));
+        reason = runActorSystem();
         boolean isShort = System.nanoTime() - startedNanos < SHORT_RUN.toNanos();
         shortRuns = isShort ? shortRuns + 1 : 0;
         if (shortRuns > MAX_SHORT_RUNS) {
@@ -187,20 +175,19 @@ public final class NodeLoop {
     await(stopRequested, PAUSE);
   }
 
-  private ExitReason runActorSystem(List<Integer> ports) throws IOException {
+  private ExitReason runActorSystem() throws IOException {
     Part front = parts.front().apply(settings, directory);
     // Open the data plane before building this node's Pekko Cluster roles. One role contains the id
     // of the data directory, and opening the data plane changes that id if data was lost.
     Part dataPlane = parts.dataPlane().apply(settings, directory);
     try {
-      return runActorSystem(ports, front, dataPlane);
+      return runActorSystem(front, dataPlane);
     } finally {
       closeAll(dataPlane, front);
     }
   }
 
-  private ExitReason runActorSystem(List<Integer> ports, Part front, Part dataPlane)
-      throws IOException {
+  private ExitReason runActorSystem(Part front, Part dataPlane) throws IOException {
     MemberRoles roles = lifecycle.nextRoles();
     CompletableFuture<ExitReason> exitRequested = new CompletableFuture<>();
     Behavior<Node.Command> guardian =
@@ -211,11 +198,7 @@ public final class NodeLoop {
             dataPlane,
             exitRequested::complete,
             made -> context = Optional.of(made));
-    ActorSystem<Node.Command> system = open(guardian, dataPlane, roles, ports);
-    port = Addresses.of(Cluster.get(system).selfMember().address()).port();
-    onRefusal(system, exitRequested);
-    Optional<ActorSystem<Void>> forwarder =
-        port == roles.port() ? Optional.empty() : openForwarder(roles);
+    ActorSystem<Node.Command> system = open(guardian, dataPlane, roles);
     ExitReason reason =
         (ExitReason)
             CompletableFuture.anyOf(
@@ -230,29 +213,8 @@ public final class NodeLoop {
     LOG.info("Stopping the actor system: {}", reason.reason());
     Duration limit =
         reason instanceof ExitReason.Restart ? RESTART_TERMINATION_TIMEOUT : TERMINATION_TIMEOUT;
-    forwarder.ifPresent(ActorSystem::terminate);
     close(system, crashed, limit);
-    forwarder.ifPresent(second -> awaitTermination(second, limit));
     return reason;
-  }
-
-  /** Listens on the configured port while the node runs on a fallback port. */
-  private Optional<ActorSystem<Void>> openForwarder(MemberRoles roles) {
-    try {
-      return Optional.of(
-          ActorSystem.create(
-              AddressForwarder.create(
-                  probe -> context.ifPresent(node -> node.membership().tell(probe))),
-              Addresses.SYSTEM,
-              setup(SystemConfig.ofForwarder(settings, roles))));
-    } catch (RemoteTransportException e) {
-      LOG.warn(
-          "Cannot listen on the configured port {}, so nodes that know only that port"
-              + " cannot find this node. Free the port and restart the node: {}",
-          roles.port(),
-          e.getMessage());
-      return Optional.empty();
-    }
   }
 
   /**
@@ -272,31 +234,27 @@ public final class NodeLoop {
   }
 
   private ActorSystem<Node.Command> open(
-      Behavior<Node.Command> guardian, Part dataPlane, MemberRoles roles, List<Integer> ports)
-      throws IOException {
+      Behavior<Node.Command> guardian, Part dataPlane, MemberRoles roles) throws IOException {
     // After a restart, the previous actor system may hold the port briefly, so binding is retried.
     // On the first start, a busy port belongs to another process and is reported immediately.
     long deadline = System.nanoTime() + (isFirst ? 0 : PORT_RELEASE_TIMEOUT.toNanos());
     isFirst = false;
     Exception failure;
     do {
-      failure = null;
-      for (int candidate : ports) {
-        try {
-          return ActorSystem.create(guardian, Addresses.SYSTEM, setup(dataPlane, roles, candidate));
-        } catch (Exception e) { // Pekko also throws checked exceptions that it does not declare.
-          if (!(e instanceof RemoteTransportException) && !settings.pekko().isEmpty()) {
-            throw invalidPekkoSettings(e);
-          }
-          failure = e;
+      try {
+        return ActorSystem.create(guardian, Addresses.SYSTEM, setup(dataPlane, roles));
+      } catch (Exception e) { // Pekko also throws checked exceptions that it does not declare.
+        if (!(e instanceof RemoteTransportException) && !settings.pekko().isEmpty()) {
+          throw invalidPekkoSettings(e);
         }
+        failure = e;
       }
       pause();
     } while (System.nanoTime() < deadline && !stopRequested.isDone());
     throw new IOException(
         String.format(
             "cannot listen for peers at %s, port %s: %s",
-            settings.cluster().bind(), ports, failure.getMessage()),
+            settings.cluster().bind(), settings.cluster().port(), failure.getMessage()),
         failure);
   }
 
@@ -310,42 +268,18 @@ public final class NodeLoop {
         "pekko", given, "Pekko cannot start with these settings: " + failure.getMessage());
   }
 
-  private ActorSystemSetup setup(Part dataPlane, MemberRoles roles, int candidate) {
+  private ActorSystemSetup setup(Part dataPlane, MemberRoles roles) {
     ActorSystemSetup setup =
-        setup(SystemConfig.of(settings, roles, candidate, dataPlane.pekkoSettings()));
+        ActorSystemSetup.create(
+            BootstrapSetup.create(SystemConfig.of(settings, roles, dataPlane.pekkoSettings())));
     for (Setup one : dataPlane.setups()) {
       setup = setup.withSetup(one);
     }
-    return setup;
-  }
-
-  private ActorSystemSetup setup(Config config) {
-    ActorSystemSetup setup = ActorSystemSetup.create(BootstrapSetup.create(config));
     return parts
         .peers()
-        .map(peers -> setup.withSetup(SSLEngineProviderSetup.create(system -> peers)))
+        .map(peers -> SSLEngineProviderSetup.create(system -> peers))
+        .map(setup::withSetup)
         .orElse(setup);
-  }
-
-  /**
-   * Supplies an exit reason for the case that Pekko's configuration compatibility check rejects
-   * this node. Pekko would otherwise shut down without an explanation.
-   */
-  private static void onRefusal(
-      ActorSystem<?> system, CompletableFuture<ExitReason> exitRequested) {
-    CoordinatedShutdown.get(system)
-        .addTask(
-            CoordinatedShutdown.PhaseBeforeServiceUnbind(),
-            "say-why",
-            () -> {
-              exitRequested.complete(
-                  ExitReason.failure(
-                      "the cluster refused this node's settings; the logs of its other nodes say"
-                          + " which ones differ ("
-                          + CoordinatedShutdown.get(system).getShutdownReason()
-                          + ")"));
-              return CompletableFuture.completedStage(Done.getInstance());
-            });
   }
 
   private static void close(ActorSystem<Node.Command> system, boolean immediately, Duration limit) {
@@ -360,10 +294,6 @@ public final class NodeLoop {
           STOP_TIMEOUT);
     }
     system.terminate();
-    awaitTermination(system, limit);
-  }
-
-  private static void awaitTermination(ActorSystem<?> system, Duration limit) {
     try {
       system.getWhenTerminated().toCompletableFuture().get(limit.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {

@@ -59,9 +59,7 @@ public final class NodeProcess {
       if (settings.security().auditFile().isPresent()) {
         AuditFile.open(settings.security().auditFile().get(), settings.log());
       }
-      NodeLoop loop =
-          new NodeLoop(
-              settings, directory, parts, JoinTimeouts.of(settings.cluster().joinTimeout()));
+      NodeLoop loop = new NodeLoop(settings, directory, parts, JoinTimeouts.DEFAULT);
       if (!Signals.onTermination(() -> stop(loop))) {
         LOG.warn("This Java runtime cannot handle signals, so the node cannot stop gracefully");
       }

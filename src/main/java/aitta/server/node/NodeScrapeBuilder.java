@@ -152,6 +152,10 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
         "aitta_membership_unreachable",
         "Nodes that this node cannot reach",
         view.peers().keySet().stream().filter(peer -> !view.isDirect(peer)).count());
+    gauge(
+        "aitta_membership_outsiders",
+        "Reachable nodes that are not up in the Pekko cluster of this node",
+        view.outsiders().size());
     gauge("aitta_ring_version", "Version of the ring", view.ring().map(Ring::version).orElse(0L));
     gauge(
         "aitta_ring_ranges_owned",

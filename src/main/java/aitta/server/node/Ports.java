@@ -1,19 +1,14 @@
 package aitta.server.node;
 
-import aitta.server.support.config.PortRange;
 import aitta.server.support.config.Settings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.util.List;
-import java.util.Optional;
 
-/**
- * Checks that a node's ports are available, and chooses fallback ports for connections from peers.
- */
+/** Checks that a node's ports are available. */
 final class Ports {
   /** Lets the operating system choose a free port. */
-  static final int ANY = 0;
+  private static final int ANY = 0;
 
   private Ports() {}
 
@@ -64,26 +59,5 @@ final class Ports {
               .formatted(port, bind, e.getMessage(), variable),
           e);
     }
-  }
-
-  /**
-   * Returns the ports to try, in order, when the node cannot rejoin on its current port.
-   *
-   * @param configured the port in the configuration
-   * @param current the port of the previous actor system
-   * @param fallback the allowed fallback ports; empty means any free port
-   */
-  static List<Integer> fallback(int configured, int current, Optional<PortRange> fallback) {
-    if (fallback.isEmpty()) {
-      return List.of(ANY);
-    }
-    List<Integer> others =
-        fallback
-            .get()
-            .ports()
-            .filter(port -> port != configured && port != current)
-            .boxed()
-            .toList();
-    return others.isEmpty() ? List.of(configured) : others;
   }
 }

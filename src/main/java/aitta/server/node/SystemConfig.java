@@ -3,13 +3,12 @@ package aitta.server.node;
 import aitta.server.cluster.membership.directory.ConfigCompatibility;
 import aitta.server.cluster.membership.directory.MemberRoles;
 import aitta.server.cluster.membership.view.Addresses;
-import aitta.server.frontend.redis.RedisPorts;
 import aitta.server.support.config.Settings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * Builds the configuration of an actor system from the operator's file, the node's settings and
@@ -26,19 +25,15 @@ final class SystemConfig {
 
   private SystemConfig() {}
 
-  /**
-   * Returns the resolved configuration for a new actor system.
-   *
-   * @param port the port for connections from peers, or 0 for any free port
-   */
-  static Config of(Settings settings, MemberRoles roles, int port, Map<String, Object> parts) {
+  /** Returns the resolved configuration for a new actor system. */
+  static Config of(Settings settings, MemberRoles roles, Map<String, Object> parts) {
     String bind = settings.cluster().bind();
     Map<String, Object> own = new LinkedHashMap<>();
     own.put(
         "pekko.remote.artery.transport", settings.security().securesPeers() ? "tls-tcp" : "tcp");
     own.put(
         "pekko.remote.artery.canonical.hostname", Addresses.hostInUri(settings.cluster().host()));
-    own.put("pekko.remote.artery.canonical.port", port);
+    own.put("pekko.remote.artery.canonical.port", settings.cluster().port());
     own.put("pekko.remote.artery.bind.hostname", Addresses.hostInUri(bind));
     own.put(
         "pekko.remote.artery.advanced.maximum-frame-size",
@@ -46,9 +41,7 @@ final class SystemConfig {
     own.put(
         "pekko.remote.artery.advanced.inbound-lanes", settings.memory().resources().inboundLanes());
 
-    own.put(
-        "pekko.cluster.roles",
-        Stream.concat(roles.toRoles().stream(), RedisPorts.roles(settings)).toList());
+    own.put("pekko.cluster.roles", List.copyOf(roles.toRoles()));
     Config compat =
         ConfigCompatibility.of(
                 settings.cluster().name(), settings.ring().ranges(), settings.ring().replicas())
@@ -61,19 +54,5 @@ final class SystemConfig {
         .withFallback(ConfigFactory.parseResources("pekko.conf"))
         .withFallback(ConfigFactory.defaultReference())
         .resolve();
-  }
-
-  /**
-   * Returns the configuration for the actor system of an {@link
-   * aitta.server.cluster.membership.AddressForwarder}. The system does not log, because it also
-   * receives, and drops, the messages for an earlier member at its address.
-   */
-  static Config ofForwarder(Settings settings, MemberRoles roles) {
-    return ConfigFactory.parseMap(
-            Map.of(
-                "pekko.actor.provider", "remote",
-                "pekko.loglevel", "OFF",
-                "pekko.remote.artery.advanced.inbound-lanes", 1))
-        .withFallback(of(settings, roles, roles.port(), Map.of()));
   }
 }

@@ -168,7 +168,7 @@ class TopologyTest {
       nodes.add(node(id, id + ":1", Status.UP, id.startsWith("eu") ? regionOfEu : regionOfUs));
     }
     return new ClusterReport(
-        reporter, 4, 16, 7, nodes, List.of(), List.of(), null, List.of(), null);
+        reporter, 4, 16, 7, nodes, List.of(), List.of(), List.of(), null, List.of(), null);
   }
 
   private static Topology known() {
@@ -193,7 +193,7 @@ class TopologyTest {
 
   private static ClusterReport report(ClusterReport.Node... nodes) {
     return new ClusterReport(
-        "n1", 3, 16, 7, List.of(nodes), List.of(), List.of(), "3", List.of(), null);
+        "n1", 3, 16, 7, List.of(nodes), List.of(), List.of(), List.of(), "3", List.of(), null);
   }
 
   private static ClusterReport.Node node(String id, String http, Status status) {

@@ -120,7 +120,7 @@ class BootstrapClusterTest {
       InProcessNode second =
           new InProcessNode(home, "n2", cluster.node(1).port(), cluster.seeds()).start();
       assertThat(second.exit().code()).isOne();
-      assertThat(second.exit().reason()).contains("port [" + cluster.node(1).port() + "]");
+      assertThat(second.exit().reason()).contains("port " + cluster.node(1).port());
     }
   }
 

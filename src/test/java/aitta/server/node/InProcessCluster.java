@@ -3,6 +3,7 @@ package aitta.server.node;
 import static org.awaitility.Awaitility.await;
 
 import aitta.cluster.FreeTestPorts;
+import aitta.server.cluster.membership.view.MemberStage;
 import aitta.testing.TestLimits;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ public final class InProcessCluster implements AutoCloseable {
   public InProcessCluster start() {
     try {
       nodes.forEach(InProcessNode::start);
-      awaitReady();
+      awaitMembers();
     } catch (RuntimeException | AssertionError e) {
       close(); // The caller has no cluster to close yet.
       throw e;
@@ -93,6 +94,21 @@ public final class InProcessCluster implements AutoCloseable {
       if (node.isAlive()) {
         await(node + " sees " + all).until(() -> node.isReady() && node.reachable().equals(all));
       }
+    }
+  }
+
+  /** Waits until all running nodes are up in one Pekko cluster. */
+  void awaitMembers() {
+    awaitConnected();
+    List<InProcessNode> running = nodes.stream().filter(InProcessNode::isAlive).toList();
+    for (InProcessNode node : running) {
+      await(node + " sees all nodes up")
+          .until(
+              () ->
+                  node.view().members().present().stream()
+                          .filter(member -> member.status() == MemberStage.UP)
+                          .count()
+                      == running.size());
     }
   }
 

@@ -37,8 +37,6 @@ public final class InProcessNode implements AutoCloseable {
   private static final String PEKKO =
       """
       pekko.cluster {
-        seed-node-timeout = 500ms
-        retry-unsuccessful-join-after = 300ms
         allow-weakly-up-members = 500ms
         periodic-tasks-initial-delay = 50ms
         gossip-interval = 100ms
@@ -75,9 +73,7 @@ public final class InProcessNode implements AutoCloseable {
     return this;
   }
 
-  /**
-   * Sets how long the node listens for an existing cluster if it is the first seed and has no data.
-   */
+  /** Sets how long the node listens for an existing cluster if it has no data. */
   InProcessNode listeningFor(Duration time) {
     seedWaitMillis = time.toMillis();
     return this;
@@ -97,18 +93,7 @@ public final class InProcessNode implements AutoCloseable {
   /** Starts the node. A node that has stopped can be started again. */
   InProcessNode start() {
     Settings settings = settings();
-    JoinTimeouts times =
-        new JoinTimeouts(
-            100,
-            1500,
-            seedWaitMillis,
-            1500,
-            500,
-            4000,
-            TestLimits.WAIT_MILLIS,
-            2000,
-            TestLimits.WAIT_MILLIS,
-            500);
+    JoinTimeouts times = new JoinTimeouts(200, 500, seedWaitMillis, 1500);
     try {
       NodeThread thread =
           new NodeThread(
@@ -158,7 +143,7 @@ public final class InProcessNode implements AutoCloseable {
   }
 
   int port() {
-    return loop.port();
+    return Integer.parseInt(environment.get("AITTA_PORT"));
   }
 
   boolean hasEnded() {

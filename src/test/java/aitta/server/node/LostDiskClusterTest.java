@@ -128,28 +128,26 @@ class LostDiskClusterTest {
 
   @Tag("extended")
   @Test
-  void nodeFindsAClusterWhoseSeedsAreDownOrOnFallbackPorts() {
+  void nodeFindsAClusterWhoseSeedsAreDownOrOutsiders() {
     try (InProcessCluster cluster = new InProcessCluster(home, 3).start()) {
       cluster.awaitConnected();
-      InProcessNode moved = cluster.node(2);
-      int configuredPort = moved.port();
-      moved.crash();
+      InProcessNode outsider = cluster.node(2);
+      outsider.crash();
       cluster.node(3).crash();
       await().until(() -> cluster.node(1).reachable().size() == 1);
-      moved.start();
+      outsider.start();
       cluster.awaitConnected();
-      assertThat(moved.port()).isNotEqualTo(configuredPort);
       cluster.node(1).crash();
 
-      // No member knows this node, and no member listens at any address that this node knows.
+      // No Pekko member is left to admit this node.
       InProcessNode added = cluster.addNode("n4").start();
       cluster.awaitConnected();
-      assertThat(added.ring()).isEqualTo(moved.ring());
+      assertThat(added.ring()).isEqualTo(outsider.ring());
 
       replaceDisk(cluster.node(3));
       cluster.node(3).start();
       cluster.awaitConnected();
-      assertThat(cluster.node(3).ring()).isEqualTo(moved.ring());
+      assertThat(cluster.node(3).ring()).isEqualTo(outsider.ring());
     }
   }
 

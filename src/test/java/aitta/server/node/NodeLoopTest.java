@@ -59,7 +59,7 @@ class NodeLoopTest {
         DataDirectory.open(
             settings.node().dataDir(), settings.node().id(), settings.cluster().name())) {
       Parts parts = new Parts((s, d) -> Part.NONE, (s, d) -> Part.NONE, Optional.empty());
-      NodeLoop loop = new NodeLoop(settings, directory, parts, JoinTimeouts.of(TestLimits.WAIT));
+      NodeLoop loop = new NodeLoop(settings, directory, parts, JoinTimeouts.DEFAULT);
       // Request the stop in advance. Otherwise the loop would run forever if it wrongly accepted
       // the setting.
       loop.stop("end of test");
@@ -83,8 +83,7 @@ class NodeLoopTest {
   void changedNumberOfReplicasExitsWithTheCodeThatPreventsARestart() throws IOException {
     Settings settings = Settings.load(Optional.empty(), Map.of("AITTA_REPLICAS", "5"));
     try (DataDirectory directory = directoryWithThreeReplicas(settings)) {
-      ExitReason.Exit exit =
-          new NodeLoop(settings, directory, null, JoinTimeouts.of(TestLimits.WAIT)).run();
+      ExitReason.Exit exit = new NodeLoop(settings, directory, null, JoinTimeouts.DEFAULT).run();
       assertThat(exit.code()).isEqualTo(2);
       assertThat(exit.reason()).contains("AITTA_REPLICAS", "Restore the original settings");
     }
@@ -103,7 +102,7 @@ class NodeLoopTest {
               directory,
               NodeClock.system(Duration.ZERO),
               new Random(1),
-              JoinTimeouts.of(TestLimits.WAIT))
+              JoinTimeouts.DEFAULT)
           .begin();
     } finally {
       logger.detachAppender(log);
@@ -137,7 +136,7 @@ class NodeLoopTest {
       Parts all = Parts.all(Credentials.NONE);
       Part front = all.front().apply(settings, directory);
       Parts parts = new Parts((s, d) -> front, all.dataPlane(), Optional.empty());
-      NodeLoop loop = new NodeLoop(settings, directory, parts, JoinTimeouts.of(TestLimits.WAIT));
+      NodeLoop loop = new NodeLoop(settings, directory, parts, JoinTimeouts.DEFAULT);
       new Thread(loop::run).start();
       try {
         await()

@@ -23,7 +23,7 @@ public final class NodeThread {
 
   /** Starts a complete node, as {@code aitta node} would. */
   public NodeThread(Settings settings) throws IOException {
-    this(settings, Parts::all, JoinTimeouts.of(settings.cluster().joinTimeout()));
+    this(settings, Parts::all, JoinTimeouts.DEFAULT);
   }
 
   NodeThread(Settings settings, Function<Credentials, Parts> parts, JoinTimeouts times)

@@ -1,35 +1,15 @@
 package aitta.server.node;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchIOException;
 
-import aitta.server.support.config.PortRange;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class PortsTest {
-  @Test
-  void operatingSystemChoosesTheFallbackPortIfNoPortRangeIsConfigured() {
-    assertThat(Ports.fallback(7600, 7600, Optional.empty())).containsExactly(Ports.ANY);
-  }
-
-  @Test
-  void fallbackPortsExcludeTheConfiguredAndCurrentPorts() {
-    assertThat(Ports.fallback(7600, 7602, Optional.of(new PortRange(7600, 7603))))
-        .containsExactly(7601, 7603);
-  }
-
-  @Test
-  void configuredPortIsRetriedIfNoOtherFallbackPortIsAllowed() {
-    assertThat(Ports.fallback(7600, 7601, Optional.of(new PortRange(7601, 7601))))
-        .containsExactly(7600);
-  }
-
   @Test
   void errorForBusyPortNamesItsEnvironmentVariable() throws IOException {
     try (ServerSocket used = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {

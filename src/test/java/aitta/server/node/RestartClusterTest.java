@@ -3,11 +3,15 @@ package aitta.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import aitta.api.BucketProperty;
 import aitta.core.model.NodeId;
+import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.ring.Ring;
 import aitta.server.cluster.membership.RingChange;
 import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.membership.directory.DataDirectory;
+import aitta.server.cluster.settings.BucketProperties;
+import aitta.server.cluster.settings.BucketUpdate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,16 +34,14 @@ class RestartClusterTest {
   @TempDir Path home;
 
   @Test
-  void crashedNodeRejoinsOnItsConfiguredPort() {
+  void crashedNodeBecomesAMemberAgain() {
     try (InProcessCluster cluster = new InProcessCluster(home, 3).start()) {
       String ring = cluster.node(1).ring();
-      int port = cluster.node(2).port();
       cluster.node(2).crash();
       await().until(() -> cluster.node(1).reachable().size() == 2);
 
       cluster.node(2).start();
-      cluster.awaitConnected();
-      assertThat(cluster.node(2).port()).isEqualTo(port);
+      cluster.awaitMembers();
       assertThat(cluster.node(2).ring()).isEqualTo(ring);
       assertThat(cluster.node(1).view().peers().get(cluster.node(2).view().self()).start())
           .isEqualTo(2);
@@ -58,10 +60,9 @@ class RestartClusterTest {
   }
 
   @Test
-  void crashedNodeRejoinsOnAFallbackPortWhileAThirdNodeIsDown() {
+  void crashedNodeServesAsAnOutsiderWhileAThirdNodeIsDown() {
     try (InProcessCluster cluster = new InProcessCluster(home, 3).start()) {
       cluster.awaitConnected();
-      int port = cluster.node(2).port();
       cluster.node(2).crash();
       cluster.node(3).crash();
       await().until(() -> cluster.node(1).reachable().size() == 1);
@@ -69,11 +70,33 @@ class RestartClusterTest {
       cluster.node(2).start();
       cluster.awaitConnected();
       assertThat(cluster.node(1).reachable()).containsExactly("n1", "n2");
-      assertThat(cluster.node(2).port()).isNotEqualTo(port);
+      assertThat(cluster.node(1).view().outsiders()).containsExactly(new NodeId("n2"));
+      BucketUpdate update = BucketUpdate.of(BucketProperty.W, ConsistencyLevel.ALL);
+      for (int from : List.of(1, 2)) {
+        BucketProperties changed =
+            cluster
+                .node(from)
+                .context()
+                .buckets()
+                .change("b" + from, update)
+                .toCompletableFuture()
+                .join();
+        await()
+            .until(
+                () ->
+                    cluster
+                        .node(3 - from)
+                        .context()
+                        .buckets()
+                        .propertiesOf("b" + from)
+                        .equals(changed));
+      }
 
       cluster.node(3).start();
-      cluster.awaitConnected();
-      assertThat(cluster.node(2).reachable()).containsExactly("n1", "n2", "n3");
+      cluster.awaitMembers();
+      assertThat(cluster.nodes())
+          .extracting(RestartClusterTest::startCountOf)
+          .containsExactly(1L, 2L, 2L);
     }
   }
 
@@ -87,7 +110,8 @@ class RestartClusterTest {
       assertThat(cluster.node(3).reachable()).containsExactly("n3");
       cluster.node(1).start();
       cluster.node(2).start();
-      cluster.awaitConnected();
+      cluster.awaitMembers();
+      assertThat(cluster.nodes()).extracting(RestartClusterTest::startCountOf).containsOnly(2L);
       assertThat(cluster.nodes()).extracting(InProcessNode::ring).containsOnly(ring);
     }
   }
@@ -129,12 +153,11 @@ class RestartClusterTest {
   }
 
   @Test
-  void separatelyFormedClustersMergeOnceOneNodeHasTheOtherAsASeed() {
+  void movedNodesReuniteOnceOneOfThemHasTheOtherAsASeed() {
     try (InProcessCluster cluster = new InProcessCluster(home, 2).start()) {
       cluster.nodes().forEach(InProcessNode::crash);
       List<InProcessNode> nodes = cluster.nodes();
-      // Move both nodes to new ports, so that neither finds the other and each forms its own
-      // cluster.
+      // Move both nodes to new ports, so that neither finds the other and each serves alone.
       List<Integer> elsewhere = InProcessCluster.freePorts(2);
       for (int i = 0; i < 2; i++) {
         nodes.get(i).with("AITTA_PORT", elsewhere.get(i).toString());

@@ -1,30 +1,28 @@
 package aitta.server.cluster.membership;
 
+import aitta.core.ring.Ring;
 import aitta.server.cluster.membership.view.Gossip;
 import aitta.server.cluster.membership.view.LocalNode;
 import aitta.server.cluster.membership.view.MemberDirectory;
-import aitta.server.cluster.membership.view.MemberStage;
 import aitta.server.cluster.membership.view.ObservedMember;
+import aitta.server.support.config.HostPort;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * Tracks the members of this node's cluster. Not thread-safe; only the membership actor uses it.
+ * Merges Pekko's members with the nodes that respond to probes. A node is reachable if either
+ * source says so, unless its process has exited. Not thread-safe; only the membership actor uses
+ * it.
  */
 final class MemberWatch {
-  /**
-   * The number of consecutive observations required before this node accepts that another member
-   * holds its node id.
-   */
-  private static final int REQUIRED_OBSERVATIONS = 3;
-
   private final Gossip gossip;
   private final LocalNode self;
-  private List<ObservedMember> observedMembers = List.of();
-  private MemberDirectory directory = MemberDirectory.of(List.of());
+  private List<ObservedMember> members = List.of();
+  private MemberDirectory directory = MemberDirectory.EMPTY;
   private boolean hasBeenMember;
-  private boolean isMember;
-  private int conflictObservations;
 
   MemberWatch(Gossip gossip, LocalNode self) {
     this.gossip = gossip;
@@ -32,26 +30,69 @@ final class MemberWatch {
   }
 
   /**
-   * Reads the members from Pekko's cluster state again, and returns whether anything has changed.
+   * Reads Pekko's members again, and merges them with the probed nodes.
+   *
+   * @param probed the nodes that have responded to probes, as outsiders
    */
-  boolean refresh() {
-    List<ObservedMember> now = gossip.members();
-    isMember = now.stream().anyMatch(member -> isSelf(member) && !member.status().isOver());
-    hasBeenMember |= isMember;
-    boolean changed = !now.equals(observedMembers);
-    observedMembers = now;
-    directory = MemberDirectory.of(now);
-    ObservedMember holder = directory.current().get(self.node());
-    conflictObservations = holder != null && !isSelf(holder) ? conflictObservations + 1 : 0;
-    return changed;
+  void refresh(List<ObservedMember> probed) {
+    List<ObservedMember> listed = gossip.members();
+    gossip.watch(
+        Stream.concat(listed.stream(), probed.stream()).filter(one -> !isSelf(one)).toList());
+    members = listed.stream().map(one -> one.withReachable(isRunning(one))).toList();
+    hasBeenMember |= ownEntry().isPresent();
+
+    // The system that responds at an address hides an earlier member there, so that member is never
+    // downed: Pekko downs by address and might hit the new system.
+    Map<HostPort, ObservedMember> systems = new LinkedHashMap<>();
+    members.forEach(member -> systems.put(member.at(), member));
+    probed.stream()
+        .filter(this::isRunning)
+        .forEach(one -> systems.merge(one.at(), one, this::merge));
+    systems.values().removeIf(one -> one.node().equals(self.node()));
+    systems.put(
+        self.at(),
+        isUp()
+            ? ownEntry().orElseThrow().withReachable(true)
+            : ObservedMember.outsider(self.roles(), self.at(), self.uid()));
+    directory = MemberDirectory.of(systems.values());
   }
 
-  boolean isSelf(ObservedMember member) {
+  private boolean isRunning(ObservedMember system) {
+    return system.reachable() && !gossip.hasExited(system);
+  }
+
+  private ObservedMember merge(ObservedMember member, ObservedMember probed) {
+    boolean isMember =
+        member.uid() == probed.uid()
+            && (member.status().isOver() || isUp() && member.status().isUp());
+    return isMember ? member.withReachable(true) : probed;
+  }
+
+  private boolean isSelf(ObservedMember member) {
     return member.isSameSystem(self.at(), self.uid());
   }
 
-  List<ObservedMember> observedMembers() {
-    return observedMembers;
+  private Optional<ObservedMember> ownEntry() {
+    return members.stream().filter(this::isSelf).findFirst();
+  }
+
+  /** Returns Pekko's members, without outsiders. */
+  List<ObservedMember> members() {
+    return members;
+  }
+
+  /** Returns the members that need no probes, because Pekko Cluster connects this node to them. */
+  List<ObservedMember> liveMembers() {
+    return isUp()
+        ? members.stream().filter(member -> member.reachable() && member.status().isUp()).toList()
+        : List.of();
+  }
+
+  /** Returns the members to down: they were replaced, or are unreachable and were removed. */
+  List<ObservedMember> deadMembers(Ring ring) {
+    return Stream.concat(directory.superseded().stream(), directory.removedFrom(ring).stream())
+        .filter(members::contains)
+        .toList();
   }
 
   MemberDirectory directory() {
@@ -64,24 +105,11 @@ final class MemberWatch {
 
   /** Returns whether this actor system has permanently lost its cluster membership. */
   boolean isGone() {
-    return hasBeenMember && !isMember || gossip.isTerminated();
-  }
-
-  Optional<MemberStage> ownStatus() {
-    return observedMembers.stream().filter(this::isSelf).map(ObservedMember::status).findFirst();
+    return hasBeenMember && ownEntry().filter(own -> !own.status().isOver()).isEmpty()
+        || gossip.isTerminated();
   }
 
   boolean isUp() {
-    return ownStatus().filter(MemberStage::isUp).isPresent();
-  }
-
-  /**
-   * Returns the other member that holds this node's id, once enough consecutive observations have
-   * confirmed the conflict.
-   */
-  Optional<ObservedMember> idConflict() {
-    return conflictObservations < REQUIRED_OBSERVATIONS
-        ? Optional.empty()
-        : Optional.of(directory.current().get(self.node()));
+    return ownEntry().filter(own -> own.status().isUp()).isPresent();
   }
 }

@@ -2,24 +2,22 @@ package aitta.server.cluster.membership;
 
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
+import aitta.core.ring.RingEntry;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.directory.DirectoryClaims;
 import aitta.server.cluster.membership.join.JoinPlan;
 import aitta.server.cluster.membership.join.JoinTimeouts;
-import aitta.server.cluster.membership.join.Joiner;
-import aitta.server.cluster.membership.join.SplitDetector;
+import aitta.server.cluster.membership.join.Refusals;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.cluster.membership.view.Founders;
 import aitta.server.cluster.membership.view.Gossip;
 import aitta.server.cluster.membership.view.LocalNode;
 import aitta.server.cluster.membership.view.MemberDirectory;
-import aitta.server.cluster.membership.view.MemberStage;
 import aitta.server.cluster.membership.view.NodeStatus;
 import aitta.server.cluster.membership.view.ObservedMember;
 import aitta.server.cluster.membership.view.Readiness;
 import aitta.server.cluster.membership.view.RemoteMessage;
-import aitta.server.cluster.membership.view.RestartHistory;
 import aitta.server.cluster.membership.view.RingState;
 import aitta.server.cluster.membership.view.ViewBoard;
 import aitta.server.support.clock.NodeClock;
@@ -29,6 +27,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -42,9 +41,9 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Joins this node to its cluster, maintains its membership, and publishes the {@link ClusterView}.
- * The actor gathers the facts; {@link JoinPlan}, {@link MemberDirectory} and {@link SplitDetector}
- * make the decisions.
+ * Checks that this node may serve, joins Pekko Cluster in the background, and publishes the {@link
+ * ClusterView}. The actor gathers the facts; {@link Refusals}, {@link JoinPlan} and {@link
+ * MemberDirectory} make the decisions.
  */
 public final class Membership extends AbstractBehavior<Membership.Command> {
   public static final String NAME = "membership";
@@ -63,7 +62,28 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   public record Probe(long nonce, NodeStatus from, String missing)
       implements Command, RemoteMessage {}
 
-  public record StatusResponse(long nonce, NodeStatus from) implements Command, RemoteMessage {}
+  /**
+   * The response to a {@link Probe}, or to a {@link Ping} whose sender has an outdated status.
+   *
+   * @param version increases whenever the status of the actor system changes
+   * @param digests see {@link DigestsChanged}
+   */
+  public record StatusResponse(long nonce, NodeStatus from, long version, Map<String, Long> digests)
+      implements Command, RemoteMessage {}
+
+  /**
+   * A short {@link Probe} from the system {@code uid} at {@code at}, which names the status that it
+   * knows.
+   */
+  public record Ping(long nonce, HostPort at, long uid, long knownUid, long knownVersion)
+      implements Command, RemoteMessage {}
+
+  /** The response to a {@link Ping} whose sender knows the current status. */
+  public record Pong(long nonce, HostPort at, long uid, Map<String, Long> digests)
+      implements Command, RemoteMessage {}
+
+  /** Reports a digest of each replicated value that is not empty, by the id of its key. */
+  record DigestsChanged(Map<String, Long> digests) implements Command {}
 
   /** Reports this node's ring, when it is first known and after each change. */
   public record RingUpdated(RingState state, List<byte[]> secrets) implements Command {}
@@ -112,17 +132,20 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   private final MemberWatch watch;
   private final PeerDirectory knownPeers;
   private final ViewPublisher views;
-  private final JoinPlan plan;
-  private final SplitDetector split;
   private final PeerProbes probes;
-  private final Joiner joiner;
   private final Founders founders;
   private final long startedAtMillis;
   private final Set<String> loggedProblems = new HashSet<>();
 
   private Optional<RingState> state;
   private List<byte[]> secrets;
-  private long admittedAtMillis; // when this node last had no entry in the cluster's members
+  private NodeStatus own;
+  private long ownVersion;
+  private Map<String, Long> digests = Map.of();
+  private long nextSearchMillis = Long.MIN_VALUE;
+  private boolean hasListened; // The cluster has responded, or has had enough time to.
+  private boolean serving;
+  private boolean hasFormed;
   private boolean settled;
   private boolean ringExists;
   private boolean ended;
@@ -131,7 +154,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   /**
    * The dependencies of the membership actor.
    *
-   * @param readiness is notified whether this node has a ring and has joined its cluster
+   * @param readiness is notified whether this node has a ring and may serve
    * @param end terminates the actor system; called at most once
    */
   public record Setup(
@@ -140,7 +163,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
       NodeClock clock,
       ClusterSettings settings,
       JoinTimeouts times,
-      RestartHistory history,
+      ActorRef<OutsiderReplicator.Command> replicator,
       DataDirectory data,
       ViewBoard board,
       ActorRef<Readiness> readiness,
@@ -156,7 +179,6 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     super(context);
     context.setLoggerName(Membership.class);
     ClusterSettings settings = setup.settings();
-    JoinTimeouts times = setup.times();
     DataDirectory data = setup.data();
     this.setup = setup;
     this.startedAtMillis = nowMillis();
@@ -169,10 +191,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     this.secrets = data.secrets();
     this.knownPeers = new PeerDirectory(self.node(), data.peers());
     this.views = new ViewPublisher(self, data, setup.board(), knownPeers);
-    this.split = new SplitDetector(self.node(), settings.seeds(), times.splitCheckEvery() / 2);
-    this.probes = new PeerProbes(gossip, self, times, settings.seeds(), knownPeers);
-    this.joiner = new Joiner(gossip, self.at(), context.getLog(), nowMillis());
-    this.plan = JoinPlan.of(self, settings, state, claims, times);
+    this.probes = new PeerProbes(gossip, settings.seeds(), knownPeers);
     this.founders = Founders.of(settings);
     if (self.roles().foundsAlone() && RingState.membersOf(state).size() > 1) {
       context
@@ -184,18 +203,22 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     gossip.subscribe(
         context, MembersChanged.INSTANCE, reason -> new Terminate(ExitReason.restart(reason)));
     timers.startTimerWithFixedDelay(
-        Tick.INSTANCE, Duration.ZERO, Duration.ofMillis(times.probeEvery()));
-    publish();
+        Tick.INSTANCE, Duration.ZERO, Duration.ofMillis(setup.times().probeEvery()));
+    setup.replicator().tell(new OutsiderReplicator.Start(context.getSelf()));
+    refresh();
   }
 
   @Override
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessageEquals(Tick.INSTANCE, this::onTick)
-        .onMessageEquals(MembersChanged.INSTANCE, this::onChanged)
+        .onMessageEquals(MembersChanged.INSTANCE, this::refresh)
         .onMessage(RelayedChanged.class, this::onRelayedChanged)
         .onMessage(Probe.class, this::onProbe)
         .onMessage(StatusResponse.class, this::onStatusResponse)
+        .onMessage(Ping.class, this::onPing)
+        .onMessage(Pong.class, this::onPong)
+        .onMessage(DigestsChanged.class, this::onDigestsChanged)
         .onMessage(RingUpdated.class, this::onRingIs)
         .onMessageEquals(Settled.INSTANCE, this::onSettled)
         .onMessage(RegisterRingActors.class, this::onInform)
@@ -207,59 +230,56 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   }
 
   private Behavior<Command> onTick() {
-    refreshMembers();
-    if (goodbye.isPresent()) {
+    refresh();
+    if (ended || goodbye.isPresent()) {
       return this;
     }
-    if (watch.isUp()) {
-      maintainMembership();
-    } else if (watch.ownStatus().isEmpty() && !watch.hasBeenMember()) {
-      admittedAtMillis = nowMillis();
+    askPeers();
+    if (watch.hasBeenMember()) {
+      state.ifPresent(known -> watch.deadMembers(known.ring()).forEach(this::down));
+    } else if (hasListened && !hasFormed) {
       join();
-    } else if (watch.ownStatus().equals(Optional.of(MemberStage.JOINING))) {
-      restartIfForgotten();
     }
-    tellReadiness();
     return this;
   }
 
-  // Joining a cluster
+  // Pekko Cluster
 
   private void join() {
-    long now = nowMillis();
-    Set<HostPort> candidates = probes.candidates();
-    probes.askAll(candidates, status(), now);
-    JoinPlan.Step step =
-        plan.next(
-            new JoinPlan.Progress(
-                joiner.quietFor(now),
-                now - setup.history().unservingSinceMillis(),
-                now - startedAtMillis,
-                joiner.joiningFor(now),
-                probes.recent(now),
-                candidates));
-    joiner.follow(step, now).ifPresent(this::end);
+    JoinPlan plan = new JoinPlan(own, probes.accepted(own));
+    if (plan.mayForm() && probes.areAnswersConcurrent(own)) {
+      getContext()
+          .getLog()
+          .info("Forming the Pekko cluster, because no node of the ring is in one");
+      hasFormed = true;
+      gossip.join(self.at());
+      updateStatus();
+    } else {
+      plan.admitter().ifPresent(gossip::join);
+    }
   }
 
-  /**
-   * Starts over if this node was admitted long ago and is still not up. If the member that admitted
-   * it has died before gossiping that news, the other members ignore this actor system forever.
-   */
-  private void restartIfForgotten() {
-    long waitedMillis = nowMillis() - admittedAtMillis;
-    if (waitedMillis >= setup.times().aloneAfter()) {
-      end(
-          ExitReason.restart(
-              "this node was admitted to the cluster, but was not up after "
-                  + waitedMillis
-                  + " ms"));
+  private void down(ObservedMember dead) {
+    getContext()
+        .getLog()
+        .info("Node {} no longer runs at {}; downing that member", dead.node(), dead.at());
+    gossip.down(dead.at());
+  }
+
+  // Probes
+
+  private void askPeers() {
+    long now = nowMillis();
+    boolean isSearch = !serving || now >= nextSearchMillis;
+    if (isSearch) {
+      nextSearchMillis = now + setup.times().searchEvery();
     }
+    probes.askAll(own, watch.liveMembers(), isSearch, now);
   }
 
   private Behavior<Command> onProbe(Probe message) {
     NodeStatus from = message.from();
-    NodeStatus own = status();
-    Optional<String> secondCluster = SplitDetector.secondCluster(own, from, message.missing());
+    Optional<String> secondCluster = Refusals.secondCluster(own, from, message.missing());
     if (secondCluster.isPresent()) {
       // Do not respond, because the other cluster might then take itself for the mistaken one.
       end(new ExitReason.SecondCluster(secondCluster.get()));
@@ -268,17 +288,39 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     if (!message.missing().isEmpty() || from.ringMembers().contains(self.node())) {
       noteRing(from);
     }
-    probes.answer(message, own);
-    String refusal = JoinPlan.refusal(from, own);
-    if (refusal.isEmpty()) {
-      probes.addCandidate(from.at());
-    } else if (!from.joined() && isNewProblem(from.node() + ": " + refusal)) {
-      getContext().getLog().warn("Node {} at {} cannot join: {}", from.node(), from.at(), refusal);
+    respond(from.at(), new StatusResponse(message.nonce(), own, ownVersion, digests));
+    String mismatch = Refusals.mismatch(from, own);
+    if (mismatch.isEmpty()) {
+      callBack(from.at(), from.uid());
+    } else if (isNewProblem(from.node() + ": " + mismatch)) {
+      getContext().getLog().warn("Node {} at {} cannot join: {}", from.node(), from.at(), mismatch);
     }
     return this;
   }
 
-  /** Returns whether a problem has not been logged yet. A refused node asks many times a second. */
+  private Behavior<Command> onPing(Ping ping) {
+    respond(
+        ping.at(),
+        ping.knownUid() == self.uid() && ping.knownVersion() == ownVersion
+            ? new Pong(ping.nonce(), self.at(), self.uid(), digests)
+            : new StatusResponse(ping.nonce(), own, ownVersion, digests));
+    callBack(ping.at(), ping.uid());
+    return this;
+  }
+
+  private void respond(HostPort to, RemoteMessage response) {
+    if (goodbye.isEmpty()) {
+      gossip.send(to, NAME, response);
+    }
+  }
+
+  private void callBack(HostPort at, long uid) {
+    if (watch.liveMembers().stream().noneMatch(member -> member.isSameSystem(at, uid))) {
+      probes.callBack(at, uid, own, nowMillis());
+    }
+  }
+
+  /** Returns whether a problem has not been logged yet. A refused node keeps asking. */
   private boolean isNewProblem(String problem) {
     if (loggedProblems.size() > MAX_LOGGED_PROBLEMS) {
       loggedProblems.clear();
@@ -286,21 +328,40 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     return loggedProblems.add(problem);
   }
 
-  private Behavior<Command> onStatusResponse(StatusResponse message) {
-    Optional<NodeStatus> accepted = probes.accept(message, nowMillis());
-    accepted.ifPresent(this::noteRing);
-    accepted
-        .flatMap(
-            from ->
-                JoinPlan.findDuplicateId(self.node(), self.roles().directory(), self.at(), from))
-        .ifPresent(duplicate -> probes.addCandidate(duplicate.at()));
-    if (accepted.isPresent() && watch.isUp()) {
-      watch.directory().provenOver(accepted.get()).forEach(this::down);
-      if (probes.isFromSplitCheck(message)) {
-        follow(split.onProbeResponse(status(), accepted.get(), message.nonce(), nowMillis()));
-      }
-    }
+  private Behavior<Command> onStatusResponse(StatusResponse response) {
+    accept(response);
+    return refresh();
+  }
+
+  private Behavior<Command> onPong(Pong pong) {
+    probes.expand(pong).ifPresent(this::accept);
     return this;
+  }
+
+  private void accept(StatusResponse response) {
+    long now = nowMillis();
+    // A nonce from outside this actor's lifetime belongs to an earlier system at this address.
+    if (response.nonce() < startedAtMillis
+        || response.nonce() > now
+        || !probes.record(response, now)) {
+      return;
+    }
+    NodeStatus from = response.from();
+    int entry =
+        state.flatMap(known -> known.ring().entryOf(self.node())).map(RingEntry::version).orElse(0);
+    Refusals.byPeer(own, entry, from).ifPresent(this::end);
+    noteRing(from);
+    String mismatch = Refusals.mismatch(own, from);
+    if (serving && !mismatch.isEmpty() && from.hasRing() && isNewProblem(mismatch)) {
+      getContext().getLog().error("Found another cluster: {}", mismatch);
+    }
+    if (!ended
+        && from.roles().knowsOutsiders()
+        && own.sharesRingWith(from)
+        && Refusals.accepts(own, from)
+        && probes.startComparison(from.at(), now)) {
+      setup.replicator().tell(new OutsiderReplicator.Compare(from.at(), response.digests()));
+    }
   }
 
   /**
@@ -310,110 +371,115 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   private void noteRing(NodeStatus from) {
     if (!ringExists && from.hasRing() && from.compat().refusals(self.compat()).isEmpty()) {
       ringExists = true;
-      publish();
+      refresh();
     }
   }
 
-  // Maintaining membership after the join
-
-  private void maintainMembership() {
-    watch.directory().superseded().forEach(this::down);
-    state.ifPresent(known -> watch.directory().removedFrom(known.ring()).forEach(this::down));
-    watch.idConflict().ifPresent(holder -> end(ExitReason.idInUse(self.node(), holder.at())));
-    probes.askAbsent(watch.directory(), status(), nowMillis());
-  }
-
-  private void follow(SplitDetector.Finding finding) {
-    if (finding instanceof SplitDetector.GiveUp giveUp && setup.history().mayMerge(nowMillis())) {
-      end(new ExitReason.Restart(ExitReason.Port.SAME, true, giveUp.reason()));
-    } else if (finding instanceof SplitDetector.Foreign foreign) {
-      if (isNewProblem(foreign.reason())) {
-        getContext().getLog().error("{}", foreign.reason());
-      }
-      if (foreign.ends()) {
-        end(ExitReason.refusal(foreign.reason()));
-      }
-    }
-  }
-
-  private void down(ObservedMember over) {
-    if (!over.status().isOver() && !watch.isSelf(over)) {
-      getContext()
-          .getLog()
-          .info("Node {} no longer runs at {}; downing that member", over.node(), over.at());
-      gossip.down(over.at());
-    }
+  private Behavior<Command> onDigestsChanged(DigestsChanged message) {
+    digests = message.digests();
+    return this;
   }
 
   // Views and readiness
 
-  private Behavior<Command> onChanged() {
-    refreshMembers();
-    tellReadiness();
+  /** Draws all conclusions from the current members, responses and ring. */
+  private Behavior<Command> refresh() {
+    updateStatus();
+    watch.refresh(probes.outsiders(own));
+    if (watch.isGone()) {
+      goodbye.ifPresent(waiting -> waiting.tell(Done.getInstance()));
+      end(ExitReason.restart("the other nodes removed this node's actor system from the cluster"));
+      return this;
+    }
+    updateStatus();
+    JoinPlan plan = new JoinPlan(own, probes.accepted(own));
+    boolean hasWaited = nowMillis() - startedAtMillis >= listeningMillis();
+    if (hasWaited) {
+      Refusals.bySeeds(own, setup.settings().seeds(), probes.answers()).ifPresent(this::end);
+    }
+    hasListened |= hasWaited || plan.hasFoundCluster();
+    boolean mayProceed =
+        hasListened
+            && !ended
+            && !(own.hasRing() ? plan.awaitsAdmission() : plan.isIdHeldElsewhere());
+    serving |= mayProceed && own.hasRing();
+
+    MemberDirectory members = watch.directory();
+    views.keepAddresses(members, plan.peers());
+    updateStatus();
+    views.publish(
+        members,
+        new RingBootstrap.MembershipUpdate(
+            serving || mayProceed ? members : MemberDirectory.EMPTY,
+            plan.ringHolders(),
+            state,
+            secrets,
+            ringExists));
+    boolean isStarting = !serving && (!mayProceed || plan.peers().isEmpty());
+    setup
+        .readiness()
+        .tell(
+            own.removed().containsKey(self.node())
+                ? Readiness.not("this node has left the ring and is stopping")
+                : Readiness.ofMembership(
+                    isStarting,
+                    members,
+                    own.hasRing(),
+                    settled,
+                    ringExists,
+                    founders,
+                    probes.candidates()));
     return this;
+  }
+
+  /** A seed without a ring listens even if it knows no peer, because a member may know the seed. */
+  private long listeningMillis() {
+    if (own.hasRing()) {
+      return probes.candidates().isEmpty() ? 0 : setup.times().serveAfter();
+    }
+    return setup.settings().seeds().isEmpty() ? 0 : setup.times().voteAfter();
+  }
+
+  private void updateStatus() {
+    NodeStatus status =
+        NodeStatus.of(
+            self,
+            hasFormed || watch.isUp(),
+            watch.members(),
+            state,
+            serving,
+            watch.directory().outsiders(),
+            knownPeers.peers());
+    if (!status.equals(own)) {
+      own = status;
+      ownVersion++;
+    }
   }
 
   private Behavior<Command> onRelayedChanged(RelayedChanged message) {
     knownPeers.setRelayed(message.nodes());
-    publish();
-    return this;
-  }
-
-  private void refreshMembers() {
-    boolean changed = watch.refresh();
-    if (watch.isGone()) {
-      goodbye.ifPresent(waiting -> waiting.tell(Done.getInstance()));
-      end(ExitReason.restart("the other nodes removed this node's actor system from the cluster"));
-    } else if (changed) {
-      views.keepAddresses(watch.directory());
-      publish();
-    }
-  }
-
-  private NodeStatus status() {
-    return NodeStatus.of(self, watch.isUp(), watch.observedMembers(), state);
-  }
-
-  private void publish() {
-    views.publish(watch.directory(), state, secrets, ringExists);
-  }
-
-  private void tellReadiness() {
-    if (state.filter(known -> known.ring().isRemoved(self.node())).isPresent()) {
-      setup.readiness().tell(Readiness.not("this node has left the ring and is stopping"));
-      return;
-    }
-    setup
-        .readiness()
-        .tell(
-            Readiness.ofMembership(
-                watch.ownStatus(),
-                watch.directory(),
-                state.isPresent(),
-                settled,
-                ringExists,
-                founders,
-                probes.candidates()));
+    return refresh();
   }
 
   private Behavior<Command> onRingIs(RingUpdated message) {
+    boolean isFirst = state.isEmpty();
     state = Optional.of(message.state());
     secrets = message.secrets();
-    publish();
-    tellReadiness();
+    refresh();
+    if (isFirst) {
+      askPeers(); // The responses bring the settings, while the node is still opening its data.
+    }
     return this;
   }
 
   private Behavior<Command> onSettled() {
     settled = true;
-    tellReadiness();
-    return this;
+    return refresh();
   }
 
   private Behavior<Command> onInform(RegisterRingActors message) {
     views.inform(message);
-    publish();
-    return this;
+    return refresh();
   }
 
   private Behavior<Command> onWatch(Watch message) {
@@ -436,10 +502,10 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   }
 
   private Behavior<Command> onSayGoodbye(AnnounceShutdown message) {
+    goodbye = Optional.of(message.replyTo());
     if (!watch.hasBeenMember() || gossip.isTerminated()) {
       message.replyTo().tell(Done.getInstance());
     } else {
-      goodbye = Optional.of(message.replyTo());
       gossip.down(self.at());
     }
     return this;

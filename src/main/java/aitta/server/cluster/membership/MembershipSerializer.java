@@ -26,6 +26,10 @@ public final class MembershipSerializer extends ManifestSerializer {
         List.of(
             message("probe", Membership.Probe.class),
             message("answer", Membership.StatusResponse.class),
+            message("ping", Membership.Ping.class),
+            message("pong", Membership.Pong.class),
+            message("share", OutsiderReplicator.Share.class),
+            message("shared", OutsiderReplicator.Shared.class),
             message("propose", RingBootstrap.Propose.class),
             message("voted", RingBootstrap.Voted.class),
             message("hand-out", RingBootstrap.DeliverRing.class),

@@ -6,12 +6,12 @@ import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.directory.KnownPeer;
-import aitta.server.cluster.membership.directory.MemberRoles;
 import aitta.server.cluster.membership.view.Addresses;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.LocalNode;
 import aitta.server.cluster.membership.view.MemberDirectory;
 import aitta.server.cluster.membership.view.MemberStage;
+import aitta.server.cluster.membership.view.NodeStatus;
 import aitta.server.cluster.membership.view.ObservedMember;
 import aitta.server.cluster.membership.view.Peer;
 import aitta.server.cluster.membership.view.RingState;
@@ -25,6 +25,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Remembers the ids and addresses of all peers, including unreachable ones. Not thread-safe. */
 final class PeerDirectory {
@@ -43,17 +45,21 @@ final class PeerDirectory {
     boolean changed = false;
     for (ObservedMember member : observedMembers) {
       if (!member.node().equals(self)) {
-        KnownPeer before = known.get(member.node());
-        KnownPeer after =
-            before == null
-                ? KnownPeer.of(member.roles(), member.at())
-                : before.seen(member.roles(), member.at());
-        changed |= !after.equals(before);
-        known.put(member.node(), after);
+        KnownPeer peer = KnownPeer.of(member.roles(), member.at());
+        changed |= !peer.equals(known.put(member.node(), peer));
         observed.add(member.node());
       }
     }
     return changed;
+  }
+
+  /** Adds the ring members that only this peer knows, and returns whether there were any. */
+  boolean learnFrom(NodeStatus peer) {
+    int before = known.size();
+    peer.peers().stream()
+        .filter(one -> peer.ringMembers().contains(one.id()) && !one.id().equals(self))
+        .forEach(one -> known.putIfAbsent(one.id(), one));
+    return known.size() > before;
   }
 
   /** Sets the nodes that are reachable through a relay. */
@@ -81,19 +87,12 @@ final class PeerDirectory {
     return members;
   }
 
-  /**
-   * Returns all known peer addresses: first the newest address of every peer, then the older ones.
-   */
-  Set<HostPort> addresses() {
-    Set<HostPort> addresses = new LinkedHashSet<>();
-    for (int age = 0; age < KnownPeer.MAX_ADDRESSES; age++) {
-      for (KnownPeer peer : known.values()) {
-        if (age < peer.addresses().size()) {
-          addresses.add(peer.addresses().get(age));
-        }
-      }
-    }
-    return addresses;
+  /** Returns the addresses of some peers, as a set that the caller may modify. */
+  Set<HostPort> addresses(Predicate<NodeId> which) {
+    return known.values().stream()
+        .filter(peer -> which.test(peer.id()))
+        .flatMap(peer -> peer.addresses().stream())
+        .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
   /**
@@ -110,11 +109,9 @@ final class PeerDirectory {
     ring.ifPresent(
         its -> its.members().values().forEach(member -> peers.put(member.id(), absent(member))));
     directory.current().forEach((id, member) -> peers.put(id, present(member)));
-    if (!directory.current().containsKey(self)) {
-      peers.put(self, joining(here));
-    }
     FeatureLevel level = state.map(RingState::level).orElse(FeatureLevel.FIRST);
-    return new ClusterView(self, here.roles().start(), ring, secrets, peers, data.isNew(), level);
+    return new ClusterView(
+        self, here.roles().start(), ring, secrets, peers, data.isNew(), level, directory);
   }
 
   private Peer absent(RingMember member) {
@@ -127,16 +124,22 @@ final class PeerDirectory {
         peer == null ? null : peer.http(),
         Peer.PeerStatus.UNREACHABLE,
         0,
-        false);
+        relayed.contains(member.id()));
   }
 
   private Peer present(ObservedMember member) {
     boolean hasPath = member.reachable() || relayed.contains(member.node());
-    return peer(member.roles(), member.at(), status(member), hasPath && isServing(member));
+    return new Peer(
+        member.node(),
+        Addresses.toPekko(member.at()),
+        member.roles().http(),
+        status(member),
+        member.roles().start(),
+        hasPath && isServing(member));
   }
 
   private static boolean isServing(ObservedMember member) {
-    return member.status().isUp() || member.status() == MemberStage.LEAVING;
+    return member.status().serves() || member.status() == MemberStage.LEAVING;
   }
 
   private static Peer.PeerStatus status(ObservedMember member) {
@@ -145,16 +148,6 @@ final class PeerDirectory {
     } else if (member.status() == MemberStage.JOINING) {
       return Peer.PeerStatus.JOINING;
     }
-    return member.status().isUp() ? Peer.PeerStatus.UP : Peer.PeerStatus.LEAVING;
-  }
-
-  private static Peer joining(LocalNode here) {
-    return peer(here.roles(), here.at(), Peer.PeerStatus.JOINING, true);
-  }
-
-  private static Peer peer(
-      MemberRoles roles, HostPort at, Peer.PeerStatus status, boolean reachable) {
-    return new Peer(
-        roles.node(), Addresses.toPekko(at), roles.http(), status, roles.start(), reachable);
+    return member.status().serves() ? Peer.PeerStatus.UP : Peer.PeerStatus.LEAVING;
   }
 }

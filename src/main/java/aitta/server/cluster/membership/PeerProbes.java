@@ -1,154 +1,191 @@
 package aitta.server.cluster.membership;
 
 import aitta.core.model.NodeId;
-import aitta.server.cluster.membership.join.JoinTimeouts;
+import aitta.server.cluster.membership.join.Refusals;
 import aitta.server.cluster.membership.view.Gossip;
-import aitta.server.cluster.membership.view.LocalNode;
-import aitta.server.cluster.membership.view.MemberDirectory;
 import aitta.server.cluster.membership.view.NodeStatus;
 import aitta.server.cluster.membership.view.ObservedMember;
-import aitta.server.cluster.membership.view.RemoteMessage;
 import aitta.server.support.config.HostPort;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
-import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.pekko.remote.FailureDetector;
 
-/** Sends status probes to peers and keeps their recent responses. Not thread-safe. */
+/**
+ * Probes the nodes that are not live members of this node's Pekko cluster, and keeps their latest
+ * responses. Each response is a heartbeat for a failure detector. Times are readings of the
+ * monotonic clock in milliseconds, and a probe's nonce is the time at which it was sent. Not
+ * thread-safe.
+ */
 final class PeerProbes {
-  /** The maximum number of addresses probed in one round. */
-  private static final int MAX_PROBES = 64;
+  /** An actor system that has responded. */
+  private static final class Responder {
+    final FailureDetector detector;
+    final long firstHeardAt;
+    NodeStatus status;
+    long version;
+    long nonce; // of its latest response
+    long comparedAt = Long.MIN_VALUE;
 
-  /** The maximum number of addresses learned from incoming probes. The oldest is dropped first. */
-  private static final int MAX_DISCOVERED = 64;
+    Responder(FailureDetector detector, long firstHeardAt) {
+      this.detector = detector;
+      this.firstHeardAt = firstHeardAt;
+    }
+  }
 
   private final Gossip gossip;
-  private final LocalNode self;
-  private final JoinTimeouts times;
   private final List<HostPort> seeds;
   private final PeerDirectory knownPeers;
-  private final Set<HostPort> discovered = new LinkedHashSet<>();
-  private final Map<HostPort, ReceivedAnswer> answers = new HashMap<>();
+  private final Map<HostPort, Responder> responders = new LinkedHashMap<>();
+  private final Set<HostPort> calledBack = new HashSet<>(); // in the current round
 
-  private long splitCheckedAtMillis = Long.MIN_VALUE / 2;
-
-  /** The latest response from one address, and when it arrived. */
-  private record ReceivedAnswer(NodeStatus status, long atMillis) {}
-
-  PeerProbes(
-      Gossip gossip,
-      LocalNode self,
-      JoinTimeouts times,
-      List<HostPort> seeds,
-      PeerDirectory knownPeers) {
+  PeerProbes(Gossip gossip, List<HostPort> seeds, PeerDirectory knownPeers) {
     this.gossip = gossip;
-    this.self = self;
-    this.times = times;
     this.seeds = seeds;
     this.knownPeers = knownPeers;
   }
 
-  /**
-   * Returns the addresses to probe: seeds, known peers, and nodes that probed this node. This
-   * node's own addresses are excluded.
-   */
+  /** Returns the addresses of the seeds and of the remembered peers, except this node's own. */
   Set<HostPort> candidates() {
     Set<HostPort> all = new LinkedHashSet<>(seeds);
-    all.addAll(knownPeers.addresses());
-    all.addAll(discovered);
-    all.remove(self.at());
-    all.remove(self.roles().configuredAt(self.at()));
-    if (all.size() <= MAX_PROBES) {
-      return all;
-    }
-    List<HostPort> order = new ArrayList<>(all);
-    Collections.shuffle(order); // Shuffle, so that every address is probed eventually.
-    return new LinkedHashSet<>(order.subList(0, MAX_PROBES));
-  }
-
-  /** Remembers the address of a node that may belong to this cluster. */
-  void addCandidate(HostPort address) {
-    discovered.remove(address);
-    discovered.add(address);
-    if (discovered.size() > MAX_DISCOVERED) {
-      discovered.remove(discovered.iterator().next());
-    }
-  }
-
-  /** Probes these addresses, and names the ring member that is expected at each of them. */
-  void askAll(Collection<HostPort> addresses, NodeStatus own, long nowMillis) {
-    Map<HostPort, NodeId> expected = knownPeers.membersByAddress(own.ringMembers(), seeds);
-    for (HostPort at : addresses) {
-      String missing = expected.containsKey(at) ? expected.get(at).value() : "";
-      send(at, new Membership.Probe(nowMillis, own, missing));
-    }
+    all.addAll(knownPeers.addresses(any -> true));
+    all.remove(gossip.address());
+    return all;
   }
 
   /**
-   * Probes addresses outside this cluster, and is called on every tick.
+   * Sends one round of probes. Missing members of the ring are always included, so that a
+   * replacement with an empty disk hears of this cluster before it creates another.
    *
-   * <p>Each missing member of the ring is probed on every call, so that a replacement with an empty
-   * disk hears of this cluster before it creates another. Once per split check, all other known
-   * addresses that are not reachable members are probed too.
+   * @param live the members that need no probes
+   * @param isSearch whether to include all {@link #candidates}
    */
-  void askAbsent(MemberDirectory members, NodeStatus own, long nowMillis) {
-    Set<HostPort> absent =
-        new LinkedHashSet<>(knownPeers.membersByAddress(own.ringMembers(), seeds).keySet());
-    if (nowMillis >= splitCheckedAtMillis + times.splitCheckEvery()) {
-      splitCheckedAtMillis = nowMillis;
-      absent.addAll(candidates());
+  void askAll(NodeStatus own, List<ObservedMember> live, boolean isSearch, long now) {
+    Set<HostPort> targets = knownPeers.addresses(own.ringMembers()::contains);
+    responders
+        .values()
+        .removeIf(
+            one ->
+                !one.detector.isAvailable() && !targets.contains(one.status.at())
+                    || live.stream()
+                        .anyMatch(
+                            member -> member.isSameSystem(one.status.at(), one.status.uid())));
+    if (isSearch) {
+      targets.addAll(candidates());
     }
-    for (ObservedMember member : members.current().values()) {
-      if (member.reachable()) {
-        absent.remove(member.at());
-        absent.remove(member.configuredAt());
-      }
+    List<NodeStatus> accepted = accepted(own);
+    accepted.forEach(peer -> peer.running().forEach(other -> targets.add(other.at())));
+    live.forEach(member -> targets.removeAll(List.of(member.at(), member.configuredAt())));
+    accepted.forEach(peer -> targets.add(peer.at()));
+    targets.remove(own.at());
+    targets.forEach(at -> ask(at, own, now));
+    calledBack.clear();
+  }
+
+  /** Probes the sender of a probe at once if it is new, so that both nodes reach each other. */
+  void callBack(HostPort at, long uid, NodeStatus own, long now) {
+    Responder known = responders.get(at);
+    if ((known == null || known.status.uid() != uid) && calledBack.add(at)) {
+      ask(at, own, now);
     }
-    askAll(absent, own, nowMillis);
+  }
+
+  private void ask(HostPort at, NodeStatus own, long now) {
+    Responder known = responders.get(at);
+    if (known != null
+        && known.detector.isAvailable()
+        && known.status.roles().knowsOutsiders()
+        && own.sharesRingWith(known.status)) {
+      gossip.send(
+          at,
+          Membership.NAME,
+          new Membership.Ping(now, own.at(), own.uid(), known.status.uid(), known.version));
+    } else {
+      NodeId expected = knownPeers.membersByAddress(own.ringMembers(), seeds).get(at);
+      gossip.send(
+          at,
+          Membership.NAME,
+          new Membership.Probe(now, own, expected == null ? "" : expected.value()));
+    }
+  }
+
+  /** Records a response. Returns false if the response to a later probe has overtaken it. */
+  boolean record(Membership.StatusResponse response, long now) {
+    NodeStatus from = response.from();
+    Responder known = responders.get(from.at());
+    if (known != null && response.nonce() < known.nonce) {
+      return false;
+    }
+    if (known == null || known.status.uid() != from.uid()) {
+      known = new Responder(gossip.newDetector(), now);
+      responders.put(from.at(), known);
+    }
+    known.status = from;
+    known.version = response.version();
+    known.nonce = response.nonce();
+    known.detector.heartbeat();
+    return true;
+  }
+
+  /** Returns the response that a pong stands for, unless its sender has been forgotten. */
+  Optional<Membership.StatusResponse> expand(Membership.Pong pong) {
+    return Optional.ofNullable(responders.get(pong.at()))
+        .filter(known -> known.status.uid() == pong.uid())
+        .map(
+            known ->
+                new Membership.StatusResponse(
+                    pong.nonce(), known.status, known.version, pong.digests()));
   }
 
   /**
-   * Returns whether this is a response to the latest split check. The checks are seconds apart, so
-   * that gossip can deliver a recent join between two of them.
+   * Returns whether to compare the digests of the response that was just recorded. A response to a
+   * probe from before the last comparison is skipped, so that states do not pile up on a slow link.
    */
-  boolean isFromSplitCheck(Membership.StatusResponse answer) {
-    return answer.nonce() == splitCheckedAtMillis;
+  boolean startComparison(HostPort at, long now) {
+    Responder known = responders.get(at);
+    if (known.nonce < known.comparedAt) {
+      return false;
+    }
+    known.comparedAt = now;
+    return true;
   }
 
-  void answer(Membership.Probe probe, NodeStatus own) {
-    send(probe.from().at(), new Membership.StatusResponse(probe.nonce(), own));
+  /** Returns the statuses of all nodes that currently respond. */
+  List<NodeStatus> answers() {
+    return available().map(one -> one.status).toList();
   }
 
-  private void send(HostPort at, RemoteMessage message) {
-    gossip.send(at, Membership.NAME, message);
+  List<NodeStatus> accepted(NodeStatus own) {
+    return answers().stream().filter(peer -> Refusals.accepts(own, peer)).toList();
+  }
+
+  /** Returns the accepted nodes that can be outsiders, including those that fell silent. */
+  List<ObservedMember> outsiders(NodeStatus own) {
+    return responders.values().stream()
+        .filter(one -> one.status.roles().knowsOutsiders() && Refusals.accepts(own, one.status))
+        .map(
+            one ->
+                ObservedMember.outsider(one.status.roles(), one.status.at(), one.status.uid())
+                    .withReachable(one.detector.isAvailable()))
+        .toList();
   }
 
   /**
-   * Records a probe response and returns the peer's status. Returns empty if the response is stale,
-   * as can happen after a partition.
+   * Returns whether the accepted peers all ran at one moment before they last responded. Otherwise
+   * B might report no cluster, C might admit B and restart, and C would then report no cluster too.
    */
-  Optional<NodeStatus> accept(Membership.StatusResponse answer, long nowMillis) {
-    long age = nowMillis - answer.nonce();
-    if (age < 0 || age > Math.max(times.splitCheckEvery(), times.answerLifetime())) {
-      return Optional.empty();
-    }
-    forgetOld(nowMillis);
-    answers.put(answer.from().at(), new ReceivedAnswer(answer.from(), nowMillis));
-    return Optional.of(answer.from());
+  boolean areAnswersConcurrent(NodeStatus own) {
+    List<Responder> peers = available().filter(one -> Refusals.accepts(own, one.status)).toList();
+    return peers.stream()
+        .allMatch(one -> peers.stream().allMatch(other -> one.nonce >= other.firstHeardAt));
   }
 
-  /** Returns the latest status of each peer that has responded recently. */
-  List<NodeStatus> recent(long nowMillis) {
-    forgetOld(nowMillis);
-    return answers.values().stream().map(ReceivedAnswer::status).toList();
-  }
-
-  private void forgetOld(long nowMillis) {
-    answers.values().removeIf(answer -> nowMillis - answer.atMillis() > times.answerLifetime());
+  private Stream<Responder> available() {
+    return responders.values().stream().filter(one -> one.detector.isAvailable());
   }
 }

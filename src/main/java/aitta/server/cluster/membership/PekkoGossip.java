@@ -4,7 +4,9 @@ import aitta.server.cluster.membership.view.Addresses;
 import aitta.server.cluster.membership.view.Gossip;
 import aitta.server.cluster.membership.view.ObservedMember;
 import aitta.server.support.config.HostPort;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.Address;
@@ -18,8 +20,9 @@ import org.apache.pekko.cluster.ddata.typed.javadsl.Replicator;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Down;
 import org.apache.pekko.cluster.typed.Join;
-import org.apache.pekko.cluster.typed.JoinSeedNodes;
 import org.apache.pekko.cluster.typed.Subscribe;
+import org.apache.pekko.remote.FailureDetector;
+import org.apache.pekko.remote.PhiAccrualFailureDetector;
 import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
 
 /** The {@link Gossip} of a real node: Pekko Cluster and Distributed Data over Artery. */
@@ -28,6 +31,7 @@ public final class PekkoGossip implements Gossip {
   private final Cluster cluster;
   private final MemberReader reader;
   private final ProcessWatch processes;
+  private volatile Set<Address> silent = Set.of();
   private volatile Runnable onProcessChanged = () -> {};
 
   public PekkoGossip(ActorSystem<?> system) {
@@ -35,7 +39,7 @@ public final class PekkoGossip implements Gossip {
     this.cluster = Cluster.get(system);
     this.reader = new MemberReader(org.apache.pekko.cluster.Cluster.get(system).failureDetector());
     this.processes = new ProcessWatch(system, () -> onProcessChanged.run());
-    StuckConnections.giveUp(system);
+    StuckConnections.giveUp(system, () -> silent);
   }
 
   @Override
@@ -64,19 +68,35 @@ public final class PekkoGossip implements Gossip {
         .subscribe(Adapter.toClassic(quarantines), ThisActorSystemQuarantinedEvent.class);
   }
 
-  /** A member whose process has exited is unreachable, whatever the failure detector says. */
   @Override
   public List<ObservedMember> members() {
-    List<ObservedMember> members = reader.read(cluster.state());
-    HostPort self = address();
-    processes.watch(
-        members.stream()
-            .filter(member -> member.reachable() && !member.isSameSystem(self, uid()))
-            .map(ObservedMember::at)
-            .collect(Collectors.toSet()));
-    return members.stream()
-        .map(member -> processes.hasExited(member.at()) ? member.ended() : member)
-        .toList();
+    return reader.read(cluster.state());
+  }
+
+  @Override
+  public FailureDetector newDetector() {
+    return new PhiAccrualFailureDetector(
+        system.settings().config().getConfig("pekko.cluster.failure-detector"),
+        system.classicSystem().eventStream());
+  }
+
+  @Override
+  public void watch(List<ObservedMember> systems) {
+    List<ObservedMember> reachable = systems.stream().filter(ObservedMember::reachable).toList();
+    processes.watch(reachable.stream().map(PekkoGossip::target).toList());
+    Set<HostPort> addresses = new HashSet<>();
+    systems.forEach(one -> addresses.add(one.at()));
+    reachable.forEach(one -> addresses.remove(one.at()));
+    silent = addresses.stream().map(Addresses::toPekko).collect(Collectors.toSet());
+  }
+
+  @Override
+  public boolean hasExited(ObservedMember member) {
+    return processes.hasExited(target(member));
+  }
+
+  private static ProcessWatch.Target target(ObservedMember member) {
+    return new ProcessWatch.Target(member.at(), member.uid());
   }
 
   @Override
@@ -85,19 +105,17 @@ public final class PekkoGossip implements Gossip {
   }
 
   @Override
-  public void join(List<HostPort> through) {
-    cluster.manager().tell(new JoinSeedNodes(through.stream().map(Addresses::toPekko).toList()));
-  }
-
-  @Override
-  public void formAlone() {
-    cluster.manager().tell(Join.create(cluster.selfMember().address()));
+  public void join(HostPort through) {
+    cluster.manager().tell(Join.create(toPekko(through)));
   }
 
   @Override
   public void down(HostPort at) {
-    Address own = cluster.selfMember().address();
-    cluster.manager().tell(new Down(at.equals(address()) ? own : Addresses.toPekko(at)));
+    cluster.manager().tell(new Down(toPekko(at)));
+  }
+
+  private Address toPekko(HostPort at) {
+    return at.equals(address()) ? cluster.selfMember().address() : Addresses.toPekko(at);
   }
 
   @Override

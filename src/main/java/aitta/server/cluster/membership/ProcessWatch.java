@@ -28,15 +28,18 @@ import org.apache.pekko.util.ByteString;
  * <p>This class is thread-safe.
  */
 final class ProcessWatch {
+  /** An actor system. Its exit says nothing about the next one at its address. */
+  record Target(HostPort at, long uid) {}
+
   private static final class Port {
-    final HostPort at;
+    final Target target;
     volatile boolean wasOpen;
     volatile boolean isClosed;
     // Completing this future closes the connection.
     volatile CompletableFuture<Optional<ByteString>> connection;
 
-    Port(HostPort at) {
-      this.at = at;
+    Port(Target target) {
+      this.target = target;
     }
   }
 
@@ -59,7 +62,7 @@ final class ProcessWatch {
 
   private final ActorSystem<?> system;
   private final Runnable changed;
-  private final Map<HostPort, Port> ports = new ConcurrentHashMap<>();
+  private final Map<Target, Port> ports = new ConcurrentHashMap<>();
 
   /**
    * Creates a watch without any ports.
@@ -74,19 +77,18 @@ final class ProcessWatch {
   /**
    * Replaces the set of watched nodes.
    *
-   * @param reachable the addresses of the nodes that the failure detector currently considers
-   *     reachable
+   * @param reachable the systems that the failure detector currently considers reachable
    */
-  void watch(Collection<HostPort> reachable) {
+  void watch(Collection<Target> reachable) {
     for (Port port : ports.values()) {
-      if (!reachable.contains(port.at) && ports.remove(port.at, port)) {
+      if (!reachable.contains(port.target) && ports.remove(port.target, port)) {
         port.connection.complete(Optional.empty());
       }
     }
-    for (HostPort at : reachable) {
-      if (!ports.containsKey(at)) {
-        Port port = new Port(at);
-        ports.put(at, port);
+    for (Target target : reachable) {
+      if (!ports.containsKey(target)) {
+        Port port = new Port(target);
+        ports.put(target, port);
         connect(port);
       }
     }
@@ -95,8 +97,8 @@ final class ProcessWatch {
   /**
    * Returns whether a watched node's port, which was open earlier, no longer accepts connections.
    */
-  boolean hasExited(HostPort at) {
-    Port port = ports.get(at);
+  boolean hasExited(Target target) {
+    Port port = ports.get(target);
     return port != null && port.isClosed;
   }
 
@@ -107,7 +109,7 @@ final class ProcessWatch {
             Pair<CompletionStage<Done>, CompletableFuture<Optional<ByteString>>>>
         connection =
             Tcp.get(system)
-                .outgoingConnection(port.at.host(), port.at.port())
+                .outgoingConnection(port.target.at().host(), port.target.at().port())
                 .joinMat(SILENT, Keep.both())
                 .run(system);
     port.connection = connection.second().second();
@@ -147,7 +149,7 @@ final class ProcessWatch {
   }
 
   private void connectAgain(Port port) {
-    if (ports.get(port.at) == port) {
+    if (ports.get(port.target) == port) {
       connect(port);
     }
   }

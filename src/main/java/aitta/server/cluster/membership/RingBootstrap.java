@@ -94,10 +94,16 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
   /**
    * Notifies this actor of the current members and ring.
    *
+   * @param members empty while this node may neither fetch a ring nor vote
+   * @param holders the addresses of the nodes that have a ring to fetch
    * @param ringExists whether any node of this cluster has ever reported a ring
    */
   public record MembershipUpdate(
-      MemberDirectory members, Optional<RingState> ring, List<byte[]> secrets, boolean ringExists)
+      MemberDirectory members,
+      List<HostPort> holders,
+      Optional<RingState> ring,
+      List<byte[]> secrets,
+      boolean ringExists)
       implements Command {}
 
   private record Adopted(RingKeeper.Adopted result) implements Command {}
@@ -114,7 +120,8 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
   private final ActorRef<RingKeeper.Command> keeper;
   private final ActorRef<RingKeeper.Adopted> adopted;
 
-  private MemberDirectory members = MemberDirectory.of(List.of());
+  private MemberDirectory members = MemberDirectory.EMPTY;
+  private List<HostPort> holders = List.of();
   private Optional<RingState> ring = Optional.empty();
   private List<byte[]> secrets = List.of();
   private boolean ringExists;
@@ -182,6 +189,7 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
 
   private Behavior<Command> onSurroundings(MembershipUpdate message) {
     members = message.members();
+    holders = message.holders();
     ringExists = message.ringExists();
     // Ignore an update without a ring, because this actor may have obtained the ring before the
     // Membership actor learns of it.
@@ -214,7 +222,7 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
 
   private void lookForRing() {
     if (members.current().containsKey(self.node())) {
-      askForRing();
+      holders.forEach(at -> send(at, new RingRequest(self.node(), self.at())));
       propose();
     }
   }
@@ -251,14 +259,6 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
               now.regionOf(self.node()).orElseThrow().name());
     }
     hasWarnedOfZone = isIgnored;
-  }
-
-  private void askForRing() {
-    for (ObservedMember peer : members.present()) {
-      if (!peer.node().equals(self.node())) {
-        send(peer.at(), new RingRequest(self.node(), self.at()));
-      }
-    }
   }
 
   private void propose() {

@@ -3,20 +3,18 @@ package aitta.server.cluster.membership;
 import aitta.server.support.internals.OutboundConnections;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.cluster.Cluster;
-import org.apache.pekko.cluster.Member;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Periodically closes the connections to unresponsive members, so that Artery (Pekko's remote
- * transport) opens new connections.
+ * Periodically closes the connections to unresponsive members and outsiders, so that Artery
+ * (Pekko's remote transport) opens new connections.
  *
  * <p>TCP retransmits with an exponential backoff of up to two minutes (RFC 6298, section 5.5).
  * After a one-minute partition, an old connection may therefore stay silent for another minute,
@@ -35,20 +33,20 @@ public final class StuckConnections {
    */
   private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  private final Cluster cluster;
+  private final Supplier<Set<Address>> unresponsive;
   private final OutboundConnections outbound;
   private final long idleNanos;
   private final Map<Address, Long> silentSince = new HashMap<>(); // System.nanoTime() values
 
-  private StuckConnections(ActorSystem<?> system) {
-    this.cluster = Cluster.get(system);
+  private StuckConnections(ActorSystem<?> system, Supplier<Set<Address>> unresponsive) {
+    this.unresponsive = unresponsive;
     this.outbound = new OutboundConnections(system);
     this.idleNanos = outbound.idleTimeout().toNanos();
   }
 
   /** Starts closing stuck connections, for as long as the system runs. */
-  public static void giveUp(ActorSystem<?> system) {
-    StuckConnections connections = new StuckConnections(system);
+  public static void giveUp(ActorSystem<?> system, Supplier<Set<Address>> unresponsive) {
+    StuckConnections connections = new StuckConnections(system, unresponsive);
     system
         .scheduler()
         .scheduleWithFixedDelay(
@@ -57,12 +55,7 @@ public final class StuckConnections {
 
   private void check() {
     try {
-      Set<Address> silent = new HashSet<>();
-      for (Member member : cluster.state().getMembers()) {
-        if (!cluster.failureDetector().isAvailable(member.address())) {
-          silent.add(member.address());
-        }
-      }
+      Set<Address> silent = unresponsive.get();
       silentSince.keySet().retainAll(silent);
       silent.forEach(address -> giveUp(address, System.nanoTime()));
     } catch (RuntimeException e) { // An uncaught exception would cancel the periodic task.

@@ -4,7 +4,7 @@ import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.LocalNode;
 import aitta.server.cluster.membership.view.MemberDirectory;
-import aitta.server.cluster.membership.view.RingState;
+import aitta.server.cluster.membership.view.NodeStatus;
 import aitta.server.cluster.membership.view.ViewBoard;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +23,7 @@ final class ViewPublisher {
   private final List<ActorRef<ClusterView>> watchers = new ArrayList<>();
   private Optional<ActorRef<RingBootstrap.Command>> bootstrap = Optional.empty();
   private Optional<ActorRef<RingKeeper.Command>> keeper = Optional.empty();
+  private RingBootstrap.MembershipUpdate last; // null until the bootstrap actor has had one
 
   ViewPublisher(LocalNode self, DataDirectory data, ViewBoard board, PeerDirectory knownPeers) {
     this.self = self;
@@ -35,6 +36,8 @@ final class ViewPublisher {
   void inform(Membership.RegisterRingActors actors) {
     bootstrap = Optional.of(actors.bootstrap());
     keeper = Optional.of(actors.keeper());
+    actors.keeper().tell(new RingKeeper.KeepPeers(knownPeers.peers()));
+    last = null;
   }
 
   /** Subscribes a watcher, which receives the current view and every later one. */
@@ -48,27 +51,26 @@ final class ViewPublisher {
   }
 
   /** Asks the {@link RingKeeper} to persist the members' addresses if they have changed. */
-  void keepAddresses(MemberDirectory members) {
-    if (knownPeers.note(members.current().values())) {
+  void keepAddresses(MemberDirectory members, List<NodeStatus> peers) {
+    boolean changed = knownPeers.note(members.current().values());
+    for (NodeStatus peer : peers) {
+      changed |= knownPeers.learnFrom(peer);
+    }
+    if (changed) {
       keeper.ifPresent(to -> to.tell(new RingKeeper.KeepPeers(knownPeers.peers())));
     }
   }
 
-  /**
-   * Builds a new view and sends it to all subscribers.
-   *
-   * @param state the ring, or empty if this node has none
-   * @param ringExists whether any node of this cluster has ever reported a ring
-   */
-  void publish(
-      MemberDirectory members,
-      Optional<RingState> state,
-      List<byte[]> secrets,
-      boolean ringExists) {
-    ClusterView view = knownPeers.view(self, members, state, secrets, data);
-    board.publish(view);
-    watchers.forEach(watcher -> watcher.tell(view));
-    bootstrap.ifPresent(
-        to -> to.tell(new RingBootstrap.MembershipUpdate(members, state, secrets, ringExists)));
+  /** Builds the view, and notifies the subscribers and the bootstrap actor of any change. */
+  void publish(MemberDirectory members, RingBootstrap.MembershipUpdate update) {
+    ClusterView view = knownPeers.view(self, members, update.ring(), update.secrets(), data);
+    if (!view.equals(board.get())) {
+      board.publish(view);
+      watchers.forEach(watcher -> watcher.tell(view));
+    }
+    if (!update.equals(last)) {
+      last = update;
+      bootstrap.ifPresent(to -> to.tell(update));
+    }
   }
 }

@@ -8,6 +8,7 @@ import aitta.server.support.config.TimeFactor;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -181,6 +182,13 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
               replicator.subscribe(new PartKey(part), Changed::new);
               restore(part);
             });
+  }
+
+  /** Returns the keys under which the settings are replicated. */
+  public static List<Key<SettingsTable>> keys() {
+    return IntStream.range(0, SettingsTable.PARTS)
+        .<Key<SettingsTable>>mapToObj(PartKey::new)
+        .toList();
   }
 
   private static SettingsTable load(DataDirectory directory) throws IOException {

@@ -3,7 +3,7 @@ package aitta.server.frontend.redis;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.membership.directory.MemberRoles;
 import aitta.server.cluster.membership.view.ClusterView;
-import aitta.server.cluster.membership.view.Peer;
+import aitta.server.cluster.membership.view.ObservedMember;
 import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.redis.channel.Channels;
 import aitta.server.frontend.redis.sentinel.Sentinel;
@@ -15,28 +15,24 @@ import aitta.server.support.security.Protection;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.cluster.Member;
-import org.apache.pekko.cluster.typed.Cluster;
 
 /**
  * Binds the two optional Redis ports of a node. The plain port serves standalone and Sentinel
  * clients, and the cluster port serves Redis Cluster clients. Each node advertises its ports to the
- * other nodes as Pekko Cluster roles.
+ * other nodes in its {@link MemberRoles}.
  */
 public final class RedisPorts {
-  private static final String PLAIN_ROLE = "redis=";
-  private static final String CLUSTER_ROLE = "redis-cluster=";
-
   private final List<RedisServer> servers = new ArrayList<>();
   private final RedisTraffic traffic;
 
@@ -46,22 +42,6 @@ public final class RedisPorts {
 
   public RedisTraffic traffic() {
     return traffic;
-  }
-
-  /**
-   * Returns the Pekko Cluster roles that advertise this node's Redis ports, such as {@code
-   * redis=host:6379}.
-   */
-  public static Stream<String> roles(Settings settings) {
-    return Map.of(PLAIN_ROLE, settings.redis().port(), CLUSTER_ROLE, settings.redis().clusterPort())
-        .entrySet()
-        .stream()
-        .filter(role -> role.getValue() != 0)
-        .map(role -> role.getKey() + new HostPort(settings.cluster().host(), role.getValue()));
-  }
-
-  private static HostPort clusterAddress(Settings settings) {
-    return new HostPort(settings.cluster().host(), settings.redis().clusterPort());
   }
 
   /**
@@ -81,19 +61,22 @@ public final class RedisPorts {
       Supplier<ClusterView> view,
       Supplier<List<NodeId>> leaders,
       RedisTraffic.Meter meter) {
-    Cluster cluster = Cluster.get(system);
     Map<Integer, Supplier<ClusterNodes>> ports = new HashMap<>();
     ports.put(settings.redis().port(), null);
     if (settings.redis().clusterPort() != 0) {
       ports.put(
           settings.redis().clusterPort(),
-          () -> nodes(view.get(), cluster, clusterAddress(settings), leaders.get()));
+          () ->
+              nodes(
+                  view.get(),
+                  new HostPort(settings.cluster().host(), settings.redis().clusterPort()),
+                  leaders.get()));
     }
     ports.remove(0);
     Sentinel sentinel =
         new Sentinel(
             settings.redis().sentinelMasterName(),
-            () -> sentinelView(view.get(), cluster),
+            () -> sentinelView(view.get()),
             message -> channels.get().announceMaster(message));
     RedisPorts bound = new RedisPorts(new RedisTraffic(settings.memory(), accounts, meter));
     CompletionStage<?> all = CompletableFuture.completedStage(null);
@@ -116,16 +99,15 @@ public final class RedisPorts {
     return all.thenApply(done -> bound);
   }
 
-  private static ClusterNodes nodes(
-      ClusterView view, Cluster cluster, HostPort own, List<NodeId> leaders) {
-    Map<NodeId, HostPort> open = endpoints(view, cluster, CLUSTER_ROLE);
-    open.put(view.self(), own); // Include this node even if it is not a Pekko cluster member yet.
+  private static ClusterNodes nodes(ClusterView view, HostPort own, List<NodeId> leaders) {
+    Map<NodeId, HostPort> open = endpoints(view, MemberRoles::redisCluster);
+    open.put(view.self(), own); // Include this node even before the first view is published.
     return new ClusterNodes(view.self(), List.copyOf(view.peers().keySet()), open, leaders);
   }
 
-  private static Sentinel.View sentinelView(ClusterView view, Cluster cluster) {
+  private static Sentinel.View sentinelView(ClusterView view) {
     List<Sentinel.Endpoint> endpoints =
-        endpoints(view, cluster, PLAIN_ROLE).entrySet().stream()
+        endpoints(view, MemberRoles::redis).entrySet().stream()
             .map(entry -> new Sentinel.Endpoint(entry.getKey(), entry.getValue()))
             .toList();
     if (view.ring().isPresent() && view.knownRing().plan().hasRegions()) {
@@ -139,26 +121,24 @@ public final class RedisPorts {
   }
 
   /**
-   * Returns the address that each reachable member advertises in its Pekko Cluster role with the
-   * given prefix. The oldest member comes first.
+   * Returns the address that each reachable node advertises. The node that started first comes
+   * first. Nodes of release 1.1 announce no start time, and are ordered by their age in Pekko.
    */
-  private static Map<NodeId, HostPort> endpoints(ClusterView view, Cluster cluster, String prefix) {
-    List<Member> members = new ArrayList<>();
-    cluster.state().getMembers().forEach(members::add);
-    members.sort(Member.ageOrdering());
+  private static Map<NodeId, HostPort> endpoints(
+      ClusterView view, Function<MemberRoles, String> address) {
     Map<NodeId, HostPort> endpoints = new LinkedHashMap<>();
-    for (Member member : members) {
-      MemberRoles roles = MemberRoles.of(member.getRoles()).orElse(null);
-      Peer peer = roles == null ? null : view.peers().get(roles.node());
-      if (peer == null || !view.isReachable(peer.id()) || peer.start() != roles.start()) {
-        // After a node restarts, Pekko keeps listing its previous process as a member for a while.
-        continue;
-      }
-      member.getRoles().stream()
-          .filter(role -> role.startsWith(prefix))
-          .forEach(
-              role -> endpoints.put(peer.id(), HostPort.parse(role.substring(prefix.length()))));
-    }
+    view.members().current().values().stream()
+        .filter(
+            member -> view.isReachable(member.node()) && !address.apply(member.roles()).isEmpty())
+        .sorted(
+            Comparator.comparingLong(
+                    (ObservedMember member) ->
+                        member.roles().knowsOutsiders()
+                            ? member.roles().startedAtMillis()
+                            : member.age())
+                .thenComparing(ObservedMember::node))
+        .forEach(
+            member -> endpoints.put(member.node(), HostPort.parse(address.apply(member.roles()))));
     return endpoints;
   }
 

@@ -41,6 +41,13 @@ final class Alerts {
         all.addAll(reports.of(id).alerts());
       }
     }
+    // A node that is outside itself cannot tell which of the others are members.
+    for (NodeId id :
+        view.outsiders().contains(view.self()) ? List.of(view.self()) : view.outsiders()) {
+      String text =
+          "Node %s serves outside Pekko Cluster, and joins once all nodes are reachable. If it still does not, restart it.";
+      all.add(warning("outsider", id.value(), text.formatted(id)));
+    }
     long failing =
         view.knownRing().replicaSets().stream().filter(set -> lacksMajority(view, set)).count();
     if (failing > 0) {

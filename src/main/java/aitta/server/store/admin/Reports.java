@@ -64,6 +64,7 @@ public final class Reports {
         nodes,
         transfers(view, reports),
         heldUpBy,
+        names(view.outsiders()),
         ring.plan().toString(),
         Alerts.of(view, reports, nodes, heldUpBy),
         upgrade);

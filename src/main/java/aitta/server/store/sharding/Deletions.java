@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.RecipientRef;
 import org.apache.pekko.actor.typed.Scheduler;
@@ -46,6 +47,7 @@ public final class Deletions {
   private final ActorRef<DeletionDispatcher.Command> dispatcher;
   private final DeletionDispatcher.Entities entities;
   private final ControlRequests nodes;
+  private final Predicate<NodeId> isOutsider;
   private final Scheduler scheduler;
 
   public Deletions(
@@ -54,12 +56,14 @@ public final class Deletions {
       ActorRef<DeletionDispatcher.Command> dispatcher,
       DeletionDispatcher.Entities entities,
       ControlRequests nodes,
+      Predicate<NodeId> isOutsider,
       Scheduler scheduler) {
     this.self = self;
     this.clock = clock;
     this.dispatcher = dispatcher;
     this.entities = entities;
     this.nodes = nodes;
+    this.isOutsider = isOutsider;
     this.scheduler = scheduler;
   }
 
@@ -105,13 +109,16 @@ public final class Deletions {
     if (!DeletionJob.isSharded(id)) {
       return askOrigin(origin.get(), id).thenApply(found -> ofLocalJob(origin.get(), found));
     }
+    // An outsider may use the entities of another Pekko cluster, so an empty entity proves nothing.
+    boolean sharesEntities = !isOutsider.test(origin.get());
     return askEntity(id)
         .thenCompose(
             response ->
                 response.orElse(null) instanceof BulkDeletion.Progress progress
                     ? CompletableFuture.completedStage(new NodeReply.Given<>(progress.report()))
                     : askOrigin(origin.get(), id)
-                        .thenApply(found -> ofShardedJob(response.isPresent(), found)));
+                        .thenApply(
+                            found -> ofShardedJob(sharesEntities && response.isPresent(), found)));
   }
 
   private static NodeReply<DeletionReport> ofLocalJob(NodeId origin, NodeReply<Found> reply) {

@@ -1,9 +1,7 @@
 package aitta.server.support.config;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Settings for the addresses of this node and for joining a cluster.
@@ -16,22 +14,9 @@ import java.util.Optional;
  * @param seeds the distinct seed nodes in configured order; empty if none are configured
  * @param initialNodes the number of members that a new cluster waits for before it creates its
  *     ring, or 0 if this node only joins existing clusters
- * @param fallbackPorts the ports to try if the node cannot rejoin on its configured port; empty
- *     means any free port
- * @param joinTimeout how long the node tries to join on its configured port before it tries a
- *     fallback port
  */
 public record ClusterSettings(
-    String name,
-    String host,
-    String bind,
-    int port,
-    List<HostPort> seeds,
-    int initialNodes,
-    Optional<PortRange> fallbackPorts,
-    Duration joinTimeout) {
-
-  private static final String ANY = "any";
+    String name, String host, String bind, int port, List<HostPort> seeds, int initialNodes) {
 
   public ClusterSettings {
     checkHost("aitta.cluster.host", host);
@@ -53,10 +38,7 @@ public record ClusterSettings(
     }
   }
 
-  /**
-   * Returns the address at which peers reach this node, unless the node has moved to a fallback
-   * port.
-   */
+  /** Returns the address at which peers reach this node. */
   public HostPort address() {
     return new HostPort(host, port);
   }
@@ -74,11 +56,7 @@ public record ClusterSettings(
         seeds,
         reader.isAuto("aitta.cluster.initial-nodes")
             ? Math.max(1, seeds.size())
-            : reader.integer("aitta.cluster.initial-nodes", 0, 1000),
-        reader.text("aitta.cluster.fallback-ports").equals(ANY)
-            ? Optional.empty()
-            : Optional.of(reader.as("aitta.cluster.fallback-ports", PortRange::parse)),
-        reader.duration("aitta.cluster.join-timeout", "1s", "60s"));
+            : reader.integer("aitta.cluster.initial-nodes", 0, 1000));
   }
 
   private static List<HostPort> seeds(SettingReader reader) {

@@ -30,6 +30,10 @@ final class ConfigLayers {
   private static final String OWN_ROOT = "aitta";
   private static final String PEKKO_ROOT = "pekko";
 
+  /** Settings of release 1.1 that are ignored, so that its files keep working. */
+  private static final Set<String> OBSOLETE =
+      Set.of("aitta.cluster.fallback-ports", "aitta.cluster.join-timeout");
+
   private ConfigLayers() {}
 
   /** Returns the built-in defaults with their comments, without resolving substitutions. */
@@ -95,7 +99,7 @@ final class ConfigLayers {
       }
     }
     for (String key : keys(merged)) {
-      if (!known.contains(key)) {
+      if (!known.contains(key) && !OBSOLETE.contains(key)) {
         refuse(merged, key, known);
       }
     }

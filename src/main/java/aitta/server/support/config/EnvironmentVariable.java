@@ -21,7 +21,6 @@ public enum EnvironmentVariable {
   AITTA_PORT("aitta.cluster.port"),
   AITTA_SEEDS("aitta.cluster.seeds"),
   AITTA_INITIAL_NODES("aitta.cluster.initial-nodes"),
-  AITTA_FALLBACK_PORTS("aitta.cluster.fallback-ports"),
   AITTA_RANGES("aitta.ring.ranges"),
   AITTA_REPLICAS("aitta.ring.replicas"),
   AITTA_HTTP_PORT("aitta.http.port"),

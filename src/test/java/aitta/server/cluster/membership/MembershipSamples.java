@@ -43,7 +43,10 @@ public final class MembershipSamples {
         "dir" + number,
         1,
         0,
-        false);
+        false,
+        0,
+        "",
+        "");
   }
 
   public static MemberRoles onDirectory(MemberRoles roles, String directory) {
@@ -57,7 +60,10 @@ public final class MembershipSamples {
         directory,
         roles.level(),
         roles.port(),
-        roles.foundsAlone());
+        roles.foundsAlone(),
+        roles.startedAtMillis(),
+        roles.redis(),
+        roles.redisCluster());
   }
 
   /** Returns node {@code number} as a member that is up and reachable after its first start. */
@@ -73,28 +79,21 @@ public final class MembershipSamples {
 
   /** Returns the status of node {@code number} in a cluster with {@code members}. */
   public static NodeStatus joined(int number, String ring, ObservedMember... members) {
-    return status(number, ring, true, List.of(members));
-  }
-
-  /** Returns the status of node {@code number} before it has joined a cluster. */
-  public static NodeStatus alone(int number, String ring) {
-    return status(number, ring, false, List.of());
-  }
-
-  private static NodeStatus status(
-      int number, String ring, boolean joined, List<ObservedMember> members) {
     return new NodeStatus(
         COMPAT,
         roles(number, 1, ring),
         at(number),
         number,
-        joined,
+        true,
         ring,
         ring.isEmpty() ? new TreeSet<>() : ids(1, 2, 3),
         new TreeMap<>(Map.of(id(9), 4)),
         DirectoryClaims.NONE.claimedBy(id(1), "dir1", 0),
-        members,
-        FeatureLevel.FIRST);
+        List.of(members),
+        FeatureLevel.FIRST,
+        false,
+        List.of(),
+        List.of());
   }
 
   public static TreeSet<NodeId> ids(int... numbers) {
@@ -107,5 +106,111 @@ public final class MembershipSamples {
 
   public static List<HostPort> addresses(Integer... numbers) {
     return Stream.of(numbers).map(MembershipSamples::at).toList();
+  }
+
+  /**
+   * Returns the roles of a node of this release, whereas {@link #roles} are those of an older one.
+   */
+  public static MemberRoles current(int number, long start) {
+    return new MemberRoles(
+        id(number),
+        "default",
+        1,
+        at(80),
+        start,
+        "",
+        "dir" + number,
+        FeatureLevel.NEWEST.number(),
+        0,
+        false,
+        start,
+        "",
+        "");
+  }
+
+  /** Returns node {@code number} as an outsider after its second start. */
+  public static ObservedMember outsider(int number) {
+    return ObservedMember.outsider(current(number, 2), at(number), 100 + number);
+  }
+
+  /**
+   * Starts the status of a node of ring "r" with the members n1 to n3, which has joined nothing.
+   */
+  public static StatusBuilder node(int number) {
+    return new StatusBuilder(number);
+  }
+
+  /** Builds a {@link NodeStatus}. */
+  public static final class StatusBuilder {
+    private final int number;
+    private MemberRoles roles;
+    private String ring = "r";
+    private TreeSet<NodeId> ringMembers = ids(1, 2, 3);
+    private final TreeMap<NodeId, Integer> removed = new TreeMap<>();
+    private DirectoryClaims claims = DirectoryClaims.NONE;
+    private List<ObservedMember> members = List.of();
+    private List<ObservedMember> outsiders = List.of();
+    private FeatureLevel level = FeatureLevel.SECOND;
+    private boolean serving;
+
+    private StatusBuilder(int number) {
+      this.number = number;
+      this.roles = current(number, 1);
+    }
+
+    public StatusBuilder as(MemberRoles other) {
+      roles = other;
+      return this;
+    }
+
+    public StatusBuilder inRing(String id, int... numbers) {
+      ring = id;
+      ringMembers = ids(numbers);
+      return this;
+    }
+
+    public StatusBuilder hasRemoved(int other, int version) {
+      removed.put(id(other), version);
+      return this;
+    }
+
+    public StatusBuilder claiming(int other, String directory) {
+      claims = claims.claimedBy(id(other), directory, 0);
+      return this;
+    }
+
+    public StatusBuilder joined(ObservedMember... all) {
+      members = List.of(all);
+      return this;
+    }
+
+    public StatusBuilder serving(ObservedMember... reached) {
+      serving = true;
+      outsiders = List.of(reached);
+      return this;
+    }
+
+    public StatusBuilder atLevel(FeatureLevel other) {
+      level = other;
+      return this;
+    }
+
+    public NodeStatus build() {
+      return new NodeStatus(
+          COMPAT,
+          roles,
+          at(number),
+          number,
+          !members.isEmpty(),
+          ring,
+          ringMembers,
+          removed,
+          claims,
+          members,
+          level,
+          serving,
+          outsiders,
+          List.of());
+    }
   }
 }

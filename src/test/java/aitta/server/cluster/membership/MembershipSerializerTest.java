@@ -22,6 +22,7 @@ import java.io.InputStream;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -48,7 +49,7 @@ class MembershipSerializerTest {
     NodeStatus status = joined(1, "r", up(1), gone(2));
     return Stream.of(
         new Membership.Probe(77, status, ""),
-        new Membership.StatusResponse(77, status),
+        new Membership.StatusResponse(77, status, 0, Map.of()),
         new RingBootstrap.Propose(id(1), at(1), RING, ids(2)),
         new RingBootstrap.Voted(id(2), "r", BootstrapVote.VoteResult.BOUND),
         new RingBootstrap.RingStored(id(2), "r"),
@@ -69,24 +70,41 @@ class MembershipSerializerTest {
   }
 
   private static String sample(String manifest) throws IOException {
-    return samples("messages-3-extended.properties", firstRelease()).getProperty(manifest);
+    return samples("messages-3-outsiders.properties", secondRelease()).getProperty(manifest);
+  }
+
+  private static Properties secondRelease() throws IOException {
+    return samples("messages-3-extended.properties", firstRelease());
+  }
+
+  static Stream<Object> outsiderMessages() {
+    OutsiderReplicator.Copy copy = new OutsiderReplicator.Copy("r", at(1), "k", new byte[] {1, 2});
+    return Stream.of(
+        new Membership.Ping(77, at(1), 1, 2, 3),
+        new Membership.Pong(77, at(2), 2, Map.of("k", 5L)),
+        new OutsiderReplicator.Share(4, copy),
+        new OutsiderReplicator.Shared(4, copy));
   }
 
   @ParameterizedTest
-  @MethodSource("messages")
+  @MethodSource({"messages", "outsiderMessages"})
   void serializedMessagesMatchTheBytesInTheGoldenFile(Object message) throws IOException {
     String manifest = serializer.manifest(message);
     String sample = sample(manifest);
     assertThat(HexFormat.of().formatHex(serializer.toBinary(message))).isEqualTo(sample);
-    assertThat(serializer.fromBinary(HexFormat.of().parseHex(sample), manifest)).isEqualTo(message);
+    assertThat(serializer.fromBinary(HexFormat.of().parseHex(sample), manifest))
+        .satisfies(
+            read -> assertThat(serializer.toBinary(read)).isEqualTo(serializer.toBinary(message)));
   }
 
   @ParameterizedTest
   @MethodSource("messages")
-  void messagesOfTheFirstReleaseAreStillRead(Object message) throws IOException {
+  void messagesOfEarlierReleasesAreStillRead(Object message) throws IOException {
     String manifest = serializer.manifest(message);
-    byte[] sample = HexFormat.of().parseHex(firstRelease().getProperty(manifest));
-    assertThat(serializer.fromBinary(sample, manifest)).isEqualTo(message);
+    for (Properties release : List.of(firstRelease(), secondRelease())) {
+      byte[] sample = HexFormat.of().parseHex(release.getProperty(manifest));
+      assertThat(serializer.fromBinary(sample, manifest)).isEqualTo(message);
+    }
   }
 
   @Test

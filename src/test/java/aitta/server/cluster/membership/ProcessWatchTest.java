@@ -67,20 +67,21 @@ class ProcessWatchTest {
     HostPort at;
     try (ServerSocket server = listen(FreeTestPorts.free())) {
       at = new HostPort("127.0.0.1", server.getLocalPort());
-      watch.watch(Set.of(at));
+      watch.watch(Set.of(new ProcessWatch.Target(at, 1)));
       try (Socket peer = accept(server)) {
         peer.shutdownOutput();
         expectEnd(peer);
       }
       // A process that closes a connection but still accepts new connections is alive.
       accept(server).close();
-      assertThat(watch.hasExited(at)).isFalse();
+      assertThat(watch.hasExited(new ProcessWatch.Target(at, 1))).isFalse();
     }
-    awaitResult(() -> watch.hasExited(at), hasExited -> hasExited);
+    awaitResult(() -> watch.hasExited(new ProcessWatch.Target(at, 1)), hasExited -> hasExited);
     await().until(() -> changes.get() == 1);
+    assertThat(watch.hasExited(new ProcessWatch.Target(at, 2))).as("a later system").isFalse();
     try (ServerSocket again = listen(at.port());
         Socket peer = accept(again)) {
-      awaitResult(() -> watch.hasExited(at), hasExited -> !hasExited);
+      awaitResult(() -> watch.hasExited(new ProcessWatch.Target(at, 1)), hasExited -> !hasExited);
       await().until(() -> changes.get() == 2);
       watch.watch(Set.of());
       expectEnd(peer);
@@ -90,9 +91,9 @@ class ProcessWatchTest {
   @Test
   void doesNotReportAPeerAsExitedIfItsPortNeverAcceptedAConnection() throws Exception {
     HostPort at = new HostPort("127.0.0.1", FreeTestPorts.free());
-    watch.watch(Set.of(at));
+    watch.watch(Set.of(new ProcessWatch.Target(at, 1)));
     long begin = TIME.nanos();
     awaitResult(TIME::nanos, now -> now - begin > Duration.ofSeconds(20).toNanos());
-    assertThat(watch.hasExited(at)).isFalse();
+    assertThat(watch.hasExited(new ProcessWatch.Target(at, 1))).isFalse();
   }
 }

@@ -89,7 +89,17 @@ public final class FakeAdministration implements Administration {
             "*");
     return given(
         new ClusterReport(
-            "n1", 3, 128, 7, List.of(node), List.of(), List.of(), "3", List.of(), upgrade()));
+            "n1",
+            3,
+            128,
+            7,
+            List.of(node),
+            List.of(),
+            List.of(),
+            List.of(),
+            "3",
+            List.of(),
+            upgrade()));
   }
 
   @Override

@@ -12,7 +12,9 @@ import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
+import aitta.server.cluster.membership.MembershipSamples;
 import aitta.server.cluster.membership.view.ClusterView;
+import aitta.server.cluster.membership.view.MemberDirectory;
 import aitta.server.cluster.membership.view.Peer;
 import aitta.server.cluster.peer.message.NodeReport;
 import aitta.server.cluster.peer.message.RangeTransfer;
@@ -51,7 +53,14 @@ class ClusterReportTest {
       peers.put(id(number), new Peer(id(number), address, http, Peer.PeerStatus.UP, 1, true));
     }
     return new ClusterView(
-        id(1), 1, Optional.of(ring), List.of(), peers, false, FeatureLevel.FIRST);
+        id(1),
+        1,
+        Optional.of(ring),
+        List.of(),
+        peers,
+        false,
+        FeatureLevel.FIRST,
+        MemberDirectory.EMPTY);
   }
 
   private static Map<String, Status> statuses(Ring ring, int... up) {
@@ -86,7 +95,14 @@ class ClusterReportTest {
         .isEmpty();
     ClusterView finalized =
         new ClusterView(
-            id(1), 1, Optional.of(FOUR), List.of(), Map.of(), false, FeatureLevel.NEWEST);
+            id(1),
+            1,
+            Optional.of(FOUR),
+            List.of(),
+            Map.of(),
+            false,
+            FeatureLevel.NEWEST,
+            MemberDirectory.EMPTY);
     assertThat(Reports.upgrade(finalized, (node, level) -> false).waitingFor()).isEmpty();
   }
 
@@ -169,6 +185,25 @@ class ClusterReportTest {
     return Reports.cluster(view, reports, Map.of(), null).alerts().stream()
         .map(one -> (one.kind() + " " + one.node()).strip())
         .toList();
+  }
+
+  @Test
+  void outsiderIsListedAndRaisesAnAlert() {
+    MemberDirectory members =
+        MemberDirectory.of(List.of(MembershipSamples.up(1), MembershipSamples.outsider(2)));
+    ClusterView view =
+        new ClusterView(
+            id(1),
+            1,
+            Optional.of(FOUR),
+            List.of(),
+            view(FOUR, 1, 2, 3, 4).peers(),
+            false,
+            FeatureLevel.NEWEST,
+            members);
+    NodeReports reports = new NodeReports(() -> 0);
+    assertThat(Reports.cluster(view, reports, Map.of(), null).outsiders()).containsExactly("n2");
+    assertThat(alerts(view, reports)).containsExactly("outsider n2");
   }
 
   @Test

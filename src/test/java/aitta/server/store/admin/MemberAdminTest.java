@@ -17,6 +17,7 @@ import aitta.server.cluster.membership.Membership;
 import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.ExitReason;
+import aitta.server.cluster.membership.view.MemberDirectory;
 import aitta.server.cluster.membership.view.Peer;
 import aitta.server.cluster.membership.view.Readiness;
 import aitta.testing.TestLimits;
@@ -87,7 +88,14 @@ class MemberAdminTest {
       peers.put(stranger, new Peer(stranger, null, null, Peer.PeerStatus.UP, 1, false));
     }
     return new ClusterView(
-        new NodeId("n1"), 1, Optional.of(ring), List.of(), peers, false, FeatureLevel.FIRST);
+        new NodeId("n1"),
+        1,
+        Optional.of(ring),
+        List.of(),
+        peers,
+        false,
+        FeatureLevel.FIRST,
+        MemberDirectory.EMPTY);
   }
 
   private NodeContext context() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.membership.view.ClusterView;
+import aitta.server.cluster.membership.view.MemberDirectory;
 import aitta.server.cluster.membership.view.Peer;
 import aitta.server.cluster.peer.message.NodeReport;
 import java.util.HashMap;
@@ -31,7 +32,15 @@ class NodeReportsTest {
       boolean reachable = !node.equals(THIRD) || thirdIsReachable;
       peers.put(node, new Peer(node, address, null, Peer.PeerStatus.UP, 1, reachable));
     }
-    return new ClusterView(SELF, 1, Optional.empty(), List.of(), peers, false, FeatureLevel.FIRST);
+    return new ClusterView(
+        SELF,
+        1,
+        Optional.empty(),
+        List.of(),
+        peers,
+        false,
+        FeatureLevel.FIRST,
+        MemberDirectory.EMPTY);
   }
 
   private void report(NodeId from, Map<NodeId, Long> hints) {

@@ -11,6 +11,7 @@ import aitta.core.ring.ReplicationPlan;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
 import aitta.server.cluster.membership.view.ClusterView;
+import aitta.server.cluster.membership.view.MemberDirectory;
 import aitta.server.cluster.membership.view.Peer;
 import aitta.server.cluster.peer.message.NodeReport;
 import java.util.List;
@@ -52,7 +53,15 @@ class ReplicationAdminTest {
               List.of()));
     }
     return new ReplicationAdmin(
-        new ClusterView(new NodeId("eu1"), 1, Optional.of(ring), List.of(), peers, false, level),
+        new ClusterView(
+            new NodeId("eu1"),
+            1,
+            Optional.of(ring),
+            List.of(),
+            peers,
+            false,
+            level,
+            MemberDirectory.EMPTY),
         reports,
         change -> {
           ring = concurrently.apply(change.applyTo(ring));

@@ -54,6 +54,7 @@ class DeletionsTest {
 
   private volatile boolean entitiesAreReachable = true;
   private volatile boolean originIsReachable = true;
+  private volatile boolean originIsOutsider;
   private final Deletions deletions =
       new Deletions(
           new NodeId("n1"),
@@ -61,6 +62,7 @@ class DeletionsTest {
           kit.spawn(DeletionDispatcher.create(this::entity, store)),
           this::entity,
           new Origin(),
+          origin -> originIsOutsider,
           kit.scheduler());
 
   private final class Origin implements ControlRequests {
@@ -210,6 +212,14 @@ class DeletionsTest {
     String oldest = start();
     IntStream.range(0, DeletionDispatcher.MAX_KEPT).forEach(i -> start());
     assertThat(shard).containsExactly(new ClusterSharding.Passivate<>(running.get(oldest)));
+  }
+
+  @Test
+  void emptyEntityOfAnotherPekkoClusterDoesNotMakeARunningDeletionFail() {
+    String id = startHeld();
+    running.clear();
+    originIsOutsider = true;
+    assertThat(report(id).state()).isEqualTo(State.RUNNING);
   }
 
   @Test

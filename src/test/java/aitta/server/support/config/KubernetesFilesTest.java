@@ -166,9 +166,7 @@ class KubernetesFilesTest {
     JsonNode ingress = only("NetworkPolicy", "aitta").at("/spec/ingress");
     assertThat(ingress.at("/0/ports/0/port").asInt()).isEqualTo(settings.http().port());
     assertThat(ingress.at("/1/ports/0/port").asInt()).isEqualTo(settings.cluster().port());
-    PortRange fallback = settings.cluster().fallbackPorts().orElseThrow();
-    assertThat(ingress.at("/1/ports/1/port").asInt()).isEqualTo(fallback.from());
-    assertThat(ingress.at("/1/ports/1/endPort").asInt()).isEqualTo(fallback.to());
+    assertThat(ingress.at("/1/ports")).hasSize(1);
   }
 
   @Test

@@ -23,7 +23,6 @@ class SettingsBoundsTest {
   @CsvSource(
       textBlock =
           """
-          cluster.join-timeout,         999ms,   61s
           http.max-connections,         0,       100001
           http.max-requests-in-flight,  0,       100001
           http.max-feeds,               0,       100001

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.core.model.NodeId;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -13,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,16 +28,7 @@ class SettingsEnvironmentTest {
     assertThat(settings.node())
         .isEqualTo(new NodeSettings(new NodeId("node-1"), "default", 1.0, Path.of("data/node-1")));
     assertThat(settings.cluster())
-        .isEqualTo(
-            new ClusterSettings(
-                "aitta",
-                "127.0.0.1",
-                "127.0.0.1",
-                7600,
-                List.of(),
-                1,
-                Optional.empty(),
-                Duration.ofSeconds(10)));
+        .isEqualTo(new ClusterSettings("aitta", "127.0.0.1", "127.0.0.1", 7600, List.of(), 1));
     assertThat(settings.cluster().address()).isEqualTo(itself);
     assertThat(settings.httpAddress()).isEqualTo(new HostPort("127.0.0.1", 8080));
     assertThat(settings.ring()).isEqualTo(new RingSettings(128, 3));
@@ -73,7 +67,6 @@ class SettingsEnvironmentTest {
     environment.put("AITTA_REDIS_CLUSTER_PORT", "7380");
     environment.put("AITTA_SEEDS", "a:7600, B:7601,[fe80::1]:7602,b:7601,localhost:7603");
     environment.put("AITTA_INITIAL_NODES", "2");
-    environment.put("AITTA_FALLBACK_PORTS", "7700-7799");
     environment.put("AITTA_RANGES", "65536");
     environment.put("AITTA_REPLICAS", "16");
     environment.put("AITTA_DURABILITY", "periodic");
@@ -105,9 +98,7 @@ class SettingsEnvironmentTest {
                     new HostPort("b", 7601),
                     new HostPort("fe80::1", 7602),
                     new HostPort("127.0.0.1", 7603)),
-                2,
-                Optional.of(new PortRange(7700, 7799)),
-                Duration.ofSeconds(10)));
+                2));
     assertThat(settings.http().port()).isEqualTo(8081);
     assertThat(settings.http().serverNames()).containsExactlyInAnyOrder("aitta.example", "aitta");
     assertThat(settings.http().allowedOrigins())
@@ -188,8 +179,6 @@ class SettingsEnvironmentTest {
           AITTA_INITIAL_NODES   | -1           | must be from 0 to 1000
           AITTA_PORT            | 99999999999  | is too large
           AITTA_INITIAL_NODES   | all          | must be a whole number
-          AITTA_FALLBACK_PORTS  | 7799-7700    | the lower one first
-          AITTA_FALLBACK_PORTS  | some         | such as 7700-7799
           AITTA_RANGES          | 8            | power of two from 16 to 65536
           AITTA_RANGES          | 100          | power of two from 16 to 65536
           AITTA_RANGES          | 131072       | power of two from 16 to 65536
@@ -334,5 +323,16 @@ class SettingsEnvironmentTest {
 
   private static Settings load(Map<String, String> environment) {
     return Settings.load(Optional.empty(), environment);
+  }
+
+  @Test
+  void obsoleteJoinSettingsAreAcceptedAndIgnored(@TempDir Path folder) throws IOException {
+    Path file =
+        Files.writeString(
+            folder.resolve("old.conf"),
+            "aitta.cluster { fallback-ports = any, join-timeout = 5s }");
+    assertThat(
+            Settings.load(Optional.of(file), Map.of("AITTA_FALLBACK_PORTS", "7700-7799")).cluster())
+        .isEqualTo(Settings.load(Optional.empty(), Map.of()).cluster());
   }
 }

@@ -77,19 +77,6 @@ class ValueFormsTest {
   }
 
   @Test
-  void portRangeIncludesBothBounds() {
-    assertThat(PortRange.parse("7700-7702").ports()).containsExactly(7700, 7701, 7702);
-    assertThat(PortRange.parse("7700").ports()).containsExactly(7700);
-    assertThat(PortRange.parse("7700-7799")).hasToString("7700-7799");
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"", "0-5", "5-4", "1-65536", "-", "a-b", "1-2-3", "7700 - 7799"})
-  void malformedPortRangeIsRefused(String text) {
-    assertThatThrownBy(() -> PortRange.parse(text)).isInstanceOf(IllegalArgumentException.class);
-  }
-
-  @Test
   void closestKnownNameIsSuggestedForAMisspelledSetting() {
     List<String> known = List.of("aitta.ring.ranges", "aitta.ring.replicas", "aitta.http.port");
     assertThat(NearestName.nearest("aitta.ring.range", known)).contains("aitta.ring.ranges");

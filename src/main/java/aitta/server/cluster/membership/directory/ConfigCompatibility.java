@@ -3,7 +3,6 @@ package aitta.server.cluster.membership.directory;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -22,41 +21,25 @@ public record ConfigCompatibility(String cluster, int ranges, int replicas, Stri
 
   private static final int WIRE = 3;
 
-  /** The configuration paths of the settings that Pekko compares when a node joins. */
-  public static final List<String> PATHS =
-      List.of(
-          "aitta-compat.cluster",
-          "aitta-compat.ranges",
-          "aitta-compat.replicas",
-          "aitta-compat.hash",
-          "aitta-compat.wire");
-
   public static ConfigCompatibility of(String cluster, int ranges, int replicas) {
     return new ConfigCompatibility(cluster, ranges, replicas, HASH, WIRE);
   }
 
+  /** Returns these settings in the form that a node of release 1.1 checks when it joins. */
   public Config toConfig() {
-    Map<String, Object> values = new LinkedHashMap<>();
-    values.put(PATHS.get(0), cluster);
-    values.put(PATHS.get(1), ranges);
-    values.put(PATHS.get(2), replicas);
-    values.put(PATHS.get(3), hash);
-    values.put(PATHS.get(4), wire);
-    return ConfigFactory.parseMap(values, "what all nodes must agree on");
-  }
-
-  /**
-   * Reads the values that {@link #toConfig} wrote.
-   *
-   * @throws com.typesafe.config.ConfigException if a value is missing or has the wrong type
-   */
-  public static ConfigCompatibility of(Config config) {
-    return new ConfigCompatibility(
-        config.getString(PATHS.get(0)),
-        config.getInt(PATHS.get(1)),
-        config.getInt(PATHS.get(2)),
-        config.getString(PATHS.get(3)),
-        config.getInt(PATHS.get(4)));
+    return ConfigFactory.parseMap(
+            Map.of(
+                "cluster",
+                cluster,
+                "ranges",
+                ranges,
+                "replicas",
+                replicas,
+                "hash",
+                hash,
+                "wire",
+                wire))
+        .atKey("aitta-compat");
   }
 
   /**

@@ -20,6 +20,10 @@ import java.util.TreeSet;
  *     supports
  * @param port the node's configured port for peers, or 0 if its version does not announce the port
  * @param foundsAlone whether the node would create a cluster by itself if its directory were empty
+ * @param startedAtMillis when the actor system started, in ms since 1970; 0 for a node of release
+ *     1.1
+ * @param redis the host and port of the node's plain Redis port, or empty
+ * @param redisCluster the host and port of the node's port for Redis Cluster clients, or empty
  */
 public record MemberRoles(
     NodeId node,
@@ -31,13 +35,24 @@ public record MemberRoles(
     String directory,
     int level,
     int port,
-    boolean foundsAlone) {
+    boolean foundsAlone,
+    long startedAtMillis,
+    String redis,
+    String redisCluster) {
 
   private static final String NONE = "none";
   private static final Set<String> NAMES =
       Set.of("node", "zone", "weight", "http", "start", "ring", "dir", "level");
 
-  /** Returns the configured address of the node that currently listens at {@code at}. */
+  /** Returns whether the node's release can serve as an outsider and talk to outsiders. */
+  public boolean knowsOutsiders() {
+    return startedAtMillis != 0;
+  }
+
+  /**
+   * Returns the configured address of the node at {@code at}. A node of release 1.1 may listen on a
+   * fallback port instead.
+   */
   public HostPort configuredAt(HostPort at) {
     return port == 0 ? at : new HostPort(at.host(), port);
   }
@@ -54,6 +69,13 @@ public record MemberRoles(
     roles.add("level=" + level);
     roles.add("port=" + port);
     roles.add("founds-alone=" + foundsAlone);
+    roles.add("started-at=" + startedAtMillis);
+    if (!redis.isEmpty()) {
+      roles.add("redis=" + redis);
+    }
+    if (!redisCluster.isEmpty()) {
+      roles.add("redis-cluster=" + redisCluster);
+    }
     return roles;
   }
 
@@ -82,7 +104,10 @@ public record MemberRoles(
               named.get("dir"),
               Integer.parseInt(named.get("level")),
               Integer.parseInt(named.getOrDefault("port", "0")),
-              Boolean.parseBoolean(named.get("founds-alone"))));
+              Boolean.parseBoolean(named.get("founds-alone")),
+              Long.parseLong(named.getOrDefault("started-at", "0")),
+              named.getOrDefault("redis", ""),
+              named.getOrDefault("redis-cluster", "")));
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }

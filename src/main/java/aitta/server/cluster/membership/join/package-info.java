@@ -1,9 +1,9 @@
 /**
- * Decides how a node enters its cluster, and how clusters that formed separately merge. Dynamo,
- * SOSP 2007, section 4.8.2. {@link aitta.server.cluster.membership.Membership} gathers the facts
- * and executes the decisions.
+ * Decides which nodes belong together, and how a node enters its Pekko cluster. Dynamo, SOSP 2007,
+ * section 4.8.2. {@link aitta.server.cluster.membership.Membership} gathers the facts and executes
+ * the decisions.
  *
- * <p>Invariants: a node joins only a cluster with a compatible configuration. Clusters merge only
- * if they have the same ring, and both sides agree on which of them dissolves.
+ * <p>Invariants: a node joins only a cluster with its own ring and a compatible configuration. A
+ * Pekko cluster is formed only if no member of the ring is in one, so clusters never have to merge.
  */
 package aitta.server.cluster.membership.join;

@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param directoryNew whether this node entered an existing ring with an empty data directory
  * @param level the feature level that all nodes support, which limits the formats that may be
  *     written
+ * @param members the actor systems in which the peers currently run
  */
 public record ClusterView(
     NodeId self,
@@ -27,7 +28,8 @@ public record ClusterView(
     List<byte[]> secrets,
     Map<NodeId, Peer> peers,
     boolean directoryNew,
-    FeatureLevel level) {
+    FeatureLevel level,
+    MemberDirectory members) {
 
   public ClusterView {
     secrets = List.copyOf(secrets);
@@ -58,5 +60,10 @@ public record ClusterView(
   public boolean isDirect(NodeId id) {
     return id.equals(self)
         || isReachable(id) && peers.get(id).status() != Peer.PeerStatus.UNREACHABLE;
+  }
+
+  /** Returns the sorted ids of the reachable nodes that are not up in this node's Pekko cluster. */
+  public List<NodeId> outsiders() {
+    return members.outsiders().stream().map(ObservedMember::node).toList();
   }
 }

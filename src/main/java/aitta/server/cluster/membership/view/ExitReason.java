@@ -30,21 +30,8 @@ public sealed interface ExitReason {
    */
   record Departed(String reason) implements ExitReason {}
 
-  /**
-   * The process starts a new actor system.
-   *
-   * @param port the port on which the new actor system listens for its peers
-   * @param merging whether the purpose of the restart is to merge split clusters
-   */
-  record Restart(Port port, boolean merging, String reason) implements ExitReason {}
-
-  /** Selects the port on which the restarted actor system listens. */
-  enum Port {
-    /** The port stays the same. */
-    SAME,
-    /** A fallback port is used, because the cluster did not admit the current address. */
-    OTHER
-  }
+  /** The process starts a new actor system. */
+  record Restart(String reason) implements ExitReason {}
 
   /**
    * Returns the reason for exiting after a removal from the ring.
@@ -70,7 +57,7 @@ public sealed interface ExitReason {
 
   /** Returns a reason to restart on the same port with the same identity and data. */
   static ExitReason restart(String reason) {
-    return new Restart(Port.SAME, false, reason);
+    return new Restart(reason);
   }
 
   /** Returns a reason that a restart cannot cure. Its exit code, 2, stops systemd from trying. */

@@ -30,14 +30,9 @@ public record Founders(List<HostPort> seeds, int nodes) {
     return new Founders(seeds.stream().limit(nodes).toList(), nodes);
   }
 
-  /** Returns whether the node with this configured address starts a new cluster's membership. */
-  public boolean isFirst(HostPort configuredAt) {
-    return !seeds.isEmpty() && seeds.get(0).equals(configuredAt);
-  }
-
   /** Returns whether the node with this configured address would create a cluster by itself. */
   public boolean isOnly(HostPort configuredAt) {
-    return nodes == 1 && isFirst(configuredAt);
+    return nodes == 1 && seeds.contains(configuredAt);
   }
 
   /**

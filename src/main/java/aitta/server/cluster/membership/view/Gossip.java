@@ -6,6 +6,7 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.cluster.ddata.typed.javadsl.Replicator;
+import org.apache.pekko.remote.FailureDetector;
 
 /**
  * What one actor system uses of Pekko Cluster: the gossip of members and of replicated data, the
@@ -36,11 +37,20 @@ public interface Gossip {
   /** Returns whether this actor system has stopped taking part in its cluster. */
   boolean isTerminated();
 
-  /** Keeps trying to join the cluster to which these addresses belong. */
-  void join(List<HostPort> through);
+  /**
+   * Makes one attempt to join the cluster of a member. This system's own address forms a new
+   * cluster.
+   */
+  void join(HostPort through);
 
-  /** Forms a single-member cluster, unless this actor system is a member already. */
-  void formAlone();
+  /** Creates a failure detector with the cluster's settings. */
+  FailureDetector newDetector();
+
+  /** Replaces the set of other actor systems whose connections and processes are watched. */
+  void watch(List<ObservedMember> systems);
+
+  /** Returns whether the process of a watched actor system is known to have exited. */
+  boolean hasExited(ObservedMember system);
 
   /** Marks the member at this address as dead, so that the cluster removes it. */
   void down(HostPort at);

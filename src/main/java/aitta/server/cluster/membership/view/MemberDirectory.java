@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Maps node ids to Pekko members. Pekko identifies members by address, so a node that restarted on
- * another port temporarily appears as two members.
+ * Maps node ids to actor systems, which are Pekko members or outsiders. A node that restarted at
+ * another address temporarily appears twice.
  *
  * <p>If two members use the same data directory, the older one is dead, because only one process
  * can lock the directory. If two reachable members with different directories have the same node
@@ -24,6 +24,8 @@ import java.util.stream.Collectors;
  */
 public record MemberDirectory(
     Map<NodeId, ObservedMember> current, List<ObservedMember> superseded) {
+  public static final MemberDirectory EMPTY = new MemberDirectory(Map.of(), List.of());
+
   private static final Comparator<ObservedMember> NEWEST_START =
       Comparator.comparingLong(member -> member.roles().start());
 
@@ -34,6 +36,7 @@ public record MemberDirectory(
   private static final Comparator<ObservedMember> RIGHT_TO_THE_ID =
       Comparator.comparing(ObservedMember::reachable)
           .thenComparing(ObservedMember::age, Comparator.reverseOrder())
+          .thenComparing(member -> member.roles().startedAtMillis(), Comparator.reverseOrder())
           .thenComparing(member -> member.roles().directory(), Comparator.reverseOrder());
 
   public MemberDirectory {
@@ -71,25 +74,6 @@ public record MemberDirectory(
   }
 
   /**
-   * Returns the members of this cluster that must be dead, because another cluster reports a more
-   * recently started member with the same node id and data directory.
-   *
-   * @param elsewhere the status of a node in the other cluster
-   */
-  public List<ObservedMember> provenOver(NodeStatus elsewhere) {
-    return current.values().stream()
-        .filter(
-            here ->
-                elsewhere.members().stream()
-                    .anyMatch(
-                        there ->
-                            there.node().equals(here.node())
-                                && there.roles().directory().equals(here.roles().directory())
-                                && there.roles().start() > here.roles().start()))
-        .toList();
-  }
-
-  /**
    * Returns the unreachable members that were removed from the ring. Until they are downed, they
    * prevent other nodes from joining.
    */
@@ -99,11 +83,16 @@ public record MemberDirectory(
         .toList();
   }
 
-  /** Returns the reachable members that are up, sorted by node id. */
+  /** Returns the reachable nodes that are up or outsiders, sorted by node id. */
   public List<ObservedMember> present() {
     return current.values().stream()
-        .filter(member -> member.status().isUp() && member.reachable())
+        .filter(member -> member.status().serves() && member.reachable())
         .sorted(Comparator.comparing(ObservedMember::node))
         .toList();
+  }
+
+  /** Returns the reachable outsiders, sorted by node id. To an outsider, every node is one. */
+  public List<ObservedMember> outsiders() {
+    return present().stream().filter(member -> member.status() == MemberStage.OUTSIDE).toList();
   }
 }

@@ -7,11 +7,18 @@ public enum MemberStage {
   UP,
   LEAVING,
   EXITING,
-  DOWN;
+  DOWN,
+  /** The node responds to probes, but is not up in the Pekko cluster of the observer. */
+  OUTSIDE;
 
   /** Returns whether the member participates in the cluster. */
   public boolean isUp() {
     return this == WEAKLY_UP || this == UP;
+  }
+
+  /** Returns whether the node may receive requests. */
+  public boolean serves() {
+    return isUp() || this == OUTSIDE;
   }
 
   /**

@@ -4,6 +4,7 @@ import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.membership.directory.ConfigCompatibility;
 import aitta.server.cluster.membership.directory.DirectoryClaims;
+import aitta.server.cluster.membership.directory.KnownPeer;
 import aitta.server.cluster.membership.directory.MemberRoles;
 import aitta.server.support.config.HostPort;
 import java.util.Collections;
@@ -13,18 +14,22 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The status of one node, as exchanged in membership probes and their responses.
  *
  * @param uid Pekko's unique id of the node's actor system
- * @param joined whether the node is up in a cluster, possibly a single-node cluster
+ * @param joined whether the node has formed a Pekko cluster or is up in one
  * @param ring the id of the node's ring, or empty
  * @param ringMembers the ids of the ring's members
  * @param removed the nodes removed from the ring, each with the version of its ring entry
  * @param claims which data directory holds each node id
- * @param members the cluster members that the node sees; empty before it has joined
+ * @param members the Pekko members that the node sees; empty before it has joined
  * @param level the feature level that all members of the ring support
+ * @param serving whether the node has a ring and has passed the checks of its start
+ * @param outsiders the outsiders that the node reaches, possibly including itself
+ * @param peers the addresses that the node remembers
  */
 public record NodeStatus(
     ConfigCompatibility compat,
@@ -37,16 +42,27 @@ public record NodeStatus(
     SortedMap<NodeId, Integer> removed,
     DirectoryClaims claims,
     List<ObservedMember> members,
-    FeatureLevel level) {
+    FeatureLevel level,
+    boolean serving,
+    List<ObservedMember> outsiders,
+    List<KnownPeer> peers) {
 
   public NodeStatus {
     ringMembers = Collections.unmodifiableSortedSet(new TreeSet<>(ringMembers));
     removed = Collections.unmodifiableSortedMap(new TreeMap<>(removed));
     members = List.copyOf(members);
+    outsiders = List.copyOf(outsiders);
+    peers = List.copyOf(peers);
   }
 
   public static NodeStatus of(
-      LocalNode self, boolean joined, List<ObservedMember> members, Optional<RingState> state) {
+      LocalNode self,
+      boolean joined,
+      List<ObservedMember> members,
+      Optional<RingState> state,
+      boolean serving,
+      List<ObservedMember> outsiders,
+      List<KnownPeer> peers) {
     return new NodeStatus(
         self.compat(),
         self.roles(),
@@ -58,7 +74,10 @@ public record NodeStatus(
         RingState.removedFrom(state),
         state.map(RingState::claims).orElse(DirectoryClaims.NONE),
         members,
-        state.map(RingState::level).orElse(FeatureLevel.FIRST));
+        state.map(RingState::level).orElse(FeatureLevel.FIRST),
+        serving,
+        outsiders,
+        peers);
   }
 
   public NodeId node() {
@@ -77,5 +96,15 @@ public record NodeStatus(
   /** Returns whether {@code other} sees this node's actor system as a member of its cluster. */
   public boolean isMemberOf(NodeStatus other) {
     return other.members.stream().anyMatch(member -> member.isSameSystem(at, uid));
+  }
+
+  public boolean sharesRingWith(NodeStatus other) {
+    return hasRing() && ring.equals(other.ring);
+  }
+
+  /** Returns the members and outsiders that the node reaches, one for each node id. */
+  public List<ObservedMember> running() {
+    return MemberDirectory.of(Stream.concat(outsiders.stream(), members.stream()).toList())
+        .present();
   }
 }

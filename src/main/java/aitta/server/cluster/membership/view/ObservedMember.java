@@ -5,7 +5,7 @@ import aitta.server.cluster.membership.directory.MemberRoles;
 import aitta.server.support.config.HostPort;
 
 /**
- * A Pekko member as one node sees it.
+ * An actor system, which is a Pekko member or an outsider, as one node sees it.
  *
  * @param uid distinguishes successive actor systems at the same address
  * @param age the member's rank in the order of coming up, where lower is older; {@link
@@ -13,6 +13,10 @@ import aitta.server.support.config.HostPort;
  */
 public record ObservedMember(
     MemberRoles roles, HostPort at, long uid, MemberStage status, int age, boolean reachable) {
+
+  public static ObservedMember outsider(MemberRoles roles, HostPort at, long uid) {
+    return new ObservedMember(roles, at, uid, MemberStage.OUTSIDE, Integer.MAX_VALUE, true);
+  }
 
   public NodeId node() {
     return roles.node();
@@ -23,9 +27,8 @@ public record ObservedMember(
     return roles.configuredAt(at);
   }
 
-  /** Returns a copy that is marked unreachable, for a member whose process has exited. */
-  public ObservedMember ended() {
-    return new ObservedMember(roles, at, uid, status, age, false);
+  public ObservedMember withReachable(boolean isReachable) {
+    return new ObservedMember(roles, at, uid, status, age, isReachable);
   }
 
   /** Returns whether this member is the actor system with the given address and unique id. */

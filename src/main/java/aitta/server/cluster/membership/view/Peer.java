@@ -11,7 +11,7 @@ import org.apache.pekko.actor.Address;
  *     seen
  * @param http the address of the node's HTTP API; null if it was never seen
  * @param start the number of actor systems started on the node's data directory; 0 while the node
- *     is not a member
+ *     is neither a member nor a reachable outsider
  * @param reachable whether messages can reach the node; if its status is {@code UNREACHABLE}, they
  *     go through a relay
  */

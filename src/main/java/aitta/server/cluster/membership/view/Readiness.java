@@ -3,7 +3,6 @@ package aitta.server.cluster.membership.view;
 import aitta.server.support.config.HostPort;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -17,27 +16,24 @@ public record Readiness(boolean ready, String reason) {
   /**
    * Determines readiness from the membership state only.
    *
-   * @param status this node's member status, or empty if it has not joined
+   * @param isStarting whether the node has yet to pass the checks of its start
    * @param ringExists whether a peer has reported a ring
    * @param asked the addresses through which the node is trying to join
    */
   public static Readiness ofMembership(
-      Optional<MemberStage> status,
+      boolean isStarting,
       MemberDirectory members,
       boolean hasRing,
       boolean settled,
       boolean ringExists,
       Founders founders,
       Collection<HostPort> asked) {
-    if (status.isEmpty()) {
+    if (isStarting) {
       return not(
           (hasRing || founders.nodes() > 0
                   ? "joining the cluster; asking "
                   : "waiting for an existing cluster, because AITTA_INITIAL_NODES is 0; asking ")
               + (asked.isEmpty() ? "no peers, because none are known" : words(asked)));
-    }
-    if (!status.get().isUp()) {
-      return not("joining the cluster; admitted, but not up yet");
     }
     if (!hasRing) {
       List<ObservedMember> present = members.present();

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
-import aitta.server.support.config.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,7 +82,7 @@ class DataDirectoryTest {
   @Test
   void contentSurvivesARestart() throws IOException {
     String id;
-    KnownPeer peer = KnownPeer.of(roles(2, 1, ""), at(2)).seen(roles(2, 2, ""), at(9));
+    KnownPeer peer = new KnownPeer(id(2), List.of(at(9), at(2)), at(80), "default", 1);
     try (DataDirectory directory = open()) {
       id = directory.id();
       directory.keepSecrets(List.of(new byte[] {1, 2}, new byte[] {3}));
@@ -338,26 +337,13 @@ class DataDirectoryTest {
   }
 
   @Test
-  void configuredAddressOfAPeerIsKeptHoweverOftenItChangesItsPort() {
+  void configuredAddressOfAPeerOnAFallbackPortIsKept() {
     MemberRoles roles =
-        new MemberRoles(id(2), "default", 1, at(80), 1, "", "dir2", 1, at(2).port(), false);
-    KnownPeer peer = KnownPeer.of(roles, at(10));
-    for (int i = 11; i <= 20; i++) {
-      peer = peer.seen(roles, at(i));
-    }
+        new MemberRoles(
+            id(2), "default", 1, at(80), 1, "", "dir2", 1, at(2).port(), false, 0, "", "");
+    KnownPeer peer = KnownPeer.of(roles, at(20));
     assertThat(peer.addresses()).containsExactly(at(20), at(2));
     assertThat(peer.configuredAt()).isEqualTo(at(2));
-  }
-
-  @Test
-  void onlyTheMostRecentAddressesOfAPeerAreKept() {
-    KnownPeer peer = KnownPeer.of(roles(2, 1, ""), at(1));
-    for (int i = 2; i <= 9; i++) {
-      peer = peer.seen(roles(2, i, ""), at(i));
-    }
-    peer = peer.seen(roles(2, 10, ""), at(8));
-    assertThat(peer.addresses()).hasSize(KnownPeer.MAX_ADDRESSES).startsWith(at(8), at(9), at(7));
-    assertThat(peer.http()).isEqualTo(new HostPort("127.0.0.1", 8082));
   }
 
   private static void copy(Path from, Path to) throws IOException {

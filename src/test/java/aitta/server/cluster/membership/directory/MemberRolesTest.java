@@ -23,7 +23,10 @@ class MemberRolesTest {
             "d1",
             2,
             7600,
-            true);
+            true,
+            1234,
+            "a:6379",
+            "a:7000");
     assertThat(roles.toRoles())
         .containsExactlyInAnyOrder(
             "node=a.b_c-1",
@@ -35,7 +38,10 @@ class MemberRolesTest {
             "dir=d1",
             "level=2",
             "port=7600",
-            "founds-alone=true");
+            "founds-alone=true",
+            "started-at=1234",
+            "redis=a:6379",
+            "redis-cluster=a:7000");
     assertThat(MemberRoles.of(roles.toRoles())).contains(roles);
   }
 

@@ -3,7 +3,6 @@ package aitta.server.cluster.membership.view;
 import static aitta.server.cluster.membership.MembershipSamples.at;
 import static aitta.server.cluster.membership.MembershipSamples.gone;
 import static aitta.server.cluster.membership.MembershipSamples.id;
-import static aitta.server.cluster.membership.MembershipSamples.joined;
 import static aitta.server.cluster.membership.MembershipSamples.onDirectory;
 import static aitta.server.cluster.membership.MembershipSamples.roles;
 import static aitta.server.cluster.membership.MembershipSamples.up;
@@ -61,14 +60,6 @@ class MemberDirectoryTest {
   void downedMembersAreIgnored() {
     ObservedMember down = new ObservedMember(roles(2, 3, ""), at(8), 23, MemberStage.DOWN, 5, true);
     assertThat(MemberDirectory.of(List.of(up(2), down)).current()).containsEntry(id(2), up(2));
-  }
-
-  @Test
-  void oldIncarnationCountsAsDeadIfItsNodeHasRestartedInAnotherCluster() {
-    MemberDirectory here = MemberDirectory.of(List.of(up(1), gone(2)));
-    assertThat(here.provenOver(joined(2, "", RESTARTED))).containsExactly(gone(2));
-    assertThat(here.provenOver(joined(2, "", up(2)))).isEmpty();
-    assertThat(here.provenOver(joined(2, "", onAnotherDirectory(1, true)))).isEmpty();
   }
 
   private static ObservedMember onAnotherDirectory(int age, boolean reachable) {
