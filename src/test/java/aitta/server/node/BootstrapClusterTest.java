@@ -6,11 +6,13 @@ import static org.awaitility.Awaitility.await;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
+import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -139,7 +141,7 @@ class BootstrapClusterTest {
    * directly. The duplicate must still not replace the running original.
    */
   @Test
-  void nodeWithDuplicateIdDoesNotReplaceARunningNonSeedNode() {
+  void nodeWithDuplicateIdDoesNotReplaceARunningNonSeedNode() throws IOException {
     try (InProcessCluster cluster = new InProcessCluster(home, 2).faultless().start()) {
       cluster.awaitConnected();
       InProcessNode second =
@@ -148,6 +150,19 @@ class BootstrapClusterTest {
               .with("AITTA_DATA_DIR", home.resolve("second").toString())
               .with("AITTA_SEEDS", "127.0.0.1:" + cluster.node(1).port())
               .start();
+      assertThat(second.exit().reason()).contains("node id n2 is in use");
+
+      // A copy of the directory claims the id when it is opened, and that claim must not spread.
+      cluster.node(2).stop();
+      Path copy = Files.createDirectory(home.resolve("copy"));
+      try (Stream<Path> files = Files.list(home.resolve("data-n2"))) {
+        for (Path file : files.toList()) {
+          Files.copy(file, copy.resolve(file.getFileName()));
+        }
+      }
+      cluster.node(2).start();
+      cluster.awaitConnected();
+      second.with("AITTA_DATA_DIR", copy.toString()).listeningFor(TestLimits.WAIT).start();
       assertThat(second.exit().reason()).contains("node id n2 is in use");
       await()
           .during(Duration.ofSeconds(1))

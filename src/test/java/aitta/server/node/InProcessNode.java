@@ -73,7 +73,7 @@ public final class InProcessNode implements AutoCloseable {
     return this;
   }
 
-  /** Sets how long the node listens for an existing cluster if it has no data. */
+  /** Sets how long the node listens for an existing cluster. */
   InProcessNode listeningFor(Duration time) {
     seedWaitMillis = time.toMillis();
     return this;
@@ -93,7 +93,7 @@ public final class InProcessNode implements AutoCloseable {
   /** Starts the node. A node that has stopped can be started again. */
   InProcessNode start() {
     Settings settings = settings();
-    JoinTimeouts times = new JoinTimeouts(200, 500, seedWaitMillis, 1500);
+    JoinTimeouts times = new JoinTimeouts(200, 500, seedWaitMillis, Math.max(1500, seedWaitMillis));
     try {
       NodeThread thread =
           new NodeThread(

@@ -247,6 +247,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
   private void join() {
     JoinPlan plan = new JoinPlan(own, probes.accepted(own));
+    if (!serving && plan.isIdHeldElsewhere()) {
+      return;
+    }
     if (plan.mayForm() && probes.areAnswersConcurrent(own)) {
       getContext()
           .getLog()
@@ -355,8 +358,10 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     if (serving && !mismatch.isEmpty() && from.hasRing() && isNewProblem(mismatch)) {
       getContext().getLog().error("Found another cluster: {}", mismatch);
     }
+    // A starting node's claim to its id must not spread, because the id may turn out to be in use.
     if (!ended
-        && from.roles().knowsOutsiders()
+        && serving
+        && from.serving()
         && own.sharesRingWith(from)
         && Refusals.accepts(own, from)
         && probes.startComparison(from.at(), now)) {
@@ -398,11 +403,13 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
       Refusals.bySeeds(own, setup.settings().seeds(), probes.answers()).ifPresent(this::end);
     }
     hasListened |= hasWaited || plan.hasFoundCluster();
-    boolean mayProceed =
-        hasListened
-            && !ended
-            && !(own.hasRing() ? plan.awaitsAdmission() : plan.isIdHeldElsewhere());
-    serving |= mayProceed && own.hasRing();
+    boolean mayProceed = hasListened && !ended && !plan.isIdHeldElsewhere();
+    if (!serving && mayProceed && own.hasRing() && !plan.awaitsAdmission()) {
+      serving = true;
+      // The next responses bring the ring and the settings, while the node is still opening its
+      // data.
+      getContext().getSelf().tell(Tick.INSTANCE);
+    }
 
     MemberDirectory members = watch.directory();
     views.keepAddresses(members, plan.peers());
@@ -415,7 +422,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
             state,
             secrets,
             ringExists));
-    boolean isStarting = !serving && (!mayProceed || plan.peers().isEmpty());
+    boolean isStarting = !serving && (!mayProceed || own.hasRing() || plan.peers().isEmpty());
     setup
         .readiness()
         .tell(
@@ -462,14 +469,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   }
 
   private Behavior<Command> onRingIs(RingUpdated message) {
-    boolean isFirst = state.isEmpty();
     state = Optional.of(message.state());
     secrets = message.secrets();
-    refresh();
-    if (isFirst) {
-      askPeers(); // The responses bring the settings, while the node is still opening its data.
-    }
-    return this;
+    return refresh();
   }
 
   private Behavior<Command> onSettled() {

@@ -168,11 +168,18 @@ final class PeerProbes {
   List<ObservedMember> outsiders(NodeStatus own) {
     return responders.values().stream()
         .filter(one -> one.status.roles().knowsOutsiders() && Refusals.accepts(own, one.status))
+        .filter(one -> !own.hasRing() || !mayBeDuplicate(one.status))
         .map(
             one ->
                 ObservedMember.outsider(one.status.roles(), one.status.at(), one.status.uid())
                     .withReachable(one.detector.isAvailable()))
         .toList();
+  }
+
+  /** A process at a new address replaces a known node only after it has found its id to be free. */
+  private boolean mayBeDuplicate(NodeStatus peer) {
+    Set<HostPort> known = knownPeers.addresses(peer.node()::equals);
+    return !peer.serving() && !known.isEmpty() && !known.contains(peer.at());
   }
 
   /**

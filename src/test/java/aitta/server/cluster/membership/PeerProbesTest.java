@@ -80,4 +80,12 @@ class PeerProbesTest {
     respond(node(2), 1000, 1900);
     assertThat(probes.startComparison(at(2), 1900)).isTrue();
   }
+
+  @Test
+  void knownIdAtAnotherAddressCountsOnlyOnceItServes() {
+    respond(node(9).as(current(2, 2)), 0, 1);
+    assertThat(probes.outsiders(own)).isEmpty();
+    respond(node(9).as(current(2, 2)).serving(), 2, 3);
+    assertThat(probes.outsiders(own)).hasSize(1);
+  }
 }

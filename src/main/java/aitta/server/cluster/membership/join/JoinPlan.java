@@ -33,18 +33,14 @@ public record JoinPlan(NodeStatus own, List<NodeStatus> peers) {
   }
 
   /**
-   * Returns whether a peer reaches another process with this node's id. A node without a ring then
-   * waits until that process responds or becomes unreachable. Otherwise, a node that was started by
+   * Returns whether a peer reaches another process with this node's id. A starting node then waits
+   * until that process responds or becomes unreachable. Otherwise, a node that was started by
    * mistake would claim the id and evict the legitimate node.
    */
   public boolean isIdHeldElsewhere() {
     return peers.stream()
         .flatMap(peer -> peer.running().stream())
-        .anyMatch(
-            other ->
-                other.node().equals(own.node())
-                    && !other.at().equals(own.at())
-                    && !other.roles().directory().equals(own.roles().directory()));
+        .anyMatch(other -> other.node().equals(own.node()) && !other.at().equals(own.at()));
   }
 
   /**
@@ -70,6 +66,7 @@ public record JoinPlan(NodeStatus own, List<NodeStatus> peers) {
         .max(
             Comparator.comparingLong(this::clusterSize)
                 .thenComparing(NodeStatus::joined)
+                .thenComparing(peer -> peer.members().stream().noneMatch(this::blocksAdmission))
                 .thenComparing(NodeStatus::node, Comparator.reverseOrder()))
         .map(NodeStatus::at);
   }

@@ -62,8 +62,12 @@ public final class Refusals {
    * @param entry the version of this node's entry in its ring; an older removal has no effect
    */
   public static Optional<ExitReason> byPeer(NodeStatus own, int entry, NodeStatus peer) {
-    if (peer.node().equals(own.node()) && keepsId(peer, own)) {
-      return Optional.of(ExitReason.idInUse(own.node(), peer.at()));
+    if (peer.node().equals(own.node())) {
+      if (own.serving() && !peer.isEstablished()) {
+        return Optional.empty(); // The newcomer stops, even if its directory has the newer claim.
+      } else if (keepsId(peer, own)) {
+        return Optional.of(ExitReason.idInUse(own.node(), peer.at()));
+      }
     }
     // A node that has removed itself stops once it has notified the other nodes.
     if (!own.sharesRingWith(peer) || own.removed().containsKey(own.node())) {
@@ -86,11 +90,16 @@ public final class Refusals {
 
   /** Decides between two processes with one id, unless the claims of their directories do. */
   private static boolean keepsId(NodeStatus peer, NodeStatus own) {
-    if (peer.roles().directory().equals(own.roles().directory())) {
-      return peer.roles().start() > own.roles().start(); // One directory is a copy of the other.
+    if (!own.serving() && peer.isEstablished()) {
+      return true;
     }
-    return !own.hasRing()
-        && (peer.hasRing() || peer.roles().startedAtMillis() <= own.roles().startedAtMillis());
+    boolean isEarlier = peer.roles().startedAtMillis() < own.roles().startedAtMillis();
+    if (peer.roles().directory().equals(own.roles().directory())) { // A disk was cloned.
+      return peer.roles().start() == own.roles().start()
+          ? isEarlier
+          : peer.roles().start() > own.roles().start();
+    }
+    return !own.hasRing() && (peer.hasRing() || isEarlier);
   }
 
   /**
@@ -123,11 +132,10 @@ public final class Refusals {
    * @param seed the peer's position among this node's seeds, or -1
    */
   private static boolean outranks(NodeStatus peer, NodeStatus own, int seed) {
-    boolean isEstablished = peer.serving() || peer.joined();
     if (!own.hasRing()) {
-      return isEstablished || seed == 0;
+      return peer.isEstablished() || seed == 0;
     }
-    return isEstablished
+    return peer.isEstablished()
         && seed >= 0
         && (!own.serving() || own.compat().equals(peer.compat()) && isWeaker(own, peer));
   }

@@ -98,6 +98,13 @@ public record NodeStatus(
     return other.members.stream().anyMatch(member -> member.isSameSystem(at, uid));
   }
 
+  /**
+   * Returns whether the node has finished starting. Release 1.1 reports only that it has joined.
+   */
+  public boolean isEstablished() {
+    return serving || joined;
+  }
+
   public boolean sharesRingWith(NodeStatus other) {
     return hasRing() && ring.equals(other.ring);
   }

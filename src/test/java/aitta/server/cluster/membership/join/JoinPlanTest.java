@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.server.cluster.membership.MembershipSamples.StatusBuilder;
 import aitta.server.cluster.membership.directory.MemberRoles;
+import aitta.server.cluster.membership.view.MemberStage;
 import aitta.server.cluster.membership.view.ObservedMember;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -51,6 +52,10 @@ class JoinPlanTest {
 
   @Test
   void nodeDoesNotJoinThroughAStrandedNode() {
+    ObservedMember earlier =
+        new ObservedMember(roles(2, 0, ""), at(2), 99, MemberStage.UP, 0, false);
+    assertThat(plan(node(3), node(1).joined(up(1), earlier), node(2).joined(up(2))).admitter())
+        .contains(at(2));
     assertThat(
             plan(node(3), node(1).joined(up(1), up(2), gone(3)), node(2).joined(up(2), gone(3)))
                 .admitter())

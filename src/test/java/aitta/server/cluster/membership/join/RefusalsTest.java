@@ -113,4 +113,18 @@ class RefusalsTest {
     assertThat(Refusals.secondCluster(rebuilt, oldDisk, "n1")).isEmpty();
     assertThat(Refusals.secondCluster(oldDisk, rebuilt, "n3")).isPresent();
   }
+
+  @Test
+  void copyOfADirectoryDoesNotStopTheServingOriginal() {
+    StatusBuilder original = node(3).claiming(3, "dir3").serving();
+    for (String directory : List.of("dir3", "copy")) {
+      StatusBuilder copy =
+          node(9)
+              .as(onDirectory(current(3, 2), directory))
+              .claiming(3, "dir3")
+              .claiming(3, directory);
+      assertThat(byPeer(original, copy)).isEmpty();
+      assertThat(byPeer(copy, original)).contains("n3 is in use");
+    }
+  }
 }
