@@ -3,7 +3,6 @@ package aitta.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,16 +47,13 @@ class HintHolderIT {
     holder.kill();
     holder.startAndAwaitReady();
 
-    // If the node could not join in time, it serves by itself, and closes its ports to merge later.
     await("the restarted node to report its hints")
-        .ignoreExceptionsInstanceOf(UncheckedIOException.class)
         .untilAsserted(
             () ->
                 assertThat(NodeContents.hintsHeld(holder, absent.id()))
                     .isGreaterThanOrEqualTo(paths.size()));
     absent.resume();
     await("the delivery of all hints")
-        .ignoreExceptionsInstanceOf(UncheckedIOException.class)
         .untilAsserted(
             () ->
                 assertThat(NodeContents.hintsDelivered(holder, absent.id()))
