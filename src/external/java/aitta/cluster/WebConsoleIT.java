@@ -357,7 +357,7 @@ class WebConsoleIT {
     Path obstacle = Files.createFile(backups.resolve("shop/n2"));
     Files.createFile(backups.resolve("tuesday"));
     backUp("{'name':'tuesday'}");
-    backUp("{'name':'shop','every':'1s'}");
+    backUp("{'name':'shop','every':'1s','keep':'7d'}");
 
     open("", Viewport.PHONE_DARK);
     Locator alarm = page.locator(".findings .bad a:has-text('is failing')");
