@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.cli.TrainingRun;
 import aitta.cli.local.ClusterPlan;
+import aitta.cli.transfer.DirectoryExport;
 import aitta.cli.transfer.Restorer;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.RequestActor;
@@ -143,9 +144,10 @@ class LayersTest {
         .that()
         .resideInAPackage("aitta.cli..")
         .and()
-        .haveNameNotMatching("aitta\\.cli\\.(Node|Cluster|Token|Secret|Restore)Command.*")
+        .haveNameNotMatching("aitta\\.cli\\.(Node|Cluster|Token|Secret|Restore|Export)Command.*")
         .and()
-        .doNotBelongToAnyOf(ClusterPlan.class, TrainingRun.class, Restorer.class)
+        .doNotBelongToAnyOf(
+            ClusterPlan.class, TrainingRun.class, Restorer.class, DirectoryExport.class)
         .should()
         .dependOnClassesThat()
         .resideInAPackage("aitta.server..")

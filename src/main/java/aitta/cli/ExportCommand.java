@@ -6,14 +6,20 @@ import aitta.api.KeyText;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.option.ProgressOptions;
 import aitta.cli.output.ProgressBar;
+import aitta.cli.transfer.DirectoryExport;
 import aitta.cli.transfer.Export;
 import aitta.cli.transfer.Format;
 import aitta.cli.transfer.Import;
+import aitta.cli.transfer.Selection;
 import aitta.cli.transfer.SkippedRecords;
 import aitta.cli.transfer.Transfers;
 import aitta.client.AittaClient;
+import aitta.server.store.backup.StoppedNode;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,21 +74,29 @@ final class ExportCommand extends ClientSubcommand {
       description = "File that records the progress (default: FILE.checkpoint).")
   private Path checkpoint;
 
+  @Option(
+      names = "--data-dir",
+      paramLabel = "DIR",
+      description =
+          "Read the data directory of a stopped node instead of the cluster. The directory is not"
+              + " changed. This needs a FILE, and cannot be resumed.")
+  private Path dataDir;
+
   @Mixin private KeyNames names;
   @Mixin private ProgressOptions progress;
 
   @Override
   boolean needsRing() {
-    return true;
+    return dataDir == null;
   }
 
   @Override
   boolean reportsUnreachableNodes() {
-    return true;
+    return dataDir == null;
   }
 
   @Override
-  int run(AittaClient client) throws IOException {
+  int run(AittaClient client) throws IOException, InterruptedException {
     boolean standard = file == null || file.toString().equals("-");
     byte[] begin = names.parse(prefix, this);
     Format form = format != null ? format : Format.of(standard ? "" : file.toString());
@@ -95,6 +109,12 @@ final class ExportCommand extends ClientSubcommand {
     if (!standard && file.toString().matches(".*[.]t?gz")) {
       throw usageError(
           "export does not compress its output; omit FILE and use a pipe: | gzip > " + file);
+    }
+    if (dataDir != null) {
+      if (standard || checkpoint != null) {
+        throw usageError("--data-dir needs a FILE, and cannot be combined with --checkpoint");
+      }
+      return exportDirectory(client, form, begin, bar);
     }
     Export export = new Export(client, validBucket(bucket), form, begin, bar);
     if (standard) {
@@ -109,16 +129,35 @@ final class ExportCommand extends ClientSubcommand {
     if (refusal != null) {
       throw usageError(refusal);
     }
+    return report(client, form, begin, export.items());
+  }
+
+  private int exportDirectory(AittaClient client, Format form, byte[] begin, ProgressBar bar)
+      throws IOException, InterruptedException {
+    if (Files.exists(file) && !(restart && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))) {
+      throw usageError(file + " exists already; --restart overwrites a regular file");
+    }
+    Selection keys = new Selection(validBucket(bucket), begin == null ? new byte[0] : begin, null);
+    List<String> damage = new ArrayList<>();
+    StoppedNode node = new StoppedNode(dataDir, key -> keys.target(key) != null, damage::add);
+    long items = new DirectoryExport(node, form, bar).to(file);
+    damage.forEach(what -> printNotice("aitta: damaged data was skipped: " + what));
+    int code = report(client, form, begin, items);
+    return damage.isEmpty() ? code : ExitCodes.FAILED;
+  }
+
+  /** Verifies the file if that was requested, prints the result, and returns the exit code. */
+  private int report(AittaClient client, Format form, byte[] begin, long items) throws IOException {
     long different = verify ? countDifferences(client, form) : 0;
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("bucket", bucket);
     document.put("prefix", begin == null ? null : KeyText.encode(begin));
-    document.put("keys", export.items());
+    document.put("keys", items);
     document.put("verified", verify);
     document.put("different", different);
     printTable(
         List.of("BUCKET", "KEYS", "VERIFIED", "DIFFERENT"),
-        List.of(row(bucket, export.items(), verify ? "yes" : "no", different)),
+        List.of(row(bucket, items, verify ? "yes" : "no", different)),
         document);
     return different == 0 ? ExitCodes.OK : ExitCodes.FAILED;
   }

@@ -49,6 +49,7 @@ class ListingCommandsIT {
       WriteOptions.DEFAULT.w("all").timeout(TestLimits.REQUEST);
 
   @TempDir Path folder;
+  private final Path dataDir;
   private final TestClient http;
   private final AittaClient client;
   private final CommandLineRun aitta;
@@ -56,6 +57,7 @@ class ListingCommandsIT {
 
   ListingCommandsIT(TestCluster cluster) {
     String[] urls = cluster.nodes().stream().map(TestNode::url).toArray(String[]::new);
+    this.dataDir = cluster.node(0).dataDir();
     this.http = cluster.client(0);
     this.client = TestClients.of(urls);
     this.aitta = new CommandLineRun(urls);
@@ -236,6 +238,13 @@ class ListingCommandsIT {
     assertThat(withoutTimes(after)).hasSize(3).isEqualTo(withoutTimes(before));
     assertThat(http.post(Paths.key(strong, "visits") + "/add?number=1", "").expect(200).text())
         .isEqualTo("42");
+  }
+
+  @Test
+  void exportRefusesTheDirectoryOfARunningNode() {
+    String file = folder.resolve("out").toString();
+    assertThat(aitta.run("export", bucket, file, "--data-dir", dataDir.toString())).isOne();
+    assertThat(aitta.err()).contains("is in use by process");
   }
 
   @Test

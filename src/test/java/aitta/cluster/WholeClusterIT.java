@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.cli.CommandLineRun;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +18,7 @@ import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Takes one cluster of separate processes through each basic fault and operation. These are the
@@ -121,9 +125,30 @@ class WholeClusterIT {
   @Test
   @Order(4)
   @FaultyCluster(nodes = 3, config = FAILURE_DETECTOR)
-  void acknowledgedWritesSurviveKillingAllNodes(Faults faults) {
+  void acknowledgedWritesSurviveKillingAllNodes(Faults faults, @TempDir Path folder)
+      throws IOException {
     fill(faults);
+    CommandLineRun aitta = new CommandLineRun(faults.node(0).url());
+    aitta.input(
+        """
+        {"key":"jobs","list":"0","value":"cnll"}
+        {"key":"log","stream":"5-0","value":"YT1i"}
+        {"key":"order","map":"apples","number":"2"}
+        {"key":"top","ranking":"anna","number":"7"}
+        """);
+    assertThat(aitta.run("import", strong, "-")).as(aitta.err()).isZero();
+    assertThat(aitta.run("export", strong)).as(aitta.err()).isZero();
+    List<String> served = aitta.out().lines().toList();
     faults.cluster().killAll();
+    List<String> stored = new ArrayList<>();
+    for (TestNode node : faults.cluster().nodes().subList(0, 2)) { // They intersect every majority.
+      Path file = folder.resolve(node.id());
+      int code =
+          aitta.run("export", strong, file.toString(), "--data-dir", node.dataDir().toString());
+      assertThat(code).as(aitta.err()).isZero();
+      stored.addAll(Files.readAllLines(file));
+    }
+    assertThat(served).hasSizeGreaterThan(KEYS).isSubsetOf(stored);
     faults.repair();
     expectEverywhere(faults, "first");
   }

@@ -150,6 +150,7 @@ public final class Lifecycle {
         how
             + ", and does not rejoin by itself. Its data stays in "
             + directory.path()
+            + ", where 'aitta export --data-dir' can read it"
             + ". To add this machine again, start it with an empty AITTA_DATA_DIR and"
             + " AITTA_INITIAL_NODES=0");
   }

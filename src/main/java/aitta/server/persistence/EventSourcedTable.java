@@ -156,9 +156,9 @@ public final class EventSourcedTable<S> {
   }
 
   /**
-   * Applies the remaining journal events to the table without running an actor. This is used for
-   * data that was set aside when the node was removed from its ring. The replay stops at a gap in
-   * the sequence numbers, because the events after the gap belong to a table that was dropped.
+   * Applies the remaining journal events to the table without running an actor. This is used to
+   * export the data of a stopped node. The replay stops at a gap in the sequence numbers, because
+   * the events after the gap belong to a table that was dropped.
    */
   public <E> void replay(
       OfflineJournal journal, S restored, Class<E> type, EventHandler<S, E> handler)

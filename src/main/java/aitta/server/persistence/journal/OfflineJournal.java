@@ -1,7 +1,6 @@
 package aitta.server.persistence.journal;
 
 import aitta.server.persistence.journal.index.IdIndex;
-import aitta.server.persistence.journal.index.JournalIndex;
 import aitta.server.persistence.journal.index.JournalRecords;
 import aitta.server.persistence.journal.index.Recovery;
 import aitta.server.persistence.journal.segment.Disk;
@@ -12,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 
@@ -35,15 +35,24 @@ public final class OfflineJournal {
    * Opens a journal for reading.
    *
    * @param system actor system with serializers for the events
+   * @param damage receives a message for each corrupt or missing part
    * @throws JournalException if it cannot be read
    */
-  public static OfflineJournal open(Path dir, ClassicActorSystemProvider system) {
+  public static OfflineJournal open(
+      Path dir, ClassicActorSystemProvider system, Consumer<String> damage) {
     JournalFiles files = new JournalFiles(dir);
-    Disk disk = new FileDisk();
+    Disk disk =
+        new FileDisk() {
+          @Override
+          public Handle write(Path file) throws IOException {
+            return read(file); // Recovery only syncs this file, and the disk may be read-only.
+          }
+        };
     try {
-      JournalIndex index = new Recovery(files, disk).run().index();
+      Recovery.Recovered found = new Recovery(files, disk).run();
+      found.damages().forEach(damage);
       return new OfflineJournal(
-          new JournalRecords(files, disk, index),
+          new JournalRecords(files, disk, found.index()),
           new EventCodec((ExtendedActorSystem) system.classicSystem()));
     } catch (IOException e) {
       throw JournalException.ofDisk(dir, "reading the journal in", e);

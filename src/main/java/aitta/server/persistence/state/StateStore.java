@@ -8,6 +8,10 @@ import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.support.io.NativeLibrary;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -104,6 +108,27 @@ public final class StateStore implements RowStore, AutoCloseable {
    */
   public static StateStore open(Path directory, StateSettings settings, Set<TableId> without) {
     return open(directory, settings, without, true);
+  }
+
+  /**
+   * Opens a writable copy of a closed store in a new directory. The copy has symbolic links to the
+   * immutable data files and is never compacted, so it needs space only for its own writes.
+   */
+  public static StateStore openLinkedCopy(Path original, Path copy) throws IOException {
+    Files.createDirectories(copy);
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(original, Files::isRegularFile)) {
+      for (Path file : files) {
+        String name = file.getFileName().toString();
+        if (name.endsWith(".sst") || name.endsWith(".blob")) {
+          Files.createSymbolicLink(copy.resolve(name), file.toAbsolutePath());
+        } else {
+          try (InputStream content = Files.newInputStream(file)) {
+            Files.copy(content, copy.resolve(name)); // The copy must not inherit a read-only mode.
+          }
+        }
+      }
+    }
+    return open(copy, StateSettings.defaults(), Set.of(), false);
   }
 
   /**

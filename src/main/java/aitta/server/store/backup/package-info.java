@@ -20,6 +20,8 @@
  * stored the checkpoints themselves, and so does a node that writes to a directory at feature level
  * 1.
  *
+ * <p>{@link aitta.server.store.backup.StoppedNode} reads a data directory with the same readers.
+ *
  * <p>Invariants:
  *
  * <ul>

@@ -17,6 +17,7 @@ import aitta.core.strong.row.EntryEffects;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.persistence.Damage;
+import aitta.server.persistence.journal.OfflineJournal;
 import aitta.server.persistence.journal.segment.JournalCorruptException;
 import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.DiskFullException;
@@ -355,6 +356,26 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
         rows.add(RowChange.delete(RaftTable.row(index)));
       }
     }
+  }
+
+  /**
+   * Replays the events of an offline journal into a table, without starting the actor. Events after
+   * a gap belong to a table that was dropped, and are ignored.
+   */
+  public static void replay(OfflineJournal journal, TableId table, RowStore store)
+      throws InterruptedException {
+    RaftTable log = new RaftTable(table, store);
+    journal.replay(
+        table.persistenceId(),
+        store.mark(table).orElse(TableMark.NONE).seqNr() + 1,
+        (seqNr, batch) -> {
+          TableMark mark = store.mark(table).orElse(TableMark.NONE);
+          if (seqNr != mark.seqNr() + 1) {
+            return false;
+          }
+          State.of(mark).apply((EventBatch) batch, seqNr, store, table, log::effectsOf);
+          return true;
+        });
   }
 
   // ---- The actor

@@ -20,7 +20,7 @@ import java.util.Set;
  * Simulates the nodes that receive hints. They merge the siblings that they receive, and respond as
  * the test configures.
  */
-final class FakeTargets implements PeerTransport, HintTargets {
+public final class FakeTargets implements PeerTransport, HintTargets {
   /** Determines how the simulated nodes respond to a delivered hint. */
   enum ResponseMode {
     /** The node stores the siblings and acknowledges them. */

@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Starts a hint store for a test, and sends it the requests that a coordinator would send. */
-final class HintsUnderTest {
+public final class HintsUnderTest {
   static final NodeId SELF = new NodeId("self");
   static final int BATCH_COUNT = 10;
 
@@ -99,7 +99,7 @@ final class HintsUnderTest {
   }
 
   /** Starts a hint store and waits until it serves requests. */
-  static HintsUnderTest ready(TestSystem system, FakeTargets targets) {
+  public static HintsUnderTest ready(TestSystem system, FakeTargets targets) {
     return ready(system, targets, 1 << 20);
   }
 
@@ -150,7 +150,8 @@ final class HintsUnderTest {
         clock.nanos() + TestLimits.WAIT.toNanos());
   }
 
-  CompletableFuture<PeerMessage.PeerResponse> store(Key key, Siblings siblings, NodeId... targets) {
+  public CompletableFuture<PeerMessage.PeerResponse> store(
+      Key key, Siblings siblings, NodeId... targets) {
     return ask(
         new PeerMessage.StoreHint(ids.incrementAndGet(), key, Set.of(targets), siblings),
         clock.nanos() + TestLimits.WAIT.toNanos());

@@ -26,6 +26,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -167,7 +168,8 @@ class RangeReplicaTest extends ReplicaFixture {
     TestSystem.loseUnflushedRows(dir);
     system = TestSystem.with(new TestJournal(), dir);
 
-    OfflineJournal journal = OfflineJournal.open(dir.resolve("journal"), system.kit().system());
+    OfflineJournal journal =
+        OfflineJournal.open(dir.resolve("journal"), system.kit().system(), Assertions::fail);
     RangeReplica.replay(journal, ReplicaUnderTest.TABLE, system.store(), 128);
 
     byte[] row = system.store().get(ReplicaUnderTest.TABLE, RowNames.of(KEY));

@@ -138,6 +138,40 @@ public final class DataDirectory implements Closeable {
     }
   }
 
+  /**
+   * Reads the ring of a directory without opening or changing the directory.
+   *
+   * @throws DataDirectoryException if it has no ring, or was written by a newer version
+   */
+  public static Ring readRing(Path path) throws IOException {
+    Optional<FeatureLevel> level = new AtomicFile(path, "level").read(FeatureLevel.class);
+    if (level.isPresent() && !level.get().isKnown()) {
+      throw new DataDirectoryException(path + " needs " + level.get().describeRequirement());
+    }
+    return new AtomicFile(path, "ring")
+        .read(Ring.class)
+        .orElseThrow(
+            () ->
+                new DataDirectoryException(
+                    path + " has no file named ring; give the AITTA_DATA_DIR of a stopped node"));
+  }
+
+  /**
+   * Keeps nodes from opening a directory until the result is closed. Nothing is written.
+   *
+   * @throws DataDirectoryException if a node is using the directory
+   */
+  public static Closeable lockForReading(Path path) throws IOException {
+    Path file = path.resolve("lock");
+    return Files.notExists(file)
+        ? () -> {}
+        : DirectoryLock.share(
+            file,
+            holder ->
+                new DataDirectoryException(
+                    path + " is in use by " + holder + "; stop that node first"));
+  }
+
   private void identify(NodeId node, String cluster) throws IOException {
     Optional<DirectoryIdentity> written = identityFile.read(DirectoryIdentity.class);
     DirectoryCheck check = new DirectoryCheck(path);

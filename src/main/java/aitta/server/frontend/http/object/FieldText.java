@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  * element with an empty name and the fields {@code last}, {@code deleted} and {@code added}. {@link
  * GroupText} describes how consumer groups appear.
  */
-final class FieldText {
+public final class FieldText {
   private static final String FORM = "application/x-www-form-urlencoded";
 
   private FieldText() {}
@@ -41,7 +41,7 @@ final class FieldText {
    * Returns the percent-encoded name under which clients see a map field, set member, list element
    * or stream entry.
    */
-  static String name(Key field) {
+  public static String name(Key field) {
     if (field.kind() == PartKind.LIST) {
       return Long.toString(ByteBuffer.wrap(field.part()).getLong());
     }
@@ -101,7 +101,7 @@ final class FieldText {
    * Converts the stored value of a stream element to its form-encoded text. The elements of other
    * object types are returned unchanged.
    */
-  static Version shown(Key field, Version stored) {
+  public static Version shown(Key field, Version stored) {
     if (!isOfStream(field)) {
       return stored;
     }

@@ -12,8 +12,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.function.Function;
 
 /**
- * Holds an exclusive lock on a directory, using a lock file. The kernel releases the lock when the
- * process dies.
+ * Holds a lock on a directory, using a lock file. The kernel releases the lock when the process
+ * dies.
  */
 public final class DirectoryLock implements Closeable {
   private final FileChannel channel;
@@ -30,19 +30,34 @@ public final class DirectoryLock implements Closeable {
    */
   public static <E extends Exception> DirectoryLock acquire(Path file, Function<String, E> refusal)
       throws IOException, E {
+    return acquire(file, false, refusal);
+  }
+
+  /** Takes a lock that other readers can share, on an existing file that is not changed. */
+  public static <E extends Exception> DirectoryLock share(Path file, Function<String, E> refusal)
+      throws IOException, E {
+    return acquire(file, true, refusal);
+  }
+
+  private static <E extends Exception> DirectoryLock acquire(
+      Path file, boolean shared, Function<String, E> refusal) throws IOException, E {
     FileChannel channel =
-        FileChannel.open(
-            file, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE);
+        shared
+            ? FileChannel.open(file)
+            : FileChannel.open(
+                file, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE);
     boolean isMine = false;
     try {
-      if (!tryLock(channel)) {
+      if (!tryLock(channel, shared)) {
         String holder = Files.readString(file).strip();
         throw refusal.apply(holder.isEmpty() ? "another process" : holder);
       }
-      // Pad the process id to a fixed length. It then overwrites the previous holder's id without
-      // growing the file, which works even on a full disk.
-      String me = "process %-20d".formatted(ProcessHandle.current().pid());
-      channel.write(ByteBuffer.wrap(me.getBytes(StandardCharsets.US_ASCII)), 0);
+      if (!shared) {
+        // Pad the process id to a fixed length. It then overwrites the previous holder's id without
+        // growing the file, which works even on a full disk.
+        String me = "process %-20d".formatted(ProcessHandle.current().pid());
+        channel.write(ByteBuffer.wrap(me.getBytes(StandardCharsets.US_ASCII)), 0);
+      }
       isMine = true;
       return new DirectoryLock(channel);
     } finally {
@@ -52,9 +67,9 @@ public final class DirectoryLock implements Closeable {
     }
   }
 
-  private static boolean tryLock(FileChannel channel) throws IOException {
+  private static boolean tryLock(FileChannel channel, boolean shared) throws IOException {
     try {
-      return channel.tryLock() != null;
+      return channel.tryLock(0, Long.MAX_VALUE, shared) != null;
     } catch (OverlappingFileLockException heldByThisProcess) {
       return false;
     }

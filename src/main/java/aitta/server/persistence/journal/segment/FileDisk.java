@@ -10,7 +10,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /** Implements {@link Disk} on the local file system. */
-public final class FileDisk implements Disk {
+public class FileDisk implements Disk {
   @Override
   public Handle read(Path file) throws IOException {
     return new ChannelHandle(FileChannel.open(file, StandardOpenOption.READ));
