@@ -164,6 +164,9 @@ class LauncherTest {
       assertThat(open).hasContent("old");
     }
     assertThat(Files.getLastModifiedTime(client).toMillis()).isZero();
-    assertThat(folder.resolve("aitta")).isExecutable().content().contains("ExitOnOutOfMemoryError");
+    assertThat(folder.resolve("aitta"))
+        .isExecutable()
+        .content()
+        .contains("ExitOnOutOfMemoryError", "-Dsun.misc.unsafe.memory.access=allow");
   }
 }

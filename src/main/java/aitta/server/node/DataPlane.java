@@ -51,9 +51,6 @@ public final class DataPlane implements Part {
    */
   private static final Duration EVENT_CLEANUP_INTERVAL = Duration.ofSeconds(10);
 
-  /** A clock that is further behind than this raises an alert. */
-  private static final Duration MAX_CLOCK_LAG = Duration.ofSeconds(10);
-
   private final Settings settings;
   private final Credentials credentials;
   private final NodeStorage storage;
@@ -144,10 +141,7 @@ public final class DataPlane implements Part {
     String self = settings.node().id().value();
     List<Alert> alerts = new ArrayList<>(actors.backups().alerts());
     alerts.addAll(credentials.alerts(self, Instant.now()));
-    if (clock.aheadMillis() > MAX_CLOCK_LAG.toMillis()) {
-      String text = "The clock of %s is %d s behind another node's. Synchronize all clocks.";
-      alerts.add(Alert.warning("clock", self, text.formatted(self, clock.aheadMillis() / 1000)));
-    }
+    clock.alert(self).ifPresent(alerts::add);
     actors.report(context.view().get(), alerts);
   }
 

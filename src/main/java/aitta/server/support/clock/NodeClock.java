@@ -1,8 +1,10 @@
 package aitta.server.support.clock;
 
+import aitta.api.Alert;
 import aitta.core.version.HybridTime;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -15,6 +17,8 @@ import java.util.function.LongSupplier;
 public final class NodeClock {
   /** Clocks that differ by at most this much are considered to agree. */
   public static final long AGREEMENT_MILLIS = 250;
+
+  private static final long ALERT_LAG_MILLIS = 10_000;
 
   /** The arguments of {@link #follow}, with the readings in ascending order. */
   private record PeerClocks(long[] aheadMillis, long untilMillis) {
@@ -161,6 +165,15 @@ public final class NodeClock {
       }
     }
     return Math.max(0, highest - ownMillis());
+  }
+
+  /** Returns an alert for this node if its clock is more than 10 s behind another node's. */
+  public Optional<Alert> alert(String self) {
+    long lag = aheadMillis();
+    String text = "The clock of %s is %d s behind another node's. Synchronize all clocks.";
+    return lag > ALERT_LAG_MILLIS
+        ? Optional.of(Alert.warning("clock", self, text.formatted(self, lag / 1000)))
+        : Optional.empty();
   }
 
   /**

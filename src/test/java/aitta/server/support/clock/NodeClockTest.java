@@ -2,6 +2,7 @@ package aitta.server.support.clock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.api.Alert;
 import aitta.core.version.HybridTime;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
@@ -22,6 +23,16 @@ class NodeClockTest {
     assertThat(clock.earliestMillis(3)).hasValue(1_000_000);
     clock.follow(new long[] {900_000, 900_000}, -1); // These readings are outdated.
     assertThat(clock.earliestMillis(3)).isEmpty();
+  }
+
+  @Test
+  void clockThatIsMoreThanTenSecondsBehindRaisesAnAlertUntilItIsCorrected() {
+    clock.follow(new long[] {1_060_000}, 10);
+    Alert alert = clock.alert("n1").orElseThrow();
+    assertThat(alert.kind()).isEqualTo("clock");
+    assertThat(alert.message()).contains("n1 is 60 s behind");
+    wall.set(1_050_000);
+    assertThat(clock.alert("n1")).isEmpty();
   }
 
   @Test

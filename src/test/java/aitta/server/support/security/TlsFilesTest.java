@@ -2,6 +2,7 @@ package aitta.server.support.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import aitta.api.Alert;
 import aitta.server.support.config.InvalidSettingException;
@@ -85,6 +86,21 @@ class TlsFilesTest {
     }
     assertThat(Credentials.NONE.certificateSeconds()).isNaN();
     assertThat(Credentials.NONE.https()).isNull();
+  }
+
+  @Test
+  void fileThatCannotBeReloadedRaisesAnAlertUntilItIsRepaired() throws Exception {
+    String valid = Files.readString(good.certificate());
+    Path certificate = file("changing.pem", valid);
+    try (Credentials opened = open(certificate, good.key(), authority.authorities())) {
+      Files.writeString(certificate, "no certificate");
+      await().until(() -> opened.staleFiles() == 1);
+      assertThat(opened.alerts("n1", Instant.now()))
+          .extracting(Alert::kind)
+          .containsExactly("credentials");
+      Files.writeString(certificate, valid);
+      await().until(() -> opened.alerts("n1", Instant.now()).isEmpty());
+    }
   }
 
   @Test

@@ -265,6 +265,7 @@ class ContinuousBackupTest {
     assertThat(backup.report("shop").state()).isEqualTo(State.RUNNING);
     assertThat(backup.report("shop").detail())
         .contains("new base at " + base, "000000000" + from + "-… was missing");
+    assertThat(backup.alert().map(Alert::kind)).contains("backup-files");
     assertThat(folder.span().until()).isEqualTo(now);
     assertThat(folder.span().from()).isEqualTo(base);
   }
@@ -302,6 +303,21 @@ class ContinuousBackupTest {
   private long bases() throws IOException {
     return new IncrementFolder(storage.folder("shop").folder("n1"))
         .list().stream().filter(one -> one.from() == 0).count();
+  }
+
+  @Test
+  void failedCompactionRaisesAnAlertUntilOneSucceeds() {
+    UnreliableStorage.Faults faults = useObjectStore("7d");
+    for (int i = 2; i <= 70; i++) {
+      node.put(KEY, siblings(i));
+      passes(Duration.ofMinutes(1));
+    }
+    faults.isDown = true;
+    backup.compact();
+    assertThat(backup.alert().map(Alert::kind)).contains("backup-files");
+    faults.isDown = false;
+    backup.compact();
+    assertThat(backup.alert()).isEmpty();
   }
 
   @Test
