@@ -79,6 +79,7 @@ class UpgradeIT {
         TestNode added = cluster.addNode("n4");
         added.startAndAwaitReady();
         RingChecks.awaitAtTarget(added, Set.of("n1", "n2", "n3", "n4"));
+        await("one Pekko cluster").until(cluster::hasNoOutsiders);
         load.finish();
         cluster.awaitHealthy();
         load.expectReadable(added);

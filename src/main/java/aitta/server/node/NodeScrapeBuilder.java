@@ -74,9 +74,7 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
       flags(
           "aitta_alerts",
           "1 for each condition in the cluster that needs an operator",
-          Reports.cluster(node.view().get(), data.actors().reports(), Map.of(), null)
-              .alerts()
-              .stream()
+          Reports.cluster(node.view().get(), data.actors().reports(), Map.of()).alerts().stream()
               .map(
                   one ->
                       Labels.of(

@@ -87,17 +87,12 @@ public final class ClusterAdministration implements Administration {
 
   @Override
   public CompletionStage<NodeReply<ClusterReport>> cluster() {
-    return report(
-        view -> Reports.cluster(view, services.get().reports(), startScripts, upgrade(view)));
+    return report(view -> Reports.cluster(view, services.get().reports(), startScripts));
   }
 
   @Override
   public CompletionStage<NodeReply<ClusterReport.Upgrade>> finalizeUpgrade() {
-    return whenReady(() -> members.finalizeUpgrade(upgrade(node.view().get())));
-  }
-
-  private ClusterReport.Upgrade upgrade(ClusterView view) {
-    return Reports.upgrade(view, services.get().peers()::supports);
+    return whenReady(() -> members.finalizeUpgrade(Reports.upgrade(node.view().get())));
   }
 
   @Override

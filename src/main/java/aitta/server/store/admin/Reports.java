@@ -18,6 +18,7 @@ import aitta.core.ring.RingMember;
 import aitta.core.ring.Route;
 import aitta.core.version.Version;
 import aitta.server.cluster.membership.view.ClusterView;
+import aitta.server.cluster.membership.view.ObservedMember;
 import aitta.server.cluster.membership.view.Peer;
 import aitta.server.cluster.peer.message.NodeReport;
 import aitta.server.cluster.peer.message.RangeTransfer;
@@ -30,7 +31,6 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiPredicate;
 import java.util.function.Function;
 
 /**
@@ -46,10 +46,7 @@ public final class Reports {
    * @param starts the path of the script that restarts each node of a local cluster, by node id
    */
   public static ClusterReport cluster(
-      ClusterView view,
-      NodeReports reports,
-      Map<String, String> starts,
-      ClusterReport.Upgrade upgrade) {
+      ClusterView view, NodeReports reports, Map<String, String> starts) {
     Ring ring = view.ring().orElseThrow();
     List<ClusterReport.Node> nodes =
         reportedNodes(ring).stream()
@@ -67,26 +64,28 @@ public final class Reports {
         names(view.outsiders()),
         ring.plan().toString(),
         Alerts.of(view, reports, nodes, heldUpBy),
-        upgrade);
+        upgrade(view));
   }
 
   /**
    * Reports whether an upgrade can be finalized. An unreachable member prevents that, whichever
    * release it last ran, because it may have been rolled back since.
-   *
-   * @param supports tests whether a node is known to support a feature level
    */
-  static ClusterReport.Upgrade upgrade(
-      ClusterView view, BiPredicate<NodeId, FeatureLevel> supports) {
+  static ClusterReport.Upgrade upgrade(ClusterView view) {
     int level = view.level().number();
     FeatureLevel newest = FeatureLevel.NEWEST;
     List<String> behind =
         view.knownRing().members().keySet().stream()
-            .filter(node -> !view.isReachable(node) || !supports.test(node, newest))
+            .filter(node -> !view.isReachable(node) || levelOf(node, view) < newest.number())
             .map(NodeId::value)
             .toList();
     return new ClusterReport.Upgrade(
         level, newest.number(), level < newest.number() ? behind : List.of());
+  }
+
+  private static int levelOf(NodeId node, ClusterView view) {
+    ObservedMember running = view.members().current().get(node);
+    return running == null ? 0 : running.roles().level();
   }
 
   static List<HeldUpBy> heldUpBy(ClusterView view, Ring ring, NodeReports reports) {

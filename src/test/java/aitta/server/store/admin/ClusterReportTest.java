@@ -13,8 +13,10 @@ import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
 import aitta.server.cluster.membership.MembershipSamples;
+import aitta.server.cluster.membership.directory.MemberRoles;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.MemberDirectory;
+import aitta.server.cluster.membership.view.ObservedMember;
 import aitta.server.cluster.membership.view.Peer;
 import aitta.server.cluster.peer.message.NodeReport;
 import aitta.server.cluster.peer.message.RangeTransfer;
@@ -22,6 +24,7 @@ import aitta.server.support.config.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,7 +69,7 @@ class ClusterReportTest {
   private static Map<String, Status> statuses(Ring ring, int... up) {
     Map<String, Status> statuses = new TreeMap<>();
     for (ClusterReport.Node node :
-        Reports.cluster(view(ring, up), new NodeReports(() -> 0), Map.of(), null).nodes()) {
+        Reports.cluster(view(ring, up), new NodeReports(() -> 0), Map.of()).nodes()) {
       statuses.put(node.id(), node.status());
     }
     assertThat(Reports.statuses(view(ring, up)))
@@ -89,21 +92,34 @@ class ClusterReportTest {
 
   @Test
   void upgradeWaitsForMembersThatAreOldOrUnreachable() {
-    assertThat(Reports.upgrade(view(FOUR, 1, 2, 3), (node, level) -> !node.equals(id(2))))
-        .isEqualTo(new ClusterReport.Upgrade(1, FeatureLevel.NEWEST.number(), List.of("n2", "n4")));
-    assertThat(Reports.upgrade(view(FOUR, 1, 2, 3, 4), (node, level) -> true).waitingFor())
-        .isEmpty();
-    ClusterView finalized =
+    int newest = FeatureLevel.NEWEST.number();
+    assertThat(upgrade(FeatureLevel.SECOND, newest, 2, newest, newest))
+        .isEqualTo(new ClusterReport.Upgrade(2, newest, List.of("n2", "n4")));
+    assertThat(upgrade(FeatureLevel.SECOND, newest, newest).waitingFor())
+        .containsExactly("n3", "n4");
+    assertThat(upgrade(FeatureLevel.NEWEST, newest).waitingFor()).isEmpty();
+  }
+
+  /** Reports on a cluster in which n4 is unreachable, given the levels that its nodes announced. */
+  private static ClusterReport.Upgrade upgrade(FeatureLevel level, int... announced) {
+    List<ObservedMember> members = new ArrayList<>();
+    for (int i = 1; i <= announced.length; i++) {
+      HostPort at = new HostPort("host" + i, 1);
+      MemberRoles roles =
+          new MemberRoles(id(i), "z", 1, at, 1, "r", "d", announced[i - 1], 1, false, 1, "", "");
+      members.add(ObservedMember.outsider(roles, at, i));
+    }
+    Map<NodeId, Peer> peers = view(FOUR, 1, 2, 3).peers();
+    return Reports.upgrade(
         new ClusterView(
             id(1),
             1,
             Optional.of(FOUR),
             List.of(),
-            Map.of(),
+            peers,
             false,
-            FeatureLevel.NEWEST,
-            MemberDirectory.EMPTY);
-    assertThat(Reports.upgrade(finalized, (node, level) -> false).waitingFor()).isEmpty();
+            level,
+            MemberDirectory.of(members)));
   }
 
   @Test
@@ -132,7 +148,7 @@ class ClusterReportTest {
     Ring removed = FOUR.withoutMember(id(4));
     assertThat(statuses(removed, 1, 2, 3)).containsEntry("n4", Status.REMOVED);
     ClusterReport.Node node =
-        Reports.cluster(view(removed, 1), new NodeReports(() -> 0), Map.of(), null).nodes().get(3);
+        Reports.cluster(view(removed, 1), new NodeReports(() -> 0), Map.of()).nodes().get(3);
     assertThat(node.rangesOwned()).isEqualTo(removed.rangesOwnedBy(id(4)).size());
     assertThat(node.zone()).isEqualTo("z4");
     assertThat(node.address()).isNull();
@@ -152,7 +168,7 @@ class ClusterReportTest {
         new NodeReport(
             0, 0, 0, Map.of(), Map.of(), 0, false, 0, List.of(), 0, "1.1.0", "b", 0, 0, 0,
             List.of()));
-    assertThat(Reports.cluster(view(FOUR, 1, 2, 3), reports, Map.of(), null).nodes())
+    assertThat(Reports.cluster(view(FOUR, 1, 2, 3), reports, Map.of()).nodes())
         .extracting(node -> node.version() + " " + node.commit())
         .containsExactly("1.0.0 a", "1.1.0 b", "null null", "null null");
   }
@@ -164,16 +180,15 @@ class ClusterReportTest {
         id(2),
         new NodeReport(
             0, 0, 0, Map.of(), Map.of(), 7, false, 0, List.of(), 0, "", "", 0, 0, 0, List.of()));
-    assertThat(Reports.cluster(view(FOUR, 1, 2), reports, Map.of(), null).heldUpBy()).isEmpty();
+    assertThat(Reports.cluster(view(FOUR, 1, 2), reports, Map.of()).heldUpBy()).isEmpty();
 
     Ring removed = FOUR.withoutMember(id(4));
-    assertThat(Reports.cluster(view(removed, 1, 2), reports, Map.of(), null).heldUpBy())
+    assertThat(Reports.cluster(view(removed, 1, 2), reports, Map.of()).heldUpBy())
         .extracting(HeldUpBy::toString)
         .containsExactly("n2 (catching up)", "n3 (unreachable)");
 
     Ring twoLeave = FOUR.withLeaving(id(4)).withLeaving(id(1));
-    assertThat(
-            Reports.cluster(view(twoLeave, 1, 2, 3, 4), new NodeReports(() -> 0), Map.of(), null))
+    assertThat(Reports.cluster(view(twoLeave, 1, 2, 3, 4), new NodeReports(() -> 0), Map.of()))
         .extracting(ClusterReport::heldUpBy)
         .asInstanceOf(InstanceOfAssertFactories.list(HeldUpBy.class))
         .singleElement()
@@ -182,7 +197,7 @@ class ClusterReportTest {
   }
 
   private static List<String> alerts(ClusterView view, NodeReports reports) {
-    return Reports.cluster(view, reports, Map.of(), null).alerts().stream()
+    return Reports.cluster(view, reports, Map.of()).alerts().stream()
         .map(one -> (one.kind() + " " + one.node()).strip())
         .toList();
   }
@@ -202,7 +217,7 @@ class ClusterReportTest {
             FeatureLevel.NEWEST,
             members);
     NodeReports reports = new NodeReports(() -> 0);
-    assertThat(Reports.cluster(view, reports, Map.of(), null).outsiders()).containsExactly("n2");
+    assertThat(Reports.cluster(view, reports, Map.of()).outsiders()).containsExactly("n2");
     assertThat(alerts(view, reports)).containsExactly("outsider n2");
   }
 
@@ -236,12 +251,12 @@ class ClusterReportTest {
         id(3),
         new NodeReport(
             0, 0, 0, Map.of(), Map.of(), 0, false, 0, toThree, 0, "", "", 0, 0, 0, List.of()));
-    assertThat(Reports.cluster(view(FOUR, 1, 2, 3, 4), reports, Map.of(), null).transfers())
+    assertThat(Reports.cluster(view(FOUR, 1, 2, 3, 4), reports, Map.of()).transfers())
         .containsExactly(
             new ClusterReport.Transfer(3, "n1", "n2", 10, 100, 5, 18L),
             new ClusterReport.Transfer(4, null, "n3", 0, 7, 0, null));
-    assertThat(Reports.cluster(view(FOUR, 1, 2), reports, Map.of(), null).transfers()).hasSize(1);
-    assertThat(Reports.cluster(view(FOUR, 1, 2, 3, 4), reports, Map.of(), null).nodes())
+    assertThat(Reports.cluster(view(FOUR, 1, 2), reports, Map.of()).transfers()).hasSize(1);
+    assertThat(Reports.cluster(view(FOUR, 1, 2, 3, 4), reports, Map.of()).nodes())
         .extracting(ClusterReport.Node::setAside)
         .containsExactly(0, 3, 0, 0);
   }
@@ -252,11 +267,10 @@ class ClusterReportTest {
       Files.createFile(folder.resolve(script));
     }
     Map<String, String> starts = StartScripts.nextTo(folder.resolve("n1"));
-    assertThat(Reports.cluster(view(FOUR, 1, 2), new NodeReports(() -> 0), starts, null).nodes())
+    assertThat(Reports.cluster(view(FOUR, 1, 2), new NodeReports(() -> 0), starts).nodes())
         .extracting(ClusterReport.Node::start)
         .containsExactly(null, null, null, folder.resolve("start-n4").toString());
-    assertThat(
-            Reports.cluster(view(FOUR, 1, 2, 3), new NodeReports(() -> 0), starts, null).alerts())
+    assertThat(Reports.cluster(view(FOUR, 1, 2, 3), new NodeReports(() -> 0), starts).alerts())
         .extracting(Alert::message)
         .containsExactly("Node n4 cannot be reached; restart it with: " + starts.get("n4"));
     assertThat(StartScripts.nextTo(folder.resolve("n3"))).isEmpty();
