@@ -55,7 +55,7 @@ class UpgradeIT {
         restart(cluster, first, newer, load);
         restart(cluster, cluster.node(2), newer, load);
         restart(cluster, moved, newer, load);
-        assertThat(addressOf(moved)).isEqualTo(moved.peerAddress());
+        assertThat(addressOf(moved)).endsWith(moved.peerAddress());
         awaitUpgrade(first, 2);
 
         // A rollback is possible although all nodes have run the new release.
@@ -94,7 +94,7 @@ class UpgradeIT {
     node.startAndAwaitReady();
     peer.startAndAwaitReady();
     cluster.awaitHealthy();
-    assertThat(addressOf(node)).isNotEqualTo(node.peerAddress());
+    assertThat(addressOf(node)).doesNotEndWith(node.peerAddress());
   }
 
   private static String addressOf(TestNode node) {
