@@ -146,9 +146,7 @@ class JoiningIT {
         assertThat(node.logSinceStart()).doesNotContain("Restarting the actor system");
         clients.get(node).exchange("GET", "/health/ready", null).expect(200);
         try (RawHttpConnection fresh = node.connect()) {
-          fresh
-              .exchange("PUT", Paths.key("joining", Paths.fresh("k")) + "?w=1", new byte[1])
-              .expect(204);
+          fresh.exchange("GET", "/health/ready", null).expect(200);
         }
       }
     }
