@@ -322,6 +322,7 @@ final class Invocation extends Arguments {
                   return replyOf(outcome, isRead);
                 });
     session.blockingState().begin(store());
+    session.wake();
     return answer
         .whenComplete(
             (reply, failure) -> {

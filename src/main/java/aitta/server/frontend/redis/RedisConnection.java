@@ -330,8 +330,9 @@ final class RedisConnection extends TimerGraphStageLogic {
   }
 
   /**
-   * Reads more input if all received commands have started, if reading ahead is cheap, or if the
-   * client seems to be blocked in writing a long pipeline, so that it cannot read its replies.
+   * Reads more input if all received commands have started, or if reading ahead is cheap. As far as
+   * memory allows, it also looks for the close of a blocked client, and serves a client that writes
+   * a long pipeline before it reads any reply.
    */
   private void pullIfNeeded(boolean needsInput) {
     long unreadNanos = sending > 0 ? System.nanoTime() - pushedNanos : 0;
@@ -342,7 +343,7 @@ final class RedisConnection extends TimerGraphStageLogic {
       }
     } else if (incoming.bytes() < READ_AHEAD && memory.hasSpareRoom()) {
       pull(in);
-    } else if (unreadNanos >= READ_AHEAD_DELAY.toNanos()
+    } else if ((session.blockingState().isBlocked() || unreadNanos >= READ_AHEAD_DELAY.toNanos())
         && memory.continueOrWait() == Permit.Progress.CONTINUE) {
       pull(in);
     } else if (unreadNanos >= timeFactor.dilate(UNREAD_REPLY_TIMEOUT).toNanos()) {

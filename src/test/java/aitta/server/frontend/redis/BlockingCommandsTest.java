@@ -147,6 +147,19 @@ class BlockingCommandsTest {
   }
 
   @Test
+  void closeBehindALongPipelineCancelsTheBlockedCommand() {
+    try (RespClient client = REDIS.connect()) {
+      wait(client, "BLPOP", "jobs", "0");
+      for (int i = 0; i < 100; i++) {
+        client.send("SET", "after", "x".repeat(10_000));
+      }
+      client.finish();
+      assertThat(client.read()).isEqualTo("end");
+    }
+    assertThat(REDIS.store.has("redis-0", "after")).isFalse();
+  }
+
+  @Test
   void xreadBlocksUntilAnEntryIsAppended() {
     try (RespClient first = REDIS.connect();
         RespClient second = REDIS.connect();
