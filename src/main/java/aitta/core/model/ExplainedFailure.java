@@ -25,7 +25,9 @@ public interface ExplainedFailure {
       return "cannot use " + file.getFile() + ": " + reason;
     }
     // The message of a plain IOException is complete; others need the exception's name too.
-    return failure.getClass() == IOException.class || failure instanceof FileSystemException
+    return failure.getClass() == IOException.class
+            || failure instanceof ExplainedFailure
+            || failure instanceof FileSystemException
         ? failure.getMessage()
         : failure.getClass().getSimpleName().replace("Exception", "") + ": " + failure.getMessage();
   }

@@ -1,5 +1,6 @@
 package aitta.server.cluster.membership.directory;
 
+import aitta.core.model.ExplainedFailure;
 import java.io.IOException;
 
 /**
@@ -7,7 +8,7 @@ import java.io.IOException;
  * node or cluster, or it is damaged. The message names the file and the remedy. The directory is
  * left unchanged.
  */
-public final class DataDirectoryException extends IOException {
+public final class DataDirectoryException extends IOException implements ExplainedFailure {
 
   public DataDirectoryException(String message) {
     super(message);
