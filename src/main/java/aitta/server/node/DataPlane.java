@@ -61,6 +61,7 @@ public final class DataPlane implements Part {
   private final AtomicReference<ClusterAdministration.Services> adminServices =
       new AtomicReference<>();
   private final AtomicReference<Channels> channels = new AtomicReference<>();
+  private DataWiring.Network network;
   private volatile DataWiring actors;
   private List<Cancellable> timers = List.of();
   private volatile SpaceKeeper space;
@@ -94,10 +95,16 @@ public final class DataPlane implements Part {
   }
 
   @Override
+  public void prepare(ActorContext<?> guardian, NodeContext context) {
+    network = DataWiring.listen(guardian, context, clock);
+  }
+
+  @Override
   public CompletionStage<Done> start(ActorContext<?> guardian, NodeContext context) {
     ActorSystem<?> system = guardian.getSystem();
     storage.disk().checkFreeSpace();
-    DataWiring started = new DataWiring(guardian, context, storage, clock, activity, metrics);
+    DataWiring started =
+        new DataWiring(guardian, context, network, storage, clock, activity, metrics);
     actors = started;
     storeServices.set(started.storeServices());
     adminServices.set(started.adminServices());

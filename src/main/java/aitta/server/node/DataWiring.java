@@ -20,6 +20,7 @@ import aitta.server.cluster.peer.ArteryTransport;
 import aitta.server.cluster.peer.BulkShedder;
 import aitta.server.cluster.peer.Envelope;
 import aitta.server.cluster.peer.PeerEndpoint;
+import aitta.server.cluster.peer.PeerInbox;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.Relays;
 import aitta.server.cluster.peer.Responders;
@@ -103,6 +104,9 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * services that are built on the engines, such as listings, change feeds and backups.
  */
 final class DataWiring {
+  /** The connection to the peers, which exists before the other components. */
+  record Network(ArteryTransport transport, PeerInbox ordinary, PeerInbox bulk) {}
+
   private final ActorSystem<?> system;
   private final Settings settings;
   private final NodeStorage storage;
@@ -142,6 +146,7 @@ final class DataWiring {
   DataWiring(
       ActorContext<?> guardian,
       NodeContext node,
+      Network network,
       NodeStorage storage,
       NodeClock clock,
       Activity activity,
@@ -154,8 +159,7 @@ final class DataWiring {
     NodeId self = views.get().self();
     PeerRequests peerRequests = new PeerRequests();
 
-    ArteryTransport transport =
-        new ArteryTransport(self, system, node.accounts().sending(), id -> address(views, id));
+    ArteryTransport transport = network.transport();
     Supervision.every(system, Duration.ofSeconds(10), transport::forgetDeparted);
     Relays relays =
         new Relays(
@@ -234,14 +238,14 @@ final class DataWiring {
             control,
             (from, request, deadline, replyTo) ->
                 channels.answer(from, (ChannelMessage.PubSubRequest) request, replyTo)));
-    // The endpoints start last, because peers can send requests as soon as they exist.
+    // The inboxes open last, because requests from peers may arrive at once.
     Consumer<Envelope> receiver =
         envelope -> {
           transport.heardFrom(envelope.from());
           relays.received(envelope, peers::received);
         };
     guardian.spawn(restarting(relays.prober()), "relay-prober");
-    guardian.spawn(restarting(PeerEndpoint.create(receiver)), PeerEndpoint.NAME);
+    network.ordinary().open(receiver);
     BulkShedder shedder = new BulkShedder(HeapPressure.ofThisJvm(clock::nanos), peers::tell);
     Consumer<Envelope> bulkReceiver =
         envelope -> {
@@ -249,9 +253,22 @@ final class DataWiring {
             receiver.accept(envelope);
           }
         };
+    network.bulk().open(bulkReceiver);
+  }
+
+  /** Starts the endpoints for messages from peers. The node need not have a ring yet. */
+  static Network listen(ActorContext<?> guardian, NodeContext node, NodeClock clock) {
+    NodeId self = node.settings().node().id();
+    ArteryTransport transport =
+        new ArteryTransport(
+            self, guardian.getSystem(), node.accounts().sending(), id -> address(node.view(), id));
+    PeerInbox ordinary = new PeerInbox(self, transport);
+    PeerInbox bulk = new PeerInbox(self, transport);
+    guardian.spawn(restarting(PeerEndpoint.create(ordinary)), PeerEndpoint.NAME);
     guardian.spawn(
-        restarting(PeerEndpoint.createBulk(bulkReceiver, clock, node.accounts().storing())),
+        restarting(PeerEndpoint.createBulk(bulk, clock, node.accounts().storing())),
         PeerEndpoint.BULK_NAME);
+    return new Network(transport, ordinary, bulk);
   }
 
   private void detectStorageStalls() {

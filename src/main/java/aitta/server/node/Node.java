@@ -215,6 +215,7 @@ public final class Node extends AbstractBehavior<Node.Command> {
             settingsKeeper,
             membership,
             keeper);
+    wiring.dataPlane().prepare(context, node);
     wiring.made().accept(node);
     start(wiring.front(), "front end", null);
   }

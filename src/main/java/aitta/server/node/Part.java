@@ -46,6 +46,9 @@ public interface Part {
     return Map.of();
   }
 
+  /** Spawns the actors that a data plane needs while it waits for {@link #start}. */
+  default void prepare(ActorContext<?> guardian, NodeContext context) {}
+
   /**
    * Starts the component. The returned stage completes when the component is in service. If the
    * stage fails, the process exits.

@@ -240,6 +240,11 @@ class StartupReplayTest {
       }
 
       @Override
+      public void prepare(ActorContext<?> guardian, NodeContext context) {
+        real.prepare(guardian, context);
+      }
+
+      @Override
       public CompletionStage<Done> start(ActorContext<?> guardian, NodeContext context) {
         return real.start(guardian, context);
       }

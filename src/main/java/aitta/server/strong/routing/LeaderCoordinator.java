@@ -335,6 +335,11 @@ final class LeaderCoordinator implements Coordinator {
           && search.countRedirect()) {
         ask(is.leader().get(0));
       } else {
+        if (isKnownLeader
+            && reply instanceof PeerMessage.Refused refusal
+            && refusal.reason() == PeerMessage.Reason.STARTING) {
+          reportSuspect(); // The followers may not know that their leader has restarted.
+        }
         search.resetRedirects();
         // the request was refused, so it has not been executed
         shared.leaders().learn(route.range(), null);

@@ -72,6 +72,33 @@ class PeersTest {
   }
 
   @Test
+  void startingNodeRefusesOnlyRequestsForALeaderAndNeverExecutesThem() {
+    PeerInbox inbox =
+        new PeerInbox(
+            B,
+            (to, envelope) -> {
+              assertThat(to).isEqualTo(A);
+              peers.received(PeerFormat.decode(PeerFormat.encode(envelope)));
+              return true;
+            });
+    List<PeerMessage.PeerResponse> replies = new ArrayList<>();
+    long id = peers.open((from, reply) -> replies.add(reply));
+    peers.ask(B, new PeerMessage.ForwardToLeader(id, 0, MessageSamples.writeWithContent()), 100);
+    peers.ask(B, request(id), 100);
+    List<Envelope> requests = List.copyOf(sent);
+    requests.forEach(inbox);
+    assertThat(replies)
+        .containsExactly(
+            new PeerMessage.Refused(id, PeerMessage.Reason.STARTING, "node b is starting"));
+
+    List<Envelope> passed = new ArrayList<>();
+    inbox.open(passed::add);
+    requests.forEach(inbox);
+    assertThat(passed).isEqualTo(requests);
+    assertThat(replies).hasSize(1);
+  }
+
+  @Test
   void handshakeCarriesTheWallClockOfTheRespondingNode() {
     peers.received(new Envelope(B, 0, 0, 100, new PeerMessage.Greet(5, 1)));
     assertThat(sent)

@@ -1,0 +1,38 @@
+package aitta.server.cluster.peer;
+
+import aitta.core.model.NodeId;
+import aitta.server.cluster.peer.message.PeerMessage;
+import java.util.function.Consumer;
+
+/**
+ * Takes the messages of a {@link PeerEndpoint}, which peers can reach before the node has opened
+ * its data. Until then, a request for a leader is refused, because only a refusal allows its sender
+ * to repeat a write elsewhere. Other messages are dropped. This class is thread-safe.
+ */
+public final class PeerInbox implements Consumer<Envelope> {
+  private volatile Consumer<Envelope> receiver;
+
+  /** Creates an inbox that sends its refusals through {@code transport}. */
+  public PeerInbox(NodeId self, PeerTransport transport) {
+    receiver =
+        envelope -> {
+          if (envelope.message() instanceof PeerMessage.ForwardToLeader request) {
+            PeerMessage refusal =
+                new PeerMessage.Refused(
+                    request.id(), PeerMessage.Reason.STARTING, "node " + self + " is starting");
+            // A start time of 0 keeps this message out of the delay estimate for later ones.
+            transport.send(envelope.from(), new Envelope(self, 0, 0, 0, refusal));
+          }
+        };
+  }
+
+  /** Passes all later messages to {@code next}. */
+  public void open(Consumer<Envelope> next) {
+    receiver = next;
+  }
+
+  @Override
+  public void accept(Envelope envelope) {
+    receiver.accept(envelope);
+  }
+}
