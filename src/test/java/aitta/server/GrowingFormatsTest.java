@@ -82,6 +82,7 @@ class GrowingFormatsTest {
           Map.entry(
               "server.store.backup.continuous.IncrementReader",
               "has a checksum: IncrementFilesTest"),
+          Map.entry("server.store.backup.StoppedNode", "reads only its own temporary rows"),
           Map.entry("core.strong.SavedObjects", "reads the beginning: a change"),
           Map.entry(
               "server.eventual.replica.table.EventualListing", "reads a time in a row's name"),
