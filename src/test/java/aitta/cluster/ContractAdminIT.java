@@ -191,8 +191,9 @@ class ContractAdminIT {
             Files.readString(Path.of("src/site/markdown/metrics.md")));
     assertThat(documented).containsAllEntriesOf(existing);
     documented.keySet().removeAll(existing.keySet());
-    // No node has been down, so the hint metrics may have no series yet.
-    assertThat(documented.keySet()).isSubsetOf("aitta_hint_held", "aitta_hint_delivered_total");
+    // No node has been down, so the metrics for alerts and hints may have no series yet.
+    assertThat(documented.keySet())
+        .isSubsetOf("aitta_alerts", "aitta_hint_held", "aitta_hint_delivered_total");
   }
 
   private static Map<String, String> found(String pattern, String text) {
