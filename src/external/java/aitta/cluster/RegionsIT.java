@@ -15,9 +15,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests a partition between regions and the loss of a region, with a round trip of 100 ms. */
 @AcceptanceTest
+@ExtendWith(OneLargeCluster.class)
 @Tag("external")
 class RegionsIT {
   private static final Duration ROUND_TRIP = Duration.ofMillis(100);

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Changes the replication factor while clients write to an eventual and a strong bucket. */
 @AcceptanceTest
+@ExtendWith(OneLargeCluster.class)
 @Tag("extended")
 class ReplicationFactorIT {
   private static final Set<String> MEMBERS = Set.of("n1", "n2", "n3", "n4", "n5");
