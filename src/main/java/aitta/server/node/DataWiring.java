@@ -261,7 +261,11 @@ final class DataWiring {
     NodeId self = node.settings().node().id();
     ArteryTransport transport =
         new ArteryTransport(
-            self, guardian.getSystem(), node.accounts().sending(), id -> address(node.view(), id));
+            self,
+            guardian.getSystem(),
+            node.accounts().sending(),
+            node.settings().request().timeFactor(),
+            id -> address(node.view(), id));
     PeerInbox ordinary = new PeerInbox(self, transport);
     PeerInbox bulk = new PeerInbox(self, transport);
     guardian.spawn(restarting(PeerEndpoint.create(ordinary)), PeerEndpoint.NAME);

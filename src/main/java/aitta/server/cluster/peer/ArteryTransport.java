@@ -3,6 +3,7 @@ package aitta.server.cluster.peer;
 import aitta.core.codec.Rope;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.support.config.TimeFactor;
 import aitta.server.support.memory.Account;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -49,6 +50,7 @@ public final class ArteryTransport implements PeerTransport {
 
   private final NodeId self;
   private final Account sending;
+  private final TimeFactor timeFactor;
   private final ActorRefResolver resolver;
   private final Executor executor;
   private final Function<NodeId, Optional<Address>> addresses;
@@ -70,8 +72,10 @@ public final class ArteryTransport implements PeerTransport {
       NodeId self,
       ActorSystem<?> system,
       Account sending,
+      TimeFactor timeFactor,
       Function<NodeId, Optional<Address>> addresses) {
     this.sending = sending;
+    this.timeFactor = timeFactor;
     this.self = self;
     this.resolver = ActorRefResolver.get(system);
     this.executor = system.executionContext();
@@ -160,6 +164,7 @@ public final class ArteryTransport implements PeerTransport {
     return new SendWindow(
         sending,
         () -> Patterns.ask(Adapter.toClassic(endpoint), new Identify(0), PROBE_TIMEOUT),
-        System::nanoTime);
+        System::nanoTime,
+        timeFactor);
   }
 }

@@ -1,5 +1,6 @@
 package aitta.server.cluster.peer;
 
+import aitta.server.support.config.TimeFactor;
 import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Permit;
 import java.util.concurrent.CompletionStage;
@@ -38,6 +39,7 @@ final class SendWindow {
   private final Account account;
   private final Permit permit;
   private final long step;
+  private final long lagNanos;
   private final Supplier<CompletionStage<?>> probe;
   private final LongSupplier nanos;
   // These three positions count the bytes since the window was created.
@@ -52,7 +54,12 @@ final class SendWindow {
    *
    * @param probe sends a probe without blocking; its stage completes normally if the peer responds
    */
-  SendWindow(Account account, Supplier<CompletionStage<?>> probe, LongSupplier nanos) {
+  SendWindow(
+      Account account,
+      Supplier<CompletionStage<?>> probe,
+      LongSupplier nanos,
+      TimeFactor timeFactor) {
+    this.lagNanos = LAG_NANOS * timeFactor.value();
     this.account = account;
     this.permit = account.newPermit();
     this.step = account.capacity() / PROBES_PER_ACCOUNT;
@@ -74,7 +81,7 @@ final class SendWindow {
     long share = Math.max(2 * step, 2 * (account.capacity() - account.used()));
     long now = nanos.getAsLong();
     oldestNanos = sent == acknowledged ? now : oldestNanos;
-    boolean lags = now - oldestNanos >= LAG_NANOS;
+    boolean lags = now - oldestNanos >= lagNanos;
     long limit =
         isAwaited ? 2 * account.capacity() : lags ? share : Math.max(share, account.capacity());
     boolean isSent = sent - acknowledged < limit && transmit.getAsBoolean();

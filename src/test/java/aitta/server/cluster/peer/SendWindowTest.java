@@ -2,6 +2,7 @@ package aitta.server.cluster.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.server.support.config.TimeFactor;
 import aitta.server.support.memory.Account;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +16,8 @@ class SendWindowTest {
   private final List<CompletableFuture<Void>> probes = new ArrayList<>();
   private long nanos;
   private final Account account = new Account("sending", 800);
-  private final SendWindow window = new SendWindow(account, this::probe, () -> nanos);
+  private final SendWindow window =
+      new SendWindow(account, this::probe, () -> nanos, TimeFactor.ONE);
 
   private CompletionStage<?> probe() {
     CompletableFuture<Void> response = new CompletableFuture<>();
@@ -25,6 +27,16 @@ class SendWindowTest {
 
   private boolean send(int bytes) {
     return window.send(bytes, false, () -> true);
+  }
+
+  @Test
+  void timeFactorExtendsTheTimeAfterWhichAPeerLags() {
+    SendWindow patient = new SendWindow(account, this::probe, () -> nanos, new TimeFactor(30));
+    assertThat(patient.send((int) account.capacity() / 4 * 3, false, () -> true)).isTrue();
+    nanos += 29_000_000_000L;
+    assertThat(patient.send(1, false, () -> true)).isTrue();
+    nanos += 1_000_000_000L;
+    assertThat(patient.send(1, false, () -> true)).isFalse();
   }
 
   @Test
@@ -86,7 +98,7 @@ class SendWindowTest {
 
   @Test
   void frozenPeerLeavesRoomForAnotherPeer() {
-    SendWindow other = new SendWindow(account, this::probe, () -> nanos);
+    SendWindow other = new SendWindow(account, this::probe, () -> nanos, TimeFactor.ONE);
     assertThat(send(5000)).isTrue();
 
     assertThat(other.send(100, false, () -> true)).isTrue();
