@@ -2,9 +2,12 @@ package aitta.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.server.cluster.peer.DroppedResponse;
+import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -103,6 +106,28 @@ class SimulationTest extends SimulationTestBase {
                 });
     assertThat(Simulation.run(world, Scenario.REFILL.plan(1), observer).findings()).isEmpty();
     assertThat(followedByMore).hasSizeGreaterThan(1);
+  }
+
+  @Test
+  void repeatableRequestsSucceedAlthoughMostLargeResponsesFindNoRoom() {
+    AtomicInteger responses = new AtomicInteger();
+    Supplier<BugHooks> congestion =
+        () ->
+            BugHooks.rewritingResponses(
+                (node, request, reply) -> {
+                  boolean isRepeatable =
+                      !(request instanceof PeerMessage.ForwardToLeader forward)
+                          || forward.request().mayRepeat();
+                  boolean mayBeLarge =
+                      reply instanceof PeerMessage.DataReply
+                          || reply instanceof PeerMessage.Forwarded;
+                  return isRepeatable && mayBeLarge && responses.getAndIncrement() % 10 < 6
+                      ? DroppedResponse.noticeFor(reply)
+                      : reply;
+                });
+    assertThat(Simulation.run(world, Scenario.FAILED_LINKS.plan(1), congestion).findings())
+        .isEmpty();
+    assertThat(responses).hasValueGreaterThan(10);
   }
 
   @Test

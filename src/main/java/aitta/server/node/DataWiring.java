@@ -169,6 +169,7 @@ final class DataWiring {
             links(views),
             relayed -> node.membership().tell(new Membership.RelayedChanged(relayed)));
     Peers peers = new Peers(self, clock, peerRequests, relays, Responders.in(system));
+    transport.onRoom(peers::sendWaiting);
     Owners owners =
         new Owners(self, () -> views.get().knownRing(), id -> views.get().isReachable(id));
     shared = new SharedContext(clock, new SecureRandom(), peers, owners);
@@ -261,11 +262,7 @@ final class DataWiring {
     NodeId self = node.settings().node().id();
     ArteryTransport transport =
         new ArteryTransport(
-            self,
-            guardian.getSystem(),
-            node.accounts().sending(),
-            node.settings().request().timeFactor(),
-            id -> address(node.view(), id));
+            self, guardian.getSystem(), node.accounts().sending(), id -> address(node.view(), id));
     PeerInbox ordinary = new PeerInbox(self, transport);
     PeerInbox bulk = new PeerInbox(self, transport);
     guardian.spawn(restarting(PeerEndpoint.create(ordinary)), PeerEndpoint.NAME);

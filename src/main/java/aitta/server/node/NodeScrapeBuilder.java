@@ -165,7 +165,7 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
     counter("aitta_peer_sent", "Messages sent to other nodes", peers.sentCount());
     counter(
         "aitta_peer_unsent",
-        "Messages not sent because the node's address is unknown or its queue is full",
+        "Messages not sent at once because the node's address is unknown or its queue is full",
         peers.unsentCount());
     counter("aitta_peer_received", "Messages received from other nodes", peers.receivedCount());
   }

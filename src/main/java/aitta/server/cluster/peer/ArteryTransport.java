@@ -3,7 +3,6 @@ package aitta.server.cluster.peer;
 import aitta.core.codec.Rope;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.support.config.TimeFactor;
 import aitta.server.support.memory.Account;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -50,11 +49,11 @@ public final class ArteryTransport implements PeerTransport {
 
   private final NodeId self;
   private final Account sending;
-  private final TimeFactor timeFactor;
   private final ActorRefResolver resolver;
   private final Executor executor;
   private final Function<NodeId, Optional<Address>> addresses;
   private final Map<NodeId, Route> routes = new ConcurrentHashMap<>();
+  private volatile Runnable onRoom = () -> {};
 
   /**
    * The id of the last chunked message. It starts at a random value, so that receivers do not mix
@@ -72,10 +71,8 @@ public final class ArteryTransport implements PeerTransport {
       NodeId self,
       ActorSystem<?> system,
       Account sending,
-      TimeFactor timeFactor,
       Function<NodeId, Optional<Address>> addresses) {
     this.sending = sending;
-    this.timeFactor = timeFactor;
     this.self = self;
     this.resolver = ActorRefResolver.get(system);
     this.executor = system.executionContext();
@@ -94,8 +91,7 @@ public final class ArteryTransport implements PeerTransport {
     }
     boolean isAwaited =
         envelope.message() instanceof PeerMessage.ForwardToLeader
-            || envelope.message() instanceof PeerMessage.Forwarded
-            || envelope.message() instanceof PeerMessage.DataReply;
+            || envelope.message() instanceof PeerMessage.PeerResponse;
     if (bytes.size() <= MAX_WHOLE_BYTES) {
       return route.window().send(bytes.size(), isAwaited, () -> route.outbox().add(bytes));
     }
@@ -116,6 +112,11 @@ public final class ArteryTransport implements PeerTransport {
   private boolean sendChunks(ActorRef<Chunk> bulk, Rope bytes) {
     Chunks.cut(self, transfers.incrementAndGet(), bytes).forEach(bulk::tell);
     return true;
+  }
+
+  /** Sets the action that runs, without any lock held, whenever a window has new room. */
+  public void onRoom(Runnable action) {
+    onRoom = action;
   }
 
   /** Records that a message has arrived directly from a peer. */
@@ -165,6 +166,6 @@ public final class ArteryTransport implements PeerTransport {
         sending,
         () -> Patterns.ask(Adapter.toClassic(endpoint), new Identify(0), PROBE_TIMEOUT),
         System::nanoTime,
-        timeFactor);
+        () -> executor.execute(onRoom));
   }
 }

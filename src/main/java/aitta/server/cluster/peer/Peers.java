@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -25,6 +26,10 @@ import org.slf4j.LoggerFactory;
  * Sends requests to nodes, including the local node, and correlates their responses by id. Incoming
  * requests are passed to {@link LocalHandlers}, with the sender's {@link Responders responder} as
  * {@code replyTo}. This class is thread-safe.
+ *
+ * <p>A request for which the transport has no room waits here until there is room, or until its id
+ * is closed. It needs no memory of its own, because its caller holds the values for that long. For
+ * example, a write waits for two slow owners, but not for one frozen owner that it does not need.
  */
 public final class Peers {
   /**
@@ -64,6 +69,8 @@ public final class Peers {
   private final LongAdder unsent = new LongAdder();
   private final LongAdder received = new LongAdder();
   private final Map<Long, Handler> open = new ConcurrentHashMap<>();
+  // The requests that wait for room, by node and id. A repeated request replaces the earlier one.
+  private final Map<NodeId, Map<Long, Envelope>> waiting = new ConcurrentHashMap<>();
   private final Map<NodeId, MessageDelayEstimate> delay = new ConcurrentHashMap<>();
   private final ToIntFunction<PeerMessage> levelOf;
   // The feature level of each peer, as reported in the handshake.
@@ -150,6 +157,7 @@ public final class Peers {
 
   public void close(long id) {
     open.remove(id);
+    waiting.values().forEach(queue -> queue.remove(id));
   }
 
   /** Returns the number of request ids that are open. */
@@ -192,15 +200,47 @@ public final class Peers {
           notUnderstood(
               peerRequest.id(),
               "node " + to + " runs an older version that does not support this request"));
-    } else if (!send(
-            to, new Envelope(self, startMillis, upMillis(nowNanos), budgetMillis, peerRequest))
-        && peerRequest instanceof PeerMessage.ForwardToLeader) {
-      deliver(
-          to,
-          new PeerMessage.Refused(
-              peerRequest.id(),
-              PeerMessage.Reason.OVERLOADED,
-              "the request could not be queued for node " + to));
+    } else {
+      Envelope envelope =
+          new Envelope(self, startMillis, upMillis(nowNanos), budgetMillis, peerRequest);
+      if (!send(to, envelope)) {
+        waitOrRefuse(to, envelope);
+      }
+    }
+  }
+
+  private void waitOrRefuse(NodeId to, Envelope envelope) {
+    long id = envelope.message().id();
+    if (envelope.message() instanceof PeerMessage.ForwardToLeader) {
+      String why = "the request could not be queued for node " + to;
+      deliver(to, new PeerMessage.Refused(id, PeerMessage.Reason.OVERLOADED, why));
+      return;
+    }
+    Map<Long, Envelope> queue = waiting.computeIfAbsent(to, any -> new ConcurrentSkipListMap<>());
+    queue.put(id, envelope);
+    // Another thread may have closed the id, or made room, since the transport refused the request.
+    if (open.containsKey(id)) {
+      sendWaiting(to, queue);
+    } else {
+      queue.remove(id);
+    }
+  }
+
+  /** Sends waiting requests, oldest first. Call this method whenever the transport has new room. */
+  public void sendWaiting() {
+    waiting.forEach(this::sendWaiting);
+  }
+
+  /** A request keeps its send time, so the wait does not postpone its deadline. */
+  private void sendWaiting(NodeId to, Map<Long, Envelope> queue) {
+    synchronized (queue) {
+      for (Envelope envelope : queue.values()) {
+        if (!transport.send(to, envelope)) {
+          return;
+        }
+        sent.increment();
+        queue.remove(envelope.message().id(), envelope);
+      }
     }
   }
 
@@ -234,7 +274,12 @@ public final class Peers {
             ? reply
             : notUnderstood(
                 reply.id(), "the response needs a newer version of Aitta on the requesting node");
-    send(to, new Envelope(self, startMillis, upMillis(clock.nanos()), 0, known));
+    long now = upMillis(clock.nanos());
+    // A page of a snapshot is requested again anyway, and a refusal would restart the transfer.
+    if (!send(to, new Envelope(self, startMillis, now, 0, known))
+        && !(known instanceof PeerMessage.ObjectsPage)) {
+      send(to, new Envelope(self, startMillis, now, 0, DroppedResponse.noticeFor(known)));
+    }
   }
 
   /** Returns whether a node is known to support a feature level, as its handshake has reported. */
@@ -373,7 +418,7 @@ public final class Peers {
     return sent.sum();
   }
 
-  /** Returns the number of messages that {@link PeerTransport#send} could not send. */
+  /** Returns the number of messages that {@link PeerTransport#send} could not send at once. */
   public long unsentCount() {
     return unsent.sum();
   }

@@ -1,6 +1,5 @@
 package aitta.server.cluster.peer;
 
-import aitta.server.support.config.TimeFactor;
 import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Permit;
 import java.util.concurrent.CompletionStage;
@@ -39,9 +38,9 @@ final class SendWindow {
   private final Account account;
   private final Permit permit;
   private final long step;
-  private final long lagNanos;
   private final Supplier<CompletionStage<?>> probe;
   private final LongSupplier nanos;
+  private final Runnable onRoom;
   // These three positions count the bytes since the window was created.
   private volatile long sent;
   private volatile long acknowledged;
@@ -53,13 +52,11 @@ final class SendWindow {
    * Creates an empty window.
    *
    * @param probe sends a probe without blocking; its stage completes normally if the peer responds
+   * @param onRoom called whenever bytes have left the window; must not block
    */
   SendWindow(
-      Account account,
-      Supplier<CompletionStage<?>> probe,
-      LongSupplier nanos,
-      TimeFactor timeFactor) {
-    this.lagNanos = LAG_NANOS * timeFactor.value();
+      Account account, Supplier<CompletionStage<?>> probe, LongSupplier nanos, Runnable onRoom) {
+    this.onRoom = onRoom;
     this.account = account;
     this.permit = account.newPermit();
     this.step = account.capacity() / PROBES_PER_ACCOUNT;
@@ -71,9 +68,9 @@ final class SendWindow {
    * Sends a message unless the window is full. The last message may exceed the limit, so a message
    * of any size can be sent.
    *
-   * @param isAwaited whether a client waits for this very message, which no node would send again.
-   *     Such messages get twice the room of a peer that keeps up, so that replication cannot crowd
-   *     them out
+   * @param isAwaited whether a caller waits for this very message, which cannot wait for room. Such
+   *     messages get twice the room of a peer that keeps up, so that replication cannot crowd them
+   *     out
    * @param transmit queues the message without blocking, and returns whether it did
    * @return whether the message was queued
    */
@@ -81,7 +78,7 @@ final class SendWindow {
     long share = Math.max(2 * step, 2 * (account.capacity() - account.used()));
     long now = nanos.getAsLong();
     oldestNanos = sent == acknowledged ? now : oldestNanos;
-    boolean lags = now - oldestNanos >= lagNanos;
+    boolean lags = now - oldestNanos >= LAG_NANOS;
     long limit =
         isAwaited ? 2 * account.capacity() : lags ? share : Math.max(share, account.capacity());
     boolean isSent = sent - acknowledged < limit && transmit.getAsBoolean();
@@ -126,6 +123,7 @@ final class SendWindow {
       acknowledged = position;
       oldestNanos = probeNanos;
       permit.shrinkTo(sent - acknowledged);
+      onRoom.run();
     }
   }
 

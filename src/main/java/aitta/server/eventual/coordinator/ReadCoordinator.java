@@ -6,6 +6,7 @@ import aitta.core.quorum.ReadRound;
 import aitta.core.quorum.Request;
 import aitta.core.ring.Route;
 import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.DroppedResponse;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.Coordinator;
 import aitta.server.cluster.request.LocalResponse;
@@ -137,7 +138,7 @@ final class ReadCoordinator implements Coordinator {
       askForHints(from);
       return this;
     } else if (!bypassesSeal
-        && Retry.isReplicaSetChanging(shared, reply)
+        && (Retry.isReplicaSetChanging(shared, reply) || DroppedResponse.isNotice(reply))
         && Retry.hasTimeToRetry(shared, running.deadlineNanos())) {
       return restart();
     } else {
@@ -166,7 +167,7 @@ final class ReadCoordinator implements Coordinator {
   }
 
   private Coordinator restart() {
-    running.trace().add("restarted with the next replica set", null);
+    running.trace().add("restarted", null);
     close();
     return Retry.create(shared, running, () -> create(shared, request, running));
   }

@@ -4,6 +4,7 @@ import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.ring.Route;
+import aitta.server.cluster.peer.DroppedResponse;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.Coordinator;
 import aitta.server.cluster.request.RequestTrace;
@@ -224,6 +225,9 @@ final class WriteForwarder implements Coordinator {
   @Override
   public Coordinator onResponse(NodeId from, PeerMessage.PeerResponse reply) {
     trace.add("answer of", from);
+    if (DroppedResponse.isNotice(reply)) {
+      return from.equals(asked().owner()) ? onWake() : this;
+    }
     if (reply instanceof PeerMessage.InProgress progress) {
       return from.equals(asked().owner()) && settled == null ? onProgress(progress) : this;
     }

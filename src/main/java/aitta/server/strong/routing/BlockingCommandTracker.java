@@ -5,6 +5,7 @@ import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.ring.Route;
+import aitta.server.cluster.peer.DroppedResponse;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.RequestActor;
@@ -358,7 +359,7 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
       return this;
     }
     Outcome outcome = LeaderCoordinator.outcomeOf(message.reply());
-    if (outcome != null) {
+    if (outcome != null && !DroppedResponse.isNotice(message.reply())) {
       end(blocked, outcome);
     } else if (blocked.isAsking) {
       // The pending response may be older than the leader's resend request, so resend once that

@@ -5,6 +5,7 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.raft.Confirmation;
 import aitta.core.ring.Route;
+import aitta.server.cluster.peer.DroppedResponse;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.Coordinator;
 import aitta.server.cluster.request.RequestTrace;
@@ -211,7 +212,10 @@ final class LeaderCoordinator implements Coordinator {
     if (reply instanceof PeerMessage.Forwarded timed) {
       trace.leaderSpent(1000 * timed.executingMicros(), 1000 * timed.replicatingMicros());
     }
-    if (outcome != null) {
+    if (DroppedResponse.isNotice(reply) && mayAskAnother()) {
+      isRepeated = true;
+      pause(phase.route);
+    } else if (outcome != null) {
       shared.leaders().learn(phase.route.range(), from);
       if (request.isRead()) {
         close();

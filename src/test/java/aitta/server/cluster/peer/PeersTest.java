@@ -6,6 +6,7 @@ import aitta.core.codec.FeatureLevel;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Siblings;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import org.junit.jupiter.api.Test;
 
 class PeersTest {
@@ -29,6 +31,7 @@ class PeersTest {
       new NodeClock(() -> wallMillis, () -> nanos, Duration.ofSeconds(1));
   private final List<Envelope> sent = new ArrayList<>();
   private final List<Long> deadlines = new ArrayList<>();
+  private BiPredicate<NodeId, PeerMessage> fits = (to, message) -> true;
   private final Peers peers =
       new Peers(
           A,
@@ -37,7 +40,7 @@ class PeersTest {
             deadlines.add(deadline);
             reply.tell(new PeerMessage.Proceed(request.id()));
           },
-          (to, envelope) -> sent.add(envelope),
+          (to, envelope) -> fits.test(to, envelope.message()) && sent.add(envelope),
           DirectRef::of);
 
   private static PeerMessage.Fetch request(long id) {
@@ -52,6 +55,41 @@ class PeersTest {
     assertThat(replied).containsExactly(A);
     assertThat(sent).isEmpty();
     assertThat(deadlines).containsExactly(5_000 + TimeUnit.MILLISECONDS.toNanos(100));
+  }
+
+  @Test
+  void requestWaitsForRoomWithItsDeadlineUntilItsCallerFinishes() {
+    NodeId frozen = new NodeId("a-frozen");
+    fits = (to, message) -> false;
+    long id = peers.open((from, reply) -> {});
+    peers.ask(frozen, request(id), 100);
+    peers.ask(B, request(id), 100);
+    peers.ask(B, request(0), 0);
+    peers.sendWaiting();
+    nanos += TimeUnit.MILLISECONDS.toNanos(60);
+
+    fits = (to, message) -> to.equals(B);
+    peers.sendWaiting();
+    peers.sendWaiting();
+    assertThat(sent).containsExactly(new Envelope(A, wallMillis, 0, 100, request(id)));
+
+    peers.close(id);
+    fits = (to, message) -> true;
+    peers.sendWaiting();
+    assertThat(sent).hasSize(1);
+  }
+
+  @Test
+  void responseWithoutRoomBecomesANoticeThatDoesNotDenyAWrite() {
+    fits = (to, message) -> DroppedResponse.isNotice((PeerMessage.PeerResponse) message);
+    peers.tell(B, new PeerMessage.DataReply(1, Siblings.EMPTY, true));
+    peers.tell(B, new PeerMessage.Forwarded(2, new Outcome.Failed("any outcome")));
+    peers.tell(B, new PeerMessage.ObjectsPage(3, new byte[0]));
+
+    assertThat(sent)
+        .map(envelope -> PeerFormat.decode(PeerFormat.encode(envelope)).message())
+        .allMatch(message -> fits.test(B, message))
+        .hasExactlyElementsOfTypes(PeerMessage.Refused.class, PeerMessage.Forwarded.class);
   }
 
   @Test

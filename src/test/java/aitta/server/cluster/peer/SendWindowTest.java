@@ -2,7 +2,6 @@ package aitta.server.cluster.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.server.support.config.TimeFactor;
 import aitta.server.support.memory.Account;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,10 +13,11 @@ import org.junit.jupiter.api.Test;
 
 class SendWindowTest {
   private final List<CompletableFuture<Void>> probes = new ArrayList<>();
+  private final List<Long> usedAtRoom = new ArrayList<>();
   private long nanos;
   private final Account account = new Account("sending", 800);
   private final SendWindow window =
-      new SendWindow(account, this::probe, () -> nanos, TimeFactor.ONE);
+      new SendWindow(account, this::probe, () -> nanos, () -> usedAtRoom.add(account.used()));
 
   private CompletionStage<?> probe() {
     CompletableFuture<Void> response = new CompletableFuture<>();
@@ -30,21 +30,12 @@ class SendWindowTest {
   }
 
   @Test
-  void timeFactorExtendsTheTimeAfterWhichAPeerLags() {
-    SendWindow patient = new SendWindow(account, this::probe, () -> nanos, new TimeFactor(30));
-    assertThat(patient.send((int) account.capacity() / 4 * 3, false, () -> true)).isTrue();
-    nanos += 29_000_000_000L;
-    assertThat(patient.send(1, false, () -> true)).isTrue();
-    nanos += 1_000_000_000L;
-    assertThat(patient.send(1, false, () -> true)).isFalse();
-  }
-
-  @Test
   void responseToAProbeFreesOnlyTheBytesThatWereSentBeforeIt() {
     assertThat(send(500)).isTrue();
     assertThat(send(500)).isTrue();
     assertThat(send(1)).isFalse();
     probes.get(0).complete(null);
+    assertThat(usedAtRoom).containsExactly(500L);
     assertThat(send(300)).isTrue();
     assertThat(send(1)).isFalse();
   }
@@ -98,7 +89,8 @@ class SendWindowTest {
 
   @Test
   void frozenPeerLeavesRoomForAnotherPeer() {
-    SendWindow other = new SendWindow(account, this::probe, () -> nanos, TimeFactor.ONE);
+    SendWindow other =
+        new SendWindow(account, this::probe, () -> nanos, () -> usedAtRoom.add(account.used()));
     assertThat(send(5000)).isTrue();
 
     assertThat(other.send(100, false, () -> true)).isTrue();
