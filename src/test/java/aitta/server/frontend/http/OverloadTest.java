@@ -131,6 +131,14 @@ class OverloadTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"/v1/buckets", "/v1/buckets/b/keys"})
+  void listingGetsOnlyTheRemainderOfItsTimeout(String path) throws Exception {
+    http.unseen = Duration.ofSeconds(20);
+    assertThat(http.send("GET " + path + "?timeout=60s").status()).isEqualTo(200);
+    assertThat(http.backend.lists.remove().timeout()).isLessThanOrEqualTo(Duration.ofSeconds(40));
+  }
+
+  @ParameterizedTest
   @CsvSource({"0, 204", "6, 429"})
   void timeoutOfAnUploadCountsFromWhenItsLastByteMayHaveArrived(int pauseSeconds, int status)
       throws Exception {

@@ -47,7 +47,7 @@ public record ListHandlers(
     List<String> prefixes = call.principal().readable();
     return storeCall.run(
         request.timeout(),
-        () -> new PermittedBuckets(this::allBuckets, prefixes).list(request),
+        () -> new PermittedBuckets(this::allBuckets, prefixes).list(admitted(call, request)),
         sizes ? ListResponses::sizes : ListResponses::buckets);
   }
 
@@ -150,7 +150,7 @@ public record ListHandlers(
     if (lines <= json) {
       return storeCall.run(
           request.timeout(),
-          () -> pages.apply(request),
+          () -> pages.apply(admitted(call, request)),
           outcome -> ListResponses.keys(outcome, request.show(), clock.getAsLong()));
     }
     if (parameters.text("limit") != null) {
@@ -165,6 +165,19 @@ public record ListHandlers(
             clock,
             storeCall.memory().forResponse())
         .answer(call);
+  }
+
+  /** Deducts the wait for admission from the timeout of a single page. */
+  private static ListRequest admitted(ApiCall call, ListRequest page) {
+    return new ListRequest(
+        page.show(),
+        page.from(),
+        page.to(),
+        page.limit(),
+        page.maxBytes(),
+        page.latest(),
+        call.remainderOf(page.timeout()),
+        page.r());
   }
 
   private static ListRequest.Show show(Query parameters) throws Refusal {

@@ -150,7 +150,7 @@ public record ObjectHandlers(
   }
 
   private CompletionStage<HttpResponse> explain(ApiCall call, Key key) throws Refusal {
-    Duration timeout = call.query(OF_EXPLAIN).timeout(settings.defaultTimeout());
+    Duration timeout = call.remainderOf(call.query(OF_EXPLAIN).timeout(settings.defaultTimeout()));
     if (key.isPart()) {
       StrongBuckets.require(key, store.properties(key.bucket()));
     }

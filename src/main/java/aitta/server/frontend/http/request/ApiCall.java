@@ -215,6 +215,14 @@ public final class ApiCall {
     return new RequestScope(trace, this::clientName).since(slot.arrivalNanos());
   }
 
+  /**
+   * Returns what was left of a timeout when the request was admitted. It is for the operations of
+   * the store that take no {@link #scope}.
+   */
+  public Duration remainderOf(Duration timeout) {
+    return timeout.minusNanos(Math.min(waitedNanos, timeout.toNanos()));
+  }
+
   /** Describes the client for reports. */
   public ClientName clientName() {
     return ClientName.of(
