@@ -8,7 +8,7 @@
 #
 # After the warm-up, the nodes share core 0 and the load generator has core 1, so that it can keep to its schedule.
 #
-# Needs target/aitta (or $AITTA), bash 5, curl, taskset, and a hard limit of at least 20,000 open files. Works in
+# Needs target/aitta (or $AITTA), bash 5, curl 7.84, taskset, and a hard limit of at least 20,000 open files. Works in
 # target/overload, on ports from 18500 (or $PORT).
 set -eu -o pipefail
 export LC_ALL=C
@@ -48,6 +48,11 @@ measure() {
   load "$@" --no-fill --conflicts keep || true
 }
 
+# Prints the successful operations per second of the last measurement.
+served() {
+  awk '/ a second$/ { print $6 }' $work/last.log
+}
+
 # Prints the last measurement under the name $1.
 report() {
   awk -v name="$protocol, $1" -v capacity="$capacity" '
@@ -77,7 +82,7 @@ use() {
   warm[$protocol]=yes
   confine 0
   measure 3 --warmup 2s --duration "${seconds}s"
-  capacity=$(awk '/ a second$/ { print $6 }' $work/last.log)
+  capacity=$(served)
   report "64 connections"
 }
 
@@ -86,14 +91,37 @@ flood() {
   measure "${@:2}" --rate $(($1 * capacity / 10)) --warmup 3s --duration "${seconds}s"
 }
 
+# Writes five times a second for $1 seconds over one HTTP connection, and prints how that client has fared.
+bystander() {
+  curl -s --rate 5/s -X PUT -d x -o /dev/null -w '%{time_total} %{http_code}\n' \
+    "http://127.0.0.1:$((port + 1))/v1/buckets/bystander/keys/$RANDOM-[1-$((5 * $1))]" | sort -n | awk '
+      { ms[NR] = 1000 * $1; failed += $2 != 204 }
+      END { printf "  a client that keeps its connection: %d writes, %d failed, median %d ms\n", NR, failed, ms[int((NR + 1) / 2)] }'
+}
+
+# Measures new clients until none of their requests fails and they get half of the capacity. Fails after two minutes.
+recovery() {
+  local ended=$SECONDS
+  while ((SECONDS - ended < 120)); do
+    measure 3 --warmup 1s --duration 2s --timeout 2s
+    report "2 s that end $((SECONDS - ended)) s after the storm"
+    if grep -q '^failed 0' $work/last.log && ((2 * $(served) >= capacity)); then
+      return
+    fi
+  done
+  echo "The nodes have not recovered from the storm; see their logs in $work." >&2
+  return 1
+}
+
 storm() {
   use "$1"
   for tenths in 15 30; do
+    bystander $((seconds + 3)) > $work/bystander.log &
     flood $tenths 3 --connections 8000 --timeout 500ms
-    local ended=$EPOCHREALTIME
     report "storm at $((tenths / 10)).$((tenths % 10)) times the capacity"
-    measure 3 --warmup 1500ms --duration 2s
-    report "2 s that end $(awk "BEGIN { printf \"%.1f\", $EPOCHREALTIME - $ended }") s after the storm"
+    recovery
+    wait $!
+    cat $work/bystander.log
   done
 }
 
