@@ -25,7 +25,7 @@ record BatchWriter(
     RocksDB rocks,
     ColumnFamilyHandle family,
     WriteOptions withoutLog,
-    WriteErrors errors,
+    StoreErrors errors,
     AtomicLong heldWeight,
     long maxHeldWeight) {
   private static final int BATCH_OVERHEAD_BYTES = 256;

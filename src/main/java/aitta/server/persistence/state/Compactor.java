@@ -30,7 +30,7 @@ final class Compactor {
   private final RocksDB rocks;
   private final Statistics counters;
   private final NativeGuard guard;
-  private final WriteErrors errors;
+  private final StoreErrors errors;
   private final Set<TableId> tables;
   private final CompactRangeOptions options =
       new CompactRangeOptions()
@@ -49,7 +49,7 @@ final class Compactor {
       RocksDB rocks,
       Statistics counters,
       NativeGuard guard,
-      WriteErrors errors,
+      StoreErrors errors,
       Set<TableId> tables) {
     this.directory = directory;
     this.rocks = rocks;

@@ -55,7 +55,7 @@ public final class StateStore implements RowStore, AutoCloseable {
       new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true);
   private final RowReader reader;
   private final BatchWriter writer;
-  private final WriteErrors errors;
+  private final StoreErrors errors;
   private final NativeGuard guard;
   private final Compactor compactor;
   private final boolean compacts;
@@ -76,7 +76,7 @@ public final class StateStore implements RowStore, AutoCloseable {
     this.rocks = rocks;
     family = rocks.getDefaultColumnFamily();
     reader = new RowReader(rocks, family);
-    errors = new WriteErrors(rocks);
+    errors = new StoreErrors(rocks);
     writer =
         new BatchWriter(
             rocks, family, withoutWal, errors, new AtomicLong(), settings.memtableBytes() / 3);

@@ -9,12 +9,12 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /** Records the failures of a store's writes and flushes. This class is thread-safe. */
-final class WriteErrors {
+final class StoreErrors {
   private final RocksDB rocks;
   private volatile CorruptionException damage;
   private volatile StorageException last;
 
-  WriteErrors(RocksDB rocks) {
+  StoreErrors(RocksDB rocks) {
     this.rocks = rocks;
   }
 
