@@ -1,5 +1,6 @@
 package aitta.simulation;
 
+import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
@@ -59,11 +60,24 @@ final class OpenDisk implements RowStore {
   @Override
   public byte[] get(TableId table, byte[] row) {
     checkOpen();
-    return table(table).rows().get(row);
+    byte[] value = table(table).rows().get(row);
+    if (value == null && holes(table).contains(row)) {
+      throw Holes.failure(table);
+    }
+    return value;
   }
 
   @Override
   public RowScan scan(TableId table, byte[] from, byte[] to) {
+    return scan(table, from, to, holes(table));
+  }
+
+  @Override
+  public RowScan scanReadable(TableId table, byte[] from, byte[] to) {
+    return scan(table, from, to, Holes.NONE);
+  }
+
+  private RowScan scan(TableId table, byte[] from, byte[] to, Holes holes) {
     checkOpen();
     TreeMap<byte[], byte[]> all = table(table).rows();
     read.add(table);
@@ -80,20 +94,56 @@ final class OpenDisk implements RowStore {
 
       @Override
       public boolean next() {
-        Map.Entry<byte[], byte[]> next = all.ceilingEntry(place);
-        boolean isIn =
-            next != null && (to == null || Arrays.compareUnsigned(next.getKey(), to) < 0);
-        return moveTo(isIn ? next : null);
+        return nextBefore(Holes.END);
       }
 
       @Override
       public boolean previous() {
-        Map.Entry<byte[], byte[]> before = all.lowerEntry(at == null ? place : at.getKey());
-        if (before == null || Arrays.compareUnsigned(before.getKey(), from) < 0) {
-          seek(from);
-          return false;
+        return previousFrom(from);
+      }
+
+      @Override
+      public boolean seekFirst(byte[] low, byte[] high) {
+        seek(low);
+        return nextBefore(high) && Arrays.compareUnsigned(row(), high) < 0;
+      }
+
+      @Override
+      public boolean seekLast(byte[] low, byte[] high) {
+        seek(high);
+        return previousFrom(low) && Arrays.compareUnsigned(row(), low) >= 0;
+      }
+
+      @Override
+      public byte[] get(byte[] row) {
+        return seekFirst(row, Holes.Span.of(row).to()) ? value() : null;
+      }
+
+      private boolean nextBefore(byte[] high) {
+        Map.Entry<byte[], byte[]> next = all.ceilingEntry(place);
+        byte[] end = to == null ? Holes.END : to;
+        boolean isIn = next != null && Arrays.compareUnsigned(next.getKey(), end) < 0;
+        if (!holes.isEmpty()
+            && holes.within(place, high).overlaps(place, isIn ? next.getKey() : end)) {
+          throw Holes.failure(table);
         }
-        return moveTo(before);
+        return moveTo(isIn ? next : null);
+      }
+
+      private boolean previousFrom(byte[] low) {
+        byte[] origin = at == null ? place : at.getKey();
+        Map.Entry<byte[], byte[]> before = all.lowerEntry(origin);
+        boolean isIn = before != null && Arrays.compareUnsigned(before.getKey(), from) >= 0;
+        if (!holes.isEmpty()
+            && holes
+                .within(low, origin)
+                .overlaps(isIn ? Holes.Span.of(before.getKey()).to() : from, origin)) {
+          throw Holes.failure(table);
+        }
+        if (!isIn) {
+          seek(from);
+        }
+        return isIn && moveTo(before);
       }
 
       private boolean moveTo(Map.Entry<byte[], byte[]> row) {
@@ -138,7 +188,7 @@ final class OpenDisk implements RowStore {
         rows.put(change.row(), change.value());
       }
     }
-    tables.put(id, new SimulatedDisk.Table(rows, new TableMark(seqNr, note)));
+    tables.put(id, new SimulatedDisk.Table(rows, new TableMark(seqNr, note), table.holes()));
   }
 
   /** Removes a row without writing a journal event. Used only by planted bugs. */
@@ -176,5 +226,28 @@ final class OpenDisk implements RowStore {
   public void drop(TableId table) {
     checkOpen();
     tables.remove(table);
+  }
+
+  @Override
+  public Holes holes(TableId table) {
+    return table(table).holes();
+  }
+
+  @Override
+  public void fill(TableId id, Holes.Span span, List<RowChange> changes) {
+    checkOpen();
+    SimulatedDisk.Table table = table(id).copy();
+    changes.forEach(change -> table.rows().compute(change.row(), (row, old) -> change.value()));
+    tables.replace(
+        id, new SimulatedDisk.Table(table.rows(), table.mark(), table.holes().without(span)));
+  }
+
+  /** Destroys the rows of a span and flushes the hole, as the real store does after corruption. */
+  void damage(TableId id, Holes.Span span) {
+    SimulatedDisk.Table table = table(id).copy();
+    table.rows().subMap(span.from(), span.to()).clear();
+    tables.replace(
+        id, new SimulatedDisk.Table(table.rows(), table.mark(), table.holes().with(span)));
+    flush();
   }
 }

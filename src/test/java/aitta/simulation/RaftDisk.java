@@ -2,6 +2,7 @@ package aitta.simulation;
 
 import aitta.server.persistence.state.table.Corruptions;
 import aitta.server.persistence.state.table.DiskFullException;
+import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
@@ -146,5 +147,20 @@ final class RaftDisk implements RowStore {
   @Override
   public void drop(TableId table) {
     disk.drop(table);
+  }
+
+  @Override
+  public Holes holes(TableId table) {
+    return disk.holes(table);
+  }
+
+  @Override
+  public RowScan scanReadable(TableId table, byte[] from, byte[] to) {
+    return disk.scanReadable(table, from, to);
+  }
+
+  @Override
+  public void fill(TableId table, Holes.Span span, List<RowChange> changes) {
+    disk.fill(table, span, changes);
   }
 }

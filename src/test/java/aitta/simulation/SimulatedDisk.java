@@ -9,6 +9,7 @@ import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.hint.HintStore;
 import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.table.RowNames;
+import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import java.util.ArrayList;
@@ -30,11 +31,11 @@ final class SimulatedDisk {
    * The rows of a table, and a {@link TableMark} with the sequence number of the last journal event
    * applied to them.
    */
-  record Table(TreeMap<byte[], byte[]> rows, TableMark mark) {
-    static final Table EMPTY = new Table(new TreeMap<>(Arrays::compareUnsigned), null);
+  record Table(TreeMap<byte[], byte[]> rows, TableMark mark, Holes holes) {
+    static final Table EMPTY = new Table(new TreeMap<>(Arrays::compareUnsigned), null, Holes.NONE);
 
     Table copy() {
-      return new Table(new TreeMap<>(rows), mark);
+      return new Table(new TreeMap<>(rows), mark, holes);
     }
   }
 

@@ -160,7 +160,7 @@ public final class DataPlane implements Part {
   private void checkStorageHealth(NodeContext context, JournalMonitor journal) {
     storage.disk().checkFreeSpace();
     if (storage.tables().recordCorruption()) {
-      restart(context, "data corruption has stopped all writes");
+      restart(context, "corrupt files must be removed from the storage");
     } else if (storage.disk().needsReopen()) {
       restart(context, "the storage accepts no writes until it is opened again");
     } else if (journal.hasStopped()) {

@@ -1,7 +1,5 @@
 package aitta.server.node;
 
-import aitta.core.model.NodeId;
-import aitta.core.ring.Ring;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.persistence.state.StateRescue;
 import aitta.server.persistence.state.StateSettings;
@@ -11,12 +9,10 @@ import aitta.server.persistence.state.table.TableId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,92 +20,47 @@ import org.slf4j.LoggerFactory;
 /**
  * Opens a node's RocksDB tables, and recovers from corruption that an earlier run has detected.
  *
- * <p>When corruption blocks all writes, this class lists the corrupt tables in a file in the data
- * directory. The next startup drops those tables, and clears the list once new tables have replaced
- * them. If all tables are lost, the data directory is marked as untrusted, which means that it may
- * lack acknowledged writes. This is necessary because the journal may still hold events of older
- * replicas.
- *
- * <p>A node that holds the only copy of some range drops no tables, because no other node could
- * refill them. Such a node runs without compaction until a later startup can read and rewrite all
- * of its tables.
+ * <p>If the store must be reopened because of corruption, this class lists the suspected tables in
+ * a file in the data directory, and the next startup repairs them. If all tables are lost, the data
+ * directory is marked as untrusted, which means that it may lack acknowledged writes. This is
+ * necessary because the journal may still hold events of older replicas.
  */
 final class DurableState {
   private static final Logger LOG = LoggerFactory.getLogger(DurableState.class);
-  private static final String UNKNOWN_TABLE_CORRUPT =
-      "corruption in an unidentified table has stopped all writes.";
 
   private final DataDirectory directory;
   private final StateStore store;
-  private final Set<TableId> dropped;
   private final Map<String, Long> marks;
   private boolean isRecorded;
 
-  private DurableState(DataDirectory directory, StateStore store, Set<TableId> dropped) {
+  private DurableState(DataDirectory directory, StateStore store) {
     this.directory = directory;
     this.store = store;
-    this.dropped = dropped;
     this.marks =
         store.marks().entrySet().stream()
             .collect(Collectors.toMap(e -> e.getKey().persistenceId(), e -> e.getValue().seqNr()));
   }
 
   /**
-   * Opens the tables. If an earlier run has recorded corruption, first drops or rewrites the
-   * affected tables.
+   * Opens the tables. If an earlier run has recorded corruption, first repairs the affected tables.
    *
    * @throws aitta.server.persistence.state.table.StorageException if the store cannot be opened
    */
   static DurableState open(DataDirectory directory, StateSettings settings) {
     Path path = directory.path().resolve("state");
     try {
-      List<String> recorded = directory.damagedTables().orElse(null);
-      Set<TableId> dropped = new TreeSet<>();
-      StateStore rescued;
-      if (recorded != null && hasOnlyCopies(directory)) {
-        if (!StateRescue.rewrite(path, settings) && !StateRescue.isMissing(path)) {
-          rescued = StateRescue.openUncompacted(path, settings, () -> distrust(directory));
-          // The store could not be opened and was replaced by an empty one.
-          if (rescued.tables().isEmpty()) {
-            directory.forgetDamagedTables();
-          }
-          return new DurableState(directory, rescued, dropped);
-        }
-        directory.forgetDamagedTables();
-        recorded = null;
-      }
-      if (recorded != null && recorded.isEmpty() && !StateRescue.isMissing(path)) {
-        distrust(directory);
-        rescued = StateRescue.openEmpty(path, settings, UNKNOWN_TABLE_CORRUPT);
-      } else {
-        (recorded == null ? List.<String>of() : recorded)
-            .forEach(id -> dropped.add(TableId.parse(id)));
-        if (StateRescue.isMissing(path)) {
-          distrust(directory);
-        }
-        rescued = StateRescue.open(path, settings, dropped, () -> distrust(directory));
-      }
-      if (recorded != null && recorded.isEmpty()) {
+      Optional<Set<TableId>> suspects =
+          directory
+              .damagedTables()
+              .map(ids -> ids.stream().map(TableId::parse).collect(Collectors.toSet()));
+      StateStore store = StateRescue.open(path, settings, suspects, () -> distrust(directory));
+      if (suspects.isPresent() && store.compacts()) {
         directory.forgetDamagedTables();
       }
-      return new DurableState(directory, rescued, dropped);
+      return new DurableState(directory, store);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  /**
-   * Returns whether this node is the only owner of some range. A range's previous owners do not
-   * count as copies: in a ring that grew from one node to two, the first node stays the only
-   * previous owner forever.
-   */
-  private static boolean hasOnlyCopies(DataDirectory directory) throws IOException {
-    Ring ring = directory.ring().orElse(null);
-    List<NodeId> onlyThisNode = List.of(directory.node());
-    return ring != null
-        && (ring.replicas() == 1
-            || ring.members().size() == 1
-            || ring.replicaSets().stream().anyMatch(set -> set.owners().equals(onlyThisNode)));
   }
 
   /**
@@ -138,21 +89,9 @@ final class DurableState {
     return marks;
   }
 
-  /**
-   * Returns the ranges whose Raft log was dropped because of corruption. These Raft logs start
-   * empty.
-   */
-  Set<Integer> droppedLogs() {
-    return ranges(TableId.RAFT_LOG, dropped);
-  }
-
   /** Returns the ranges that have a table of the given kind. */
   Set<Integer> ranges(byte kind) {
-    return ranges(kind, store.tables());
-  }
-
-  private static Set<Integer> ranges(byte kind, Collection<TableId> tables) {
-    return tables.stream()
+    return store.tables().stream()
         .filter(table -> table.kind() == kind)
         .map(TableId::range)
         .collect(Collectors.toSet());
@@ -165,17 +104,7 @@ final class DurableState {
    * @param first the id to use if no such table exists yet
    */
   List<TableId> tablesLike(TableId first) {
-    List<TableId> tables = new ArrayList<>();
-    for (TableId table : store.tables()) {
-      if (isLike(first, table)) {
-        tables.add(table);
-      }
-    }
-    dropped.stream()
-        .filter(table -> isLike(first, table))
-        .filter(table -> tables.stream().allMatch(other -> other.compareTo(table) < 0))
-        .reduce((earlier, later) -> later)
-        .ifPresent(table -> tables.add(table.next()));
+    List<TableId> tables = store.tables().stream().filter(table -> isLike(first, table)).toList();
     return tables.isEmpty() ? List.of(first) : tables;
   }
 
@@ -184,43 +113,20 @@ final class DurableState {
   }
 
   /**
-   * Clears the record of corrupt tables. Call this method after new tables have replaced the
-   * dropped ones.
-   */
-  void replaced() throws IOException {
-    if (!dropped.isEmpty()) {
-      store.flush();
-      directory.forgetDamagedTables();
-    }
-  }
-
-  /**
-   * Checks for corruption that has stopped all writes, and records the affected tables on disk.
+   * Checks for corruption for which the store must be reopened, and records the affected tables on
+   * disk.
    *
    * @return whether this call has recorded such corruption
    */
   boolean recordCorruption() {
     CorruptionException damage = store.damage().orElse(null);
-    if (damage == null || isRecorded) {
+    // A store does not compact if its repair has failed at startup. A restart would fail again.
+    if (damage == null || isRecorded || !store.compacts()) {
       return false;
     }
-    Set<TableId> all = new TreeSet<>(damage.tables());
-    if (dropped.containsAll(all)) {
-      // The same tables were already dropped at startup, but the corruption remains, because
-      // RocksDB cannot delete a level-0 file without reading it. Record an empty set, which makes
-      // the next startup drop all tables.
-      all.clear();
-    }
-    LOG.error(
-        "The storage is corrupt and accepts no writes; {} will be dropped if other nodes have"
-            + " copies: {}",
-        all.isEmpty() ? "all tables" : all,
-        damage.getMessage());
-    if (!all.isEmpty()) {
-      all.addAll(dropped);
-    }
+    LOG.error("The storage is corrupt and is reopened for repair: {}", damage.getMessage());
     try {
-      directory.keepDamagedTables(all.stream().map(TableId::persistenceId).toList());
+      directory.keepDamagedTables(damage.tables().stream().map(TableId::persistenceId).toList());
       isRecorded = true;
       return true;
     } catch (IOException e) {

@@ -248,7 +248,7 @@ final class NodeStorage implements EngineDisk {
 
   @Override
   public List<Integer> raftRanges(LostRaftLogs lost) {
-    return Stream.of(tables.ranges(TableId.RAFT_LOG), tables.droppedLogs(), lost.ranges())
+    return Stream.of(tables.ranges(TableId.RAFT_LOG), lost.ranges())
         .flatMap(Collection::stream)
         .distinct()
         .toList();
@@ -270,7 +270,7 @@ final class NodeStorage implements EngineDisk {
   public LostRaftLogs lostLogs(Owners owners) {
     try {
       Optional<KeptLostLogs> recorded = directory.lostLogs();
-      Set<Integer> lost = new HashSet<>(tables.droppedLogs());
+      Set<Integer> lost = new HashSet<>();
       if (isSuspect() || !directory.isTrusted() && recorded.isEmpty()) {
         Set<Integer> stored = Set.copyOf(tables.ranges(TableId.RAFT_LOG));
         lost.addAll(
@@ -369,7 +369,6 @@ final class NodeStorage implements EngineDisk {
         tables.store().flush();
         directory.markRangesMade();
       }
-      tables.replaced();
     } catch (IOException | StorageException e) {
       LOG.error(
           "Cannot record in the data directory that the initial replicas exist: {}",

@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Gives disk space back without waiting for further writes. It runs the {@link SpaceReclaimer}, and
  * shrinks the event journal when {@link JournalShrinking} says so. It has its own thread, because a
- * compaction blocks for seconds.
+ * compaction blocks for seconds. That thread also removes corrupt files, which must not overlap
+ * with a compaction.
  */
 final class SpaceKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(SpaceKeeper.class);
@@ -64,6 +65,17 @@ final class SpaceKeeper {
     this.liveBytes = liveBytes;
     long millis = INTERVAL.toMillis();
     thread.scheduleWithFixedDelay(this::attempt, millis, millis, TimeUnit.MILLISECONDS);
+    thread.scheduleWithFixedDelay(this::isolateDamage, 1, 1, TimeUnit.SECONDS);
+  }
+
+  private void isolateDamage() {
+    try {
+      store.isolateDamage();
+    } catch (RuntimeException e) {
+      if (!thread.isShutdown()) {
+        LOG.error("Cannot remove corrupt data; will retry: {}", e.toString());
+      }
+    }
   }
 
   private void attempt() {

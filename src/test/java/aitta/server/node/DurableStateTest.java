@@ -1,16 +1,11 @@
 package aitta.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.core.model.NodeId;
-import aitta.core.ring.ReplicaSet;
-import aitta.core.ring.Ring;
-import aitta.core.ring.RingMember;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.StateStore;
-import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.TableId;
 import java.io.IOException;
@@ -21,15 +16,11 @@ import java.nio.file.WatchService;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Random;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class DurableStateTest {
   private static final TableId FIRST = TableId.inEpoch(3, 1);
@@ -77,28 +68,6 @@ class DurableStateTest {
   }
 
   @Test
-  void corruptTableIsReplacedByANewTableRatherThanAnOlderGeneration() throws IOException {
-    directory.keepDamagedTables(List.of(FIRST.next().persistenceId()));
-    TableId another = FIRST.next().next();
-    for (int starts = 0; starts < 2; starts++) {
-      DurableState kept = open();
-      try (StateStore store = kept.store()) {
-        assertThat(store.tables()).containsExactly(FIRST);
-        assertThat(kept.tablesLike(FIRST)).containsExactly(FIRST, another);
-      }
-    }
-    DurableState kept = open();
-    try (StateStore store = kept.store()) {
-      apply(store, another, 1);
-      kept.replaced();
-    }
-    assertThat(directory.damagedTables()).isEmpty();
-    try (StateStore store = open().store()) {
-      assertThat(store.tables()).containsExactly(FIRST, another);
-    }
-  }
-
-  @Test
   void missingTablesAreRecordedAsDataLoss() throws IOException {
     delete(home.resolve("state"));
     try (StateStore store = open().store()) {
@@ -121,61 +90,17 @@ class DurableStateTest {
   }
 
   @Test
-  void allTablesAreDroppedIfTheCorruptTableCannotBeIdentified() throws IOException {
+  void allTablesAreKeptIfTheCorruptTableCannotBeIdentified() throws IOException {
     directory.keepDamagedTables(List.of());
     try (StateStore store = open().store()) {
-      assertThat(store.tables()).isEmpty();
+      assertThat(store.tables()).containsExactly(FIRST, FIRST.next());
     }
-    assertThat(directory.isIncomplete()).isTrue();
+    assertThat(directory.isIncomplete()).isFalse();
     assertThat(directory.damagedTables()).isEmpty();
-  }
-
-  @Test
-  void nodeWithTheOnlyReplicaKeepsAcceptingWritesDespiteACorruptTable() throws IOException {
-    useSingleNodeRing();
-    TableId damaged = TableId.log(1);
-    TableId sound = TableId.log(2);
-    try (StateStore store = open().store()) {
-      Random random = new Random(1);
-      for (int row = 1; row <= 100; row++) {
-        byte[] value = new byte[1000];
-        random.nextBytes(value);
-        store.apply(
-            damaged, row, List.of(RowChange.put(new byte[] {(byte) row}, value)), new byte[0]);
-      }
-      apply(store, sound, 1);
-    }
-    damageLargestFile();
-    directory.keepDamagedTables(List.of(damaged.persistenceId(), sound.persistenceId()));
-    DurableState kept = open();
-    try (StateStore store = kept.store()) {
-      assertThat(store.tables()).contains(damaged, sound);
-      assertThatThrownBy(
-              () ->
-                  IntStream.rangeClosed(1, 100)
-                      .forEach(row -> store.get(damaged, new byte[] {(byte) row})))
-          .isInstanceOf(CorruptionException.class);
-      // These flushes create more SST files than RocksDB would normally allow without compaction.
-      for (int seqNr = 2; seqNr <= 40; seqNr++) {
-        apply(store, sound, seqNr);
-        store.flush();
-      }
-      kept.replaced();
-      store.drop(damaged);
-    }
-    assertThat(directory.damagedTables()).isPresent();
-    try (StateStore store = open().store()) {
-      assertThat(store.tables()).containsExactly(FIRST, FIRST.next(), sound);
-      assertThat(store.mark(sound).orElseThrow().seqNr()).isEqualTo(40);
-      assertThat(store.get(sound, new byte[] {1})).hasSize(9);
-    }
-    assertThat(directory.damagedTables()).isEmpty();
-    assertThat(directory.id()).isEqualTo(directoryId);
   }
 
   @Test
   void startupUsesTheRebuiltStoreIfTheRebuildFinishedBeforeACrash() throws IOException {
-    useSingleNodeRing();
     directory.keepDamagedTables(List.of());
     Files.move(home.resolve("state"), home.resolve("state.rewritten"));
     try (StateStore store = open().store()) {
@@ -186,7 +111,6 @@ class DurableStateTest {
 
   @Test
   void archivedFilesOfACorruptStoreAreNotDeletedByALaterRecovery() throws IOException {
-    useSingleNodeRing();
     directory.keepDamagedTables(List.of(FIRST.persistenceId()));
     Files.delete(home.resolve("state").resolve("CURRENT"));
     open().store().close();
@@ -194,12 +118,11 @@ class DurableStateTest {
     assertThat(directory.damagedTables()).as("corruption record of the replaced store").isEmpty();
     directory.keepDamagedTables(List.of());
     open().store().close();
-    assertThat(folders("state.damaged-")).hasSize(2).containsAll(moved);
+    assertThat(folders("state.damaged-")).hasSize(1).isEqualTo(moved);
   }
 
   @Test
   void unexpectedlyEmptyStoreDirectoryIsRecordedAsDataLoss() throws IOException {
-    useSingleNodeRing();
     directory.keepDamagedTables(List.of());
     delete(home.resolve("state"));
     Files.createDirectory(home.resolve("state"));
@@ -209,7 +132,6 @@ class DurableStateTest {
 
   @Test
   void startupDiscardsTheRebuiltStoreIfACrashInterruptedTheRebuild() throws Exception {
-    useSingleNodeRing();
     directory.keepDamagedTables(List.of());
     List<String> made = new ArrayList<>();
     try (WatchService watch = home.getFileSystem().newWatchService()) {
@@ -228,44 +150,9 @@ class DurableStateTest {
     assertThat(home.resolve(begun)).doesNotExist();
   }
 
-  @ParameterizedTest
-  @CsvSource({"15, true", "16, false"})
-  void corruptTablesAreKeptUntilEveryKeyRangeHasASecondReplica(int shared, boolean isKept)
-      throws IOException {
-    useSingleNodeRing();
-    List<NodeId> both = List.of(new NodeId("n1"), new NodeId("n2"));
-    Ring grown = directory.ring().orElseThrow().withMember(new RingMember(both.get(1), "zone", 1));
-    for (int range = 0; range < shared; range++) {
-      grown = grown.withReplicaSets(new ReplicaSet(range, 2, both, both.subList(0, 1)));
-    }
-    directory.keepRing(grown);
-    directory.keepDamagedTables(List.of(FIRST.persistenceId()));
-    try (StateStore store = open().store()) {
-      assertThat(store.tables().contains(FIRST)).isEqualTo(isKept);
-    }
-  }
-
   private List<Path> folders(String prefix) throws IOException {
     try (Stream<Path> files = Files.list(home)) {
       return files.filter(file -> file.getFileName().toString().startsWith(prefix)).toList();
-    }
-  }
-
-  private void useSingleNodeRing() throws IOException {
-    directory.keepRing(
-        Ring.create("ring", List.of(new RingMember(new NodeId("n1"), "zone", 1)), 16, 3));
-  }
-
-  private void damageLargestFile() throws IOException {
-    try (Stream<Path> files = Files.list(home.resolve("state"))) {
-      Path largest =
-          files
-              .filter(file -> file.toString().endsWith(".sst"))
-              .max(Comparator.comparingLong(file -> file.toFile().length()))
-              .orElseThrow();
-      byte[] bytes = Files.readAllBytes(largest);
-      bytes[bytes.length / 2] ^= 1;
-      Files.write(largest, bytes);
     }
   }
 

@@ -1,5 +1,6 @@
 package aitta.server.persistence.state;
 
+import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
@@ -59,7 +60,7 @@ record BatchWriter(
       all = BufferedRows.NONE.with(changes);
     }
     if (!mayHold(table, state, all, tables)) {
-      write(table, state, changes, mark);
+      write(table, state, changes, mark, state.holes());
     } else {
       hold(state, mark, all);
     }
@@ -79,15 +80,25 @@ record BatchWriter(
   /** Writes the table's buffered rows to RocksDB, if there are any. */
   void writeBuffered(TableId table, TableState state) throws RocksDBException {
     if (state.buffered() != BufferedRows.NONE) {
-      write(table, state, state.buffered().sorted(), state.mark().orElseThrow());
+      write(table, state, state.buffered().sorted(), state.mark().orElseThrow(), state.holes());
     }
   }
 
-  private void write(TableId table, TableState state, List<RowChange> changes, TableMark mark)
+  /** Writes rows and replaces the table's holes, outside of any event. */
+  void amend(TableId table, TableState state, List<RowChange> changes, Holes holes)
       throws RocksDBException {
-    try (WriteBatch batch = new WriteBatch(bytes(changes, mark))) {
+    writeBuffered(table, state);
+    write(table, state, changes, state.mark().orElse(null), holes);
+    state.setHoles(holes);
+  }
+
+  private void write(
+      TableId table, TableState state, List<RowChange> changes, TableMark mark, Holes holes)
+      throws RocksDBException {
+    byte[] metadata = TableState.encode(mark, holes);
+    try (WriteBatch batch = new WriteBatch(bytes(changes, metadata))) {
       add(table, changes, batch);
-      batch.put(RowKeys.section(table, RowKeys.MARK), mark.encode());
+      batch.put(RowKeys.section(table, RowKeys.MARK), metadata);
       rocks.write(withoutLog, batch);
       state.tombstones().written(changes);
       hold(state, mark, BufferedRows.NONE);
@@ -119,8 +130,8 @@ record BatchWriter(
     state.drop();
   }
 
-  private static int bytes(List<RowChange> changes, TableMark mark) {
-    long bytes = BATCH_OVERHEAD_BYTES + mark.note().length;
+  private static int bytes(List<RowChange> changes, byte[] metadata) {
+    long bytes = BATCH_OVERHEAD_BYTES + metadata.length;
     for (RowChange change : changes) {
       bytes += ROW_OVERHEAD_BYTES + change.row().length;
       bytes += change.isDelete() ? 0 : change.value().length;

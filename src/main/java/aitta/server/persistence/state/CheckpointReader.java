@@ -1,5 +1,8 @@
 package aitta.server.persistence.state;
 
+import aitta.server.persistence.state.table.CorruptionException;
+import aitta.server.persistence.state.table.Holes;
+import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.persistence.state.table.TableRows;
@@ -9,6 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ReadOptions;
@@ -29,6 +33,8 @@ public final class CheckpointReader implements TableRows, AutoCloseable {
   private final RowReader reader;
   private final ReadOptions options = new ReadOptions();
   private final NativeGuard guard;
+  private final Map<TableId, TableState> tables = new TreeMap<>();
+  private StorageException listingFailure; // Null if all tables were found.
   private final Set<TableScan> scans = ConcurrentHashMap.newKeySet();
 
   private CheckpointReader(Path directory, RocksOptions rocksOptions, RocksDB rocks) {
@@ -47,12 +53,31 @@ public final class CheckpointReader implements TableRows, AutoCloseable {
   public static CheckpointReader open(Path directory) {
     NativeLibrary.ROCKSDB.load();
     RocksOptions rocksOptions = new RocksOptions(settings());
+    CheckpointReader opened;
     try {
       RocksDB rocks = RocksDB.openReadOnly(rocksOptions.options(), directory.toString());
-      return new CheckpointReader(directory, rocksOptions, rocks);
+      opened = new CheckpointReader(directory, rocksOptions, rocks);
     } catch (RocksDBException e) {
       rocksOptions.close();
       throw RocksErrors.ofOpen(e, directory);
+    }
+    try {
+      opened.loadTables(directory);
+      return opened;
+    } catch (RocksDBException | CorruptionException e) {
+      opened.close();
+      throw RocksErrors.damaged(directory, null, e.getMessage(), e);
+    }
+  }
+
+  private void loadTables(Path directory) throws RocksDBException {
+    try {
+      MarkLoader.load(rocks, tables);
+    } catch (RocksDBException e) {
+      listingFailure = RocksErrors.of(e, "looking for the tables", Set.of());
+      for (TableId table : new TableCatalog(directory).tables().orElse(Set.of())) {
+        tables.put(table, reader.state(options, table).orElseGet(TableState::withLostMark));
+      }
     }
   }
 
@@ -84,26 +109,25 @@ public final class CheckpointReader implements TableRows, AutoCloseable {
 
   /** Returns the {@link TableMark} of every table in the checkpoint. */
   public SortedMap<TableId, TableMark> marks() {
-    long stamp = guard.enter();
-    try {
-      return MarkLoader.load(rocks);
-    } finally {
-      guard.leave(stamp);
-    }
+    guard.leave(guard.enter());
+    SortedMap<TableId, TableMark> marks = new TreeMap<>();
+    tables.forEach((table, state) -> state.mark().ifPresent(mark -> marks.put(table, mark)));
+    return marks;
   }
 
-  /** Throws if {@link #marks} omits a table because it is corrupt. */
+  /** Throws if {@link #marks} omits a table that is corrupt and has not been replaced. */
   public void verifyMarks() {
-    long stamp = guard.enter();
-    try {
-      MarkLoader.load(
-          rocks,
-          (from, e) -> {
-            throw RocksErrors.of(e, "looking for the tables from " + from, Set.of());
-          });
-    } finally {
-      guard.leave(stamp);
+    if (listingFailure != null) {
+      throw listingFailure;
     }
+    tables.keySet().stream()
+        .filter(table -> !tables.containsKey(table.next()))
+        .forEach(table -> tables.get(table).requireMark(table));
+  }
+
+  @Override
+  public Holes holes(TableId table) {
+    return tables.containsKey(table) ? tables.get(table).holes() : Holes.NONE;
   }
 
   /**
@@ -126,7 +150,11 @@ public final class CheckpointReader implements TableRows, AutoCloseable {
   public byte[] get(TableId table, byte[] row) {
     long stamp = guard.enter();
     try {
-      return reader.get(options, table, row);
+      byte[] value = reader.get(options, table, row);
+      if (value == null && holes(table).contains(row)) {
+        throw Holes.failure(table);
+      }
+      return value;
     } catch (RocksDBException e) {
       throw RocksErrors.of(e, "reading a row of " + table, Set.of(table));
     } finally {
@@ -136,10 +164,27 @@ public final class CheckpointReader implements TableRows, AutoCloseable {
 
   @Override
   public TableScan scan(TableId table, byte[] fromInclusive, byte[] toExclusive) {
+    return scan(table, fromInclusive, toExclusive, holes(table));
+  }
+
+  @Override
+  public TableScan scanReadable(TableId table, byte[] fromInclusive, byte[] toExclusive) {
+    return scan(table, fromInclusive, toExclusive, Holes.NONE);
+  }
+
+  private TableScan scan(TableId table, byte[] from, byte[] to, Holes holes) {
     long stamp = guard.enter();
     try {
       return new TableScan(
-          table, fromInclusive, toExclusive, new TableState(null), guard, scans, rocks);
+          table,
+          from,
+          to,
+          new TableState(null),
+          holes,
+          new StoreErrors(rocks),
+          guard,
+          scans,
+          rocks);
     } finally {
       guard.leave(stamp);
     }

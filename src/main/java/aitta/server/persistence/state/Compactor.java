@@ -17,12 +17,12 @@ import org.rocksdb.Statistics;
 import org.rocksdb.TickerType;
 
 /**
- * The calls into RocksDB that a {@link SpaceReclaimer} needs. All of them block, and may throw a
- * {@link aitta.server.persistence.state.table.StorageException}. One thread at a time may use this
- * class, but any thread may {@link #cancel}.
+ * The calls into RocksDB that {@link SpaceReclaimer} and {@link DamageIsolation} need. All of them
+ * block, and may throw a {@link aitta.server.persistence.state.table.StorageException}. One thread
+ * at a time may use this class, but any thread may {@link #cancel}.
  */
 final class Compactor {
-  private interface Call<T> {
+  interface Call<T> {
     T run() throws RocksDBException;
   }
 
@@ -147,6 +147,20 @@ final class Compactor {
     }
   }
 
+  /** Switches automatic compactions on, or switches them off and waits for the running ones. */
+  void setAutomatic(boolean isOn) {
+    call(
+        () -> {
+          rocks.setOptions(
+              MutableColumnFamilyOptions.builder().setDisableAutoCompactions(!isOn).build());
+          if (!isOn) {
+            rocks.pauseBackgroundWork();
+            rocks.continueBackgroundWork();
+          }
+          return null;
+        });
+  }
+
   /** Merges the files that overlap a span into the last level, which drops their garbage. */
   void compact(Span span) {
     call(
@@ -156,7 +170,7 @@ final class Compactor {
         });
   }
 
-  private <T> T call(Call<T> call) {
+  <T> T call(Call<T> call) {
     long stamp = guard.enter();
     try {
       return call.run();

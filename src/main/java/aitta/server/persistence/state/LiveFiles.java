@@ -11,13 +11,6 @@ import org.rocksdb.RocksDB;
 final class LiveFiles {
   private LiveFiles() {}
 
-  /** Returns, for each SST file, the table to which the file's smallest key belongs. */
-  static Set<TableId> firstTables(RocksDB rocks) {
-    Set<TableId> found = new TreeSet<>();
-    rocks.getLiveFilesMetaData().forEach(live -> found.add(RowKeys.table(live.smallestKey())));
-    return found;
-  }
-
   /**
    * Returns the tables that may have rows in {@code file}: the tables of its first and last key,
    * and the {@code known} tables between them. Returns an empty set if the file is not a live SST

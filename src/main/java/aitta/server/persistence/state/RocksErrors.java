@@ -74,9 +74,7 @@ final class RocksErrors {
     if (isDiskFull(e)) {
       return new DiskFullException(message, e);
     }
-    if (isCorruption(e)
-        || UNREADABLE.contains(code(e))
-        || found.contains("No such file or directory")) {
+    if (isUnreadable(e) || found.contains("No such file or directory")) {
       return damaged(dir, file(e), found, e);
     }
     return new StorageException(message, e);
@@ -89,6 +87,11 @@ final class RocksErrors {
         file,
         Set.of(),
         cause);
+  }
+
+  /** Returns whether the error from opening a file means that the file is corrupt or missing. */
+  static boolean isUnreadable(RocksDBException e) {
+    return isCorruption(e) || UNREADABLE.contains(code(e));
   }
 
   /** Returns whether the error reports corrupt data or a missing data file. */

@@ -1,7 +1,9 @@
 package aitta.server.persistence.state;
 
+import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.TableId;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
  * Encodes the RocksDB keys of tables and rows.
@@ -88,5 +90,14 @@ public final class RowKeys {
     target[at + 1] = (byte) (value >>> 16);
     target[at + 2] = (byte) (value >>> 8);
     target[at + 3] = (byte) value;
+  }
+
+  /** Returns the row key of a RocksDB key. Keys outside the table's rows map to their bounds. */
+  static byte[] rowAt(TableId table, byte[] key) {
+    if (Arrays.compareUnsigned(key, section(table, (byte) (ROW + 1))) >= 0) {
+      return Holes.END;
+    }
+    boolean isRow = Arrays.compareUnsigned(key, section(table, ROW)) >= 0;
+    return isRow ? Arrays.copyOfRange(key, PREFIX_BYTES, key.length) : new byte[0];
   }
 }

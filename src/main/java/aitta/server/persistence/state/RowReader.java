@@ -1,6 +1,7 @@
 package aitta.server.persistence.state;
 
 import aitta.server.persistence.state.table.TableId;
+import java.util.Optional;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -13,8 +14,17 @@ record RowReader(RocksDB rocks, ColumnFamilyHandle family) {
     return rocks.get(family, options, RowKeys.of(table, RowKeys.ROW, row));
   }
 
-  /** Returns the table's encoded {@code TableMark}, or null if there is none. */
-  byte[] mark(ReadOptions options, TableId table) throws RocksDBException {
-    return rocks.get(family, options, RowKeys.section(table, RowKeys.MARK));
+  /** Returns a table's mark and holes, or empty if they are corrupt. */
+  Optional<TableState> state(ReadOptions options, TableId table) throws RocksDBException {
+    try {
+      return Optional.of(
+          TableState.decode(
+              table, rocks.get(family, options, RowKeys.section(table, RowKeys.MARK))));
+    } catch (RocksDBException e) {
+      if (RocksErrors.isUnreadable(e)) {
+        return Optional.empty();
+      }
+      throw e;
+    }
   }
 }

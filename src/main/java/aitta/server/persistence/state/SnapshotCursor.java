@@ -2,7 +2,7 @@ package aitta.server.persistence.state;
 
 import static java.util.Arrays.compareUnsigned;
 
-import aitta.server.persistence.state.table.RowChange;
+import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
 import java.util.Arrays;
@@ -29,15 +29,11 @@ import org.rocksdb.Status;
  */
 final class SnapshotCursor {
   /** An upper bound that is greater than every row. */
-  static final byte[] END = new byte[RowChange.MAX_ROW_BYTES + 1];
+  static final byte[] END = Holes.END;
 
   static final int MAX_SKIPPED = 128;
 
   private static final byte[] START = {};
-
-  static {
-    Arrays.fill(END, (byte) 0xff);
-  }
 
   private final RocksDB rocks;
   private final TableId table;

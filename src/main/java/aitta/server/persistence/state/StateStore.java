@@ -2,6 +2,7 @@ package aitta.server.persistence.state;
 
 import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.DiskSpace;
+import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.StorageException;
@@ -24,12 +25,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Stores a node's state as tables of binary rows, in one RocksDB instance without a write-ahead
@@ -44,6 +48,21 @@ import org.rocksdb.WriteOptions;
  * another {@link StorageException} if the disk fails.
  */
 public final class StateStore implements RowStore, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(StateStore.class);
+
+  /** How a store is opened. */
+  enum Mode {
+    NORMAL,
+    /** Without compaction, so that a corrupt file cannot stop writes. */
+    UNCOMPACTED,
+    /** Without compaction, and even if SST files are truncated or missing. */
+    RESCUE
+  }
+
+  private interface Update {
+    void run(TableState state) throws RocksDBException;
+  }
+
   private final Path directory;
   private final StateSettings settings;
   private final RocksOptions rocksOptions;
@@ -59,6 +78,8 @@ public final class StateStore implements RowStore, AutoCloseable {
   private final NativeGuard guard;
   private final Compactor compactor;
   private final boolean compacts;
+  private final TableCatalog catalog;
+  private final AtomicLong damageFound = new AtomicLong();
   private final SharedFlush sharedFlush = new SharedFlush(this::flushGuarded);
   private final Map<TableId, TableState> tables = new ConcurrentHashMap<>();
   private final Set<TableId> droppedUnflushed = ConcurrentHashMap.newKeySet();
@@ -84,6 +105,7 @@ public final class StateStore implements RowStore, AutoCloseable {
     compactor =
         new Compactor(directory, rocks, rocksOptions.statistics(), guard, errors, tables.keySet());
     this.compacts = compacts;
+    catalog = new TableCatalog(directory);
   }
 
   /**
@@ -96,18 +118,7 @@ public final class StateStore implements RowStore, AutoCloseable {
    *     for a few small files
    */
   public static StateStore open(Path directory, StateSettings settings) {
-    return open(directory, settings, Set.of());
-  }
-
-  /**
-   * Opens the store and drops corrupt tables before compaction starts, because compaction would
-   * fail on them again.
-   *
-   * @param without the corrupt tables, as reported by {@link CorruptionException#tables} of a
-   *     failed write
-   */
-  public static StateStore open(Path directory, StateSettings settings, Set<TableId> without) {
-    return open(directory, settings, without, true);
+    return open(directory, settings, Mode.NORMAL);
   }
 
   /**
@@ -128,20 +139,18 @@ public final class StateStore implements RowStore, AutoCloseable {
         }
       }
     }
-    return open(copy, StateSettings.defaults(), Set.of(), false);
+    return open(copy, StateSettings.defaults(), Mode.UNCOMPACTED);
   }
 
-  /**
-   * Opens the store, optionally with compaction disabled.
-   *
-   * @param compacts false to disable compaction, so that a corrupt file cannot stop writes
-   */
-  static StateStore open(
-      Path directory, StateSettings settings, Set<TableId> without, boolean compacts) {
+  static StateStore open(Path directory, StateSettings settings, Mode mode) {
+    boolean compacts = mode == Mode.NORMAL;
     StoreDirectory.prepare(directory);
     NativeLibrary.loadForStore(directory);
     RocksOptions rocksOptions = new RocksOptions(settings);
-    rocksOptions.options().setDisableAutoCompactions(!compacts || !without.isEmpty());
+    rocksOptions
+        .options()
+        .setDisableAutoCompactions(!compacts)
+        .setParanoidChecks(mode != Mode.RESCUE);
     StateStore store;
     try {
       RocksDB rocks = RocksDB.open(rocksOptions.options(), directory.toString());
@@ -151,7 +160,7 @@ public final class StateStore implements RowStore, AutoCloseable {
       throw RocksErrors.ofOpen(e, directory);
     }
     try {
-      store.initialize(without);
+      store.initialize(mode);
       return store;
     } catch (RocksDBException e) {
       store.free();
@@ -168,10 +177,16 @@ public final class StateStore implements RowStore, AutoCloseable {
     long stamp = guard.enter();
     try {
       TableState state = tables.get(table);
+      Holes before = state == null ? Holes.NONE : state.holes();
       RowChange held = state == null ? null : state.buffered().find(row);
-      return held != null ? held.value() : reader.get(now, table, row);
+      byte[] value = held != null ? held.value() : reader.get(now, table, row);
+      // A hole may have been filled or added during the lookup.
+      if (value == null && state != null && (before.contains(row) || state.holes().contains(row))) {
+        throw Holes.failure(table);
+      }
+      return value;
     } catch (RocksDBException e) {
-      throw RocksErrors.of(e, "reading a row of " + table, Set.of(table));
+      throw errors.ofRead(e, "reading a row of", table);
     } finally {
       guard.leave(stamp);
     }
@@ -180,12 +195,22 @@ public final class StateStore implements RowStore, AutoCloseable {
   /** Opens a scan over a snapshot of the table's current rows. */
   @Override
   public TableScan scan(TableId table, byte[] fromInclusive, byte[] toExclusive) {
+    return scan(table, fromInclusive, toExclusive, TableState::holes);
+  }
+
+  @Override
+  public TableScan scanReadable(TableId table, byte[] fromInclusive, byte[] toExclusive) {
+    return scan(table, fromInclusive, toExclusive, state -> Holes.NONE);
+  }
+
+  private TableScan scan(TableId table, byte[] from, byte[] to, Function<TableState, Holes> holes) {
     long stamp = guard.enter();
     try {
       TableState state = tables.getOrDefault(table, new TableState(null));
       // The lock makes the write buffer and the RocksDB snapshot consistent with each other.
       synchronized (state) {
-        return new TableScan(table, fromInclusive, toExclusive, state, guard, scans, rocks);
+        return new TableScan(
+            table, from, to, state, holes.apply(state), errors, guard, scans, rocks);
       }
     } finally {
       guard.leave(stamp);
@@ -199,7 +224,7 @@ public final class StateStore implements RowStore, AutoCloseable {
    * <p>This call blocks while RocksDB's flushes or compactions are falling behind.
    *
    * @param seqNr the event's sequence number, which must be higher than all earlier ones; 0 for the
-   *     initial rows of a new table
+   *     initial rows of a new table, or to give a table whose mark was lost a new one
    * @param changes the changes in order; the last change of a row wins
    * @param note the encoded in-memory state of the table's actor; see {@link TableMark#note}
    * @throws IllegalArgumentException if {@code seqNr} was already applied
@@ -213,7 +238,7 @@ public final class StateStore implements RowStore, AutoCloseable {
     TableMark mark = new TableMark(seqNr, note);
     long stamp = guard.enter();
     try {
-      TableState state = stateForWriting(table);
+      TableState state = tables.computeIfAbsent(table, any -> new TableState(null));
       synchronized (state) {
         state.check(table, seqNr);
         writer.apply(table, state, changes, mark, tables.size());
@@ -228,18 +253,15 @@ public final class StateStore implements RowStore, AutoCloseable {
   /**
    * Returns the table's last applied sequence number and its actor's state. Returns empty if no
    * event was applied or the table was dropped.
+   *
+   * @throws CorruptionException if the mark was lost; the whole table is then one hole
    */
   @Override
   public Optional<TableMark> mark(TableId table) {
-    long stamp = guard.enter();
-    try {
-      TableState known = tables.get(table);
-      return known != null ? known.mark() : storedMark(table);
-    } catch (RocksDBException e) {
-      throw RocksErrors.of(e, "reading the metadata of " + table, Set.of(table));
-    } finally {
-      guard.leave(stamp);
-    }
+    guard.leave(guard.enter());
+    Optional<TableState> known = Optional.ofNullable(tables.get(table));
+    known.ifPresent(state -> state.requireMark(table));
+    return known.flatMap(TableState::mark);
   }
 
   /**
@@ -256,7 +278,14 @@ public final class StateStore implements RowStore, AutoCloseable {
 
   /** Returns the tables that have been written to and not dropped. */
   public Set<TableId> tables() {
-    return new TreeSet<>(marks().keySet());
+    guard.leave(guard.enter());
+    return existingTables();
+  }
+
+  private Set<TableId> existingTables() {
+    Set<TableId> existing = new TreeSet<>(tables.keySet());
+    existing.removeIf(table -> !tables.get(table).exists());
+    return existing;
   }
 
   /**
@@ -305,10 +334,7 @@ public final class StateStore implements RowStore, AutoCloseable {
     }
   }
 
-  /**
-   * Returns the corruption that stopped all writes, if any. The store must then be reopened without
-   * the corrupt tables.
-   */
+  /** Returns the corruption for which {@link StateRescue} must reopen the store, if any. */
   public Optional<CorruptionException> damage() {
     return errors.damage();
   }
@@ -351,7 +377,7 @@ public final class StateStore implements RowStore, AutoCloseable {
   }
 
   /** Returns false if the store was opened with compaction disabled. */
-  boolean compacts() {
+  public boolean compacts() {
     return compacts;
   }
 
@@ -396,46 +422,179 @@ public final class StateStore implements RowStore, AutoCloseable {
     }
   }
 
+  // Corruption
+
+  @Override
+  public Holes holes(TableId table) {
+    TableState state = tables.get(table);
+    return state == null ? Holes.NONE : state.holes();
+  }
+
+  /** Returns the holes of all tables that have any. */
+  public SortedMap<TableId, Holes> holes() {
+    SortedMap<TableId, Holes> all = new TreeMap<>();
+    tables.forEach((table, state) -> all.put(table, state.holes()));
+    all.values().removeIf(Holes::isEmpty);
+    return all;
+  }
+
+  @Override
+  public void fill(TableId table, Holes.Span span, List<RowChange> changes) {
+    update(
+        table,
+        state -> {
+          state.requireMark(table);
+          writer.amend(table, state, changes, state.holes().without(span));
+        });
+  }
+
   /**
-   * Drops again the tables that were dropped earlier but still have an SST file, because corruption
-   * prevented its deletion. These tables are recognized by their missing {@link TableMark}.
+   * Reports corruption that was met outside of this object, for example in a checkpoint, to the
+   * next {@link #isolateDamage}. The store's own reads report it automatically.
+   *
+   * @param suspects the tables that may be affected; an empty set stands for all tables
    */
-  void dropLeftovers() {
-    for (TableId table : LiveFiles.firstTables(rocks)) {
-      try {
-        if (mark(table).isEmpty()) {
-          drop(table);
+  public void suspect(Set<TableId> suspects) {
+    errors.suspects().addAll(suspects.isEmpty() ? tables() : suspects);
+    if (suspects.isEmpty()) {
+      compactor.files().files().forEach(file -> errors.suspects().add(file.table()));
+    }
+  }
+
+  /** Returns the tables that {@link #isolateDamage} has yet to verify. */
+  public Set<TableId> suspects() {
+    return Set.copyOf(errors.suspects());
+  }
+
+  /**
+   * Verifies the tables in which corruption was reported, records their {@link Holes} and removes
+   * their corrupt files. Where that is impossible in an open store, {@link #damage} says so. This
+   * call reads whole tables. It must not run concurrently with itself or a {@link SpaceReclaimer}.
+   */
+  public void isolateDamage() {
+    DamageIsolation isolation = new DamageIsolation(this);
+    for (TableId table : new TreeSet<>(errors.suspects())) {
+      if (damage().isEmpty() && !isolation.isIntact(table)) {
+        damageFound.incrementAndGet();
+        if (isolation.repair(table)) {
+          LOG.error(
+              "Removed corrupt data from table {}, which now has {} holes; check the disk for errors",
+              table,
+              holes(table).spans().size());
+        } else {
+          errors.requireReopening(table);
+          tables().forEach(one -> adopt(one, this)); // The corrupt file may hold their marks.
         }
-      } catch (CorruptionException e) {
-        // The table's metadata is unreadable, so the table may still be in use. Keep it.
       }
+      errors.suspects().remove(table);
     }
   }
 
-  private void initialize(Set<TableId> without) throws RocksDBException {
+  /** Returns how many times a table was found corrupt, while or since the store was opened. */
+  public long damageFound() {
+    return damageFound.get();
+  }
+
+  void countDamage(long tables) {
+    damageFound.addAndGet(tables);
+  }
+
+  /**
+   * Returns false if a table may have vanished, because its mark and the catalog are unreadable.
+   */
+  boolean knowsAllTables() {
+    return catalog.tables().isPresent();
+  }
+
+  boolean isMarkReadable(TableId table) {
+    return compactor.call(() -> reader.state(now, table).isPresent());
+  }
+
+  /**
+   * Writes a table's mark and holes anew, as they are in {@code source}, which may be this store.
+   */
+  void adopt(TableId table, StateStore source) {
+    tables.computeIfAbsent(table, source.tables::get);
+    update(table, state -> writer.amend(table, state, List.of(), state.holes()));
+  }
+
+  void addHole(TableId table, Holes.Span span) {
+    update(table, state -> writer.amend(table, state, List.of(), state.holes().with(span)));
+  }
+
+  /**
+   * Looks a row up in {@code source}, which is this store or an unused one. An unreadable row
+   * becomes a hole in this store, and a readable one is written to it if {@code rewrites} is true.
+   */
+  void salvage(TableId table, byte[] row, StateStore source, boolean rewrites) {
+    update(
+        table,
+        state -> {
+          writer.writeBuffered(table, state);
+          byte[] value = null;
+          try {
+            value = source.reader.get(source.now, table, row);
+          } catch (RocksDBException e) {
+            if (!RocksErrors.isUnreadable(e)) {
+              throw e;
+            }
+            // Concurrent reads must see the hole before the row disappears.
+            state.setHoles(state.holes().with(Holes.Span.of(row)));
+            writer.amend(table, state, List.of(RowChange.delete(row)), state.holes());
+          }
+          if (value != null && rewrites) {
+            rocks.put(withoutWal, RowKeys.of(table, RowKeys.ROW, row), value);
+          }
+        });
+  }
+
+  /** Deletes a table's files below level 0 without reading them, and fails its open scans. */
+  void deleteCompactedFiles(TableId table) {
+    update(table, state -> scans.forEach(scan -> scan.beforeDeletingFiles(table)));
+    compactor.call(
+        () -> {
+          deleteFiles(table);
+          return null;
+        });
+  }
+
+  private void deleteFiles(TableId table) throws RocksDBException {
+    rocks.deleteFilesInRanges(family, List.of(RowKeys.start(table), RowKeys.end(table)), false);
+  }
+
+  /** Runs an update under the table's lock, unless the table does not exist. */
+  private void update(TableId table, Update update) {
+    long stamp = guard.enter();
+    try {
+      TableState state = tables.computeIfAbsent(table, any -> new TableState(null));
+      synchronized (state) {
+        if (state.exists()) {
+          update.run(state);
+        }
+      }
+    } catch (RocksDBException e) {
+      throw errors.of(e, "repairing " + table, tables.keySet());
+    } finally {
+      guard.leave(stamp);
+    }
+  }
+
+  private void initialize(Mode mode) throws RocksDBException {
     TemporaryCheckpoints.deleteLeftovers(directory);
-    if (!without.isEmpty()) {
-      without.forEach(this::drop);
-      flushUnguarded();
-      rocks.enableAutoCompaction(List.of(family));
+    try {
+      MarkLoader.load(rocks, tables);
+      catalog.save(existingTables());
+    } catch (RocksDBException e) {
+      if (mode == Mode.NORMAL || !RocksErrors.isUnreadable(e)) {
+        throw e;
+      }
+      Set<TableId> candidates = new DamageIsolation(this).tablesInFiles();
+      catalog.tables().ifPresent(candidates::addAll);
+      for (TableId table : candidates) {
+        tables.put(table, reader.state(now, table).orElseGet(TableState::withLostMark));
+      }
+      suspect(Set.of());
     }
-    MarkLoader.load(rocks)
-        .forEach((table, mark) -> tables.putIfAbsent(table, new TableState(mark)));
-  }
-
-  private TableState stateForWriting(TableId table) throws RocksDBException {
-    TableState known = tables.get(table);
-    if (known != null) {
-      return known;
-    }
-    TableState found = new TableState(storedMark(table).orElse(null));
-    TableState raced = tables.putIfAbsent(table, found);
-    return raced == null ? found : raced;
-  }
-
-  private Optional<TableMark> storedMark(TableId table) throws RocksDBException {
-    return Optional.ofNullable(reader.mark(now, table))
-        .map(stored -> MarkLoader.parse(table, stored));
   }
 
   private void flushGuarded() {
@@ -461,9 +620,10 @@ public final class StateStore implements RowStore, AutoCloseable {
     }
     List<TableId> dropped = List.copyOf(droppedUnflushed);
     rocks.flush(waiting);
+    catalog.save(existingTables());
     covered.forEach(TableState::flushed);
     for (TableId table : dropped) {
-      rocks.deleteFilesInRanges(family, List.of(RowKeys.start(table), RowKeys.end(table)), false);
+      deleteFiles(table);
       droppedUnflushed.remove(table);
     }
   }

@@ -5,12 +5,17 @@ import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/** Records the failures of a store's writes and flushes. This class is thread-safe. */
+/**
+ * Records the failures of a store, and the tables in which corruption was reported. This class is
+ * thread-safe.
+ */
 final class StoreErrors {
   private final RocksDB rocks;
+  private final Set<TableId> suspects = ConcurrentHashMap.newKeySet();
   private volatile CorruptionException damage;
   private volatile StorageException last;
 
@@ -18,7 +23,7 @@ final class StoreErrors {
     this.rocks = rocks;
   }
 
-  /** Returns the corruption that stopped all writes, if any. */
+  /** Returns the corruption for which the store must be reopened, if any. */
   Optional<CorruptionException> damage() {
     return Optional.ofNullable(damage);
   }
@@ -50,5 +55,25 @@ final class StoreErrors {
     }
     last = error;
     return error;
+  }
+
+  /** Returns the exception for a failed read. Corruption makes the affected tables suspects. */
+  StorageException ofRead(RocksDBException e, String doing, TableId table) {
+    if (RocksErrors.isCorruption(e)) {
+      suspects.add(table);
+      // A seek can fail in the file of the following table.
+      suspects.addAll(LiveFiles.tablesIn(rocks, RocksErrors.file(e), Set.of()));
+    }
+    return RocksErrors.of(e, doing + " " + table, Set.of(table));
+  }
+
+  /** Returns the live set of the tables that have to be verified. */
+  Set<TableId> suspects() {
+    return suspects;
+  }
+
+  void requireReopening(TableId table) {
+    String message = "a corrupt file of " + table + " cannot be removed while the store is in use";
+    damage = new CorruptionException(message, null, Set.of(table), null);
   }
 }

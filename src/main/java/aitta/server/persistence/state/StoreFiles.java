@@ -29,6 +29,10 @@ record StoreFiles(List<SortedFile> files) {
       return RowKeys.table(keys.first());
     }
 
+    boolean holdsOnly(TableId table) {
+      return table().equals(table) && compare(keys.last(), RowKeys.end(table)) < 0;
+    }
+
     boolean mayHold(TableId table) {
       return compare(keys.first(), RowKeys.end(table)) < 0
           && compare(keys.last(), RowKeys.start(table)) >= 0;

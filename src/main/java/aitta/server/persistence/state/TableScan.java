@@ -1,5 +1,6 @@
 package aitta.server.persistence.state;
 
+import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.StorageException;
@@ -22,6 +23,9 @@ public final class TableScan implements RowScan {
   private final TableId table;
   private final NativeGuard guard;
   private final Set<TableScan> open;
+  private final StoreErrors errors;
+  private final Holes holes;
+  private volatile boolean hasLostFiles;
   private final BufferedRows held;
   // The buffered changes within the scan's bounds, sorted by row key.
   private final List<RowChange> heldWithin;
@@ -43,10 +47,14 @@ public final class TableScan implements RowScan {
       byte[] from,
       byte[] to,
       TableState state,
+      Holes holes,
+      StoreErrors errors,
       NativeGuard guard,
       Set<TableScan> open,
       RocksDB rocks) {
     this.table = table;
+    this.holes = holes;
+    this.errors = errors;
     this.guard = guard;
     this.open = open;
     // A scan merges the buffered rows instead of writing them to RocksDB first, because it must
@@ -111,7 +119,8 @@ public final class TableScan implements RowScan {
       checkOpen();
       byte[] low = Arrays.compareUnsigned(from, start) > 0 ? from : start;
       byte[] high = Arrays.compareUnsigned(to, end) < 0 ? to : end;
-      position = forward ? low : high;
+      byte[] origin = forward ? low : high;
+      position = origin;
       isAtRow = false;
       while (Arrays.compareUnsigned(low, high) < 0) {
         byte[] found = forward ? stored.first(low, high) : stored.last(low, high);
@@ -133,11 +142,37 @@ public final class TableScan implements RowScan {
       if (!isAtRow) {
         position = forward ? high : low;
       }
+      checkFiles();
+      if (!holes.isEmpty() && hasCrossedHole(origin, forward)) {
+        position = origin;
+        isAtRow = false;
+        throw Holes.failure(table);
+      }
       return isAtRow;
     } catch (RocksDBException e) {
       throw error(e);
     } finally {
       guard.leave(stamp);
+    }
+  }
+
+  private boolean hasCrossedHole(byte[] origin, boolean forward) {
+    return forward
+        ? holes.overlaps(origin, position)
+        : holes.overlaps(isAtRow ? EmptyRanges.successor(position) : position, origin);
+  }
+
+  /** Makes this scan fail if it reads a table whose files are about to be deleted. */
+  void beforeDeletingFiles(TableId repaired) {
+    if (table.equals(repaired)) {
+      hasLostFiles = true;
+    }
+  }
+
+  /** Must follow each read, because a RocksDB snapshot silently lacks the rows of deleted files. */
+  private void checkFiles() {
+    if (hasLostFiles) {
+      throw new StorageException(table + " was repaired during a scan; restart the scan", null);
     }
   }
 
@@ -166,7 +201,12 @@ public final class TableScan implements RowScan {
     try {
       checkOpen();
       RowChange change = held.find(row);
-      return change != null ? change.value() : stored.get(row);
+      byte[] value = change != null ? change.value() : stored.get(row);
+      checkFiles();
+      if (value == null && holes.contains(row)) {
+        throw Holes.failure(table);
+      }
+      return value;
     } catch (RocksDBException e) {
       throw error(e);
     } finally {
@@ -190,7 +230,9 @@ public final class TableScan implements RowScan {
     long stamp = guard.enter();
     try {
       checkAtRow();
-      return heldRow != null ? heldRow.value() : stored.value();
+      byte[] value = heldRow != null ? heldRow.value() : stored.value();
+      checkFiles();
+      return value;
     } catch (RocksDBException e) {
       throw error(e);
     } finally {
@@ -236,6 +278,6 @@ public final class TableScan implements RowScan {
   }
 
   private StorageException error(RocksDBException e) {
-    return RocksErrors.of(e, "scanning " + table, Set.of(table));
+    return errors.ofRead(e, "scanning", table);
   }
 }

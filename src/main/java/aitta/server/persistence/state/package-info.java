@@ -36,12 +36,12 @@
  * <ul>
  *   <li>If the disk is full, writes and flushes fail but reads work. RocksDB resumes automatically
  *       once space is available.
- *   <li>If a read finds corruption, only that table fails. Drop the table and flush.
- *   <li>If compaction finds corruption, all writes fail. Reopen the store without the tables that
- *       the {@link aitta.server.persistence.state.table.CorruptionException} lists. If they are the
- *       only copies, reopen it without compaction instead.
- *   <li>If corruption is found at startup, the store does not open. {@link
- *       aitta.server.persistence.state.StateRescue} moves it aside and creates an empty one.
+ *   <li>Corruption is reported to the store, which keeps the readable rows, records the rest as
+ *       {@link aitta.server.persistence.state.table.Holes} and deletes the corrupt SST files; see
+ *       {@link aitta.server.persistence.state.StateStore#isolateDamage}. The engines fill the
+ *       holes.
+ *   <li>If a compaction finds the corruption, or the file is shared by several tables, {@link
+ *       aitta.server.persistence.state.StateRescue} does the same while it reopens the store.
  * </ul>
  *
  * <h2>Costs</h2>

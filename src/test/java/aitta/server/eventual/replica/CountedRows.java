@@ -1,6 +1,7 @@
 package aitta.server.eventual.replica;
 
 import aitta.server.persistence.state.table.DiskFullException;
+import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
@@ -104,5 +105,20 @@ public final class CountedRows implements RowStore {
   @Override
   public void drop(TableId table) {
     inner.drop(table);
+  }
+
+  @Override
+  public Holes holes(TableId table) {
+    return inner.holes(table);
+  }
+
+  @Override
+  public RowScan scanReadable(TableId table, byte[] from, byte[] to) {
+    return inner.scanReadable(table, from, to);
+  }
+
+  @Override
+  public void fill(TableId table, Holes.Span span, List<RowChange> changes) {
+    inner.fill(table, span, changes);
   }
 }

@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -305,7 +304,7 @@ class SpaceReclaimerTest {
     fill(BLOB);
     remove(i -> true, null);
     close();
-    store = StateStore.open(directory, settings, Set.of(), false);
+    store = StateStore.open(directory, settings, StateStore.Mode.UNCOMPACTED);
     reclaimer = new SpaceReclaimer(store, () -> nanos);
     runForTwoMinutes(true);
     assertThat(store.compactor().compactedBytes()).isZero();

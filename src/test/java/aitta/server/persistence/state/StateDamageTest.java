@@ -3,12 +3,15 @@ package aitta.server.persistence.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
 
 import aitta.server.persistence.state.table.CorruptionException;
+import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
+import aitta.server.persistence.state.table.TableMark;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -16,18 +19,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
@@ -37,6 +42,8 @@ import org.rocksdb.RocksDBException;
 class StateDamageTest {
   private static final int TABLES = 3;
   private static final int ROWS = 150;
+  private static final int ROWS_PER_BLOCK = 80;
+  private static final TableId MIDDLE = TableId.range(1, 1);
   private static final StateSettings SETTINGS = StateSettings.defaults();
 
   @TempDir Path temporary;
@@ -82,23 +89,209 @@ class StateDamageTest {
   }
 
   @Test
-  void corruptFileAffectsOnlyItsOwnTable() throws Exception {
-    TableId damaged = TableId.range(1, 1);
-    compact();
-    String file = fileOf(damaged);
-    flip(directory.resolve(file), 200);
-    try (StateStore store = StateStore.open(directory, SETTINGS)) {
-      CorruptionException error =
-          catchThrowableOfType(CorruptionException.class, () -> readAll(store, damaged));
-      assertThat(error.tables()).containsExactly(damaged);
-      assertThat(error.file()).contains(file);
-      assertThatThrownBy(() -> store.mark(damaged)).isInstanceOf(CorruptionException.class);
-      assertThat(store.marks()).hasSize(TABLES - 1);
-      assertThatThrownBy(() -> RandomBatches.rowsIn(store, damaged))
-          .isInstanceOf(CorruptionException.class);
-      readAll(store, TableId.range(0, 1));
-      readAll(store, TableId.range(2, 1));
+  void corruptBlobBecomesAHoleOfOneRowUntilItIsFilled() throws Exception {
+    Path blobs = files(directory, ".blob").get(0);
+    flip(blobs, Files.size(blobs) / 2);
+    Holes.Span span = Holes.Span.of(name(60));
+    try (StateStore store = rescue()) {
+      assertThat(unreadableRows(store)).isOne();
+      store.isolateDamage();
+      assertThat(store.damage()).isEmpty();
+      assertThat(store.damageFound()).isOne();
     }
+    try (StateStore store = rescue()) {
+      assertThat(store.holes()).isEqualTo(Map.of(MIDDLE, Holes.NONE.with(span)));
+      assertThat(unreadableRows(store)).isOne();
+      try (CheckpointReader saved = CheckpointReader.open(store.checkpoint());
+          TableScan scan = saved.scan(MIDDLE, new byte[0], null)) {
+        assertThat(scan.seekFirst(name(59), name(70))).isTrue();
+        assertThatThrownBy(scan::next).isInstanceOf(CorruptionException.class);
+        assertThat(scan.seekLast(name(0), name(62))).isTrue();
+        assertThatThrownBy(scan::previous).isInstanceOf(CorruptionException.class);
+        assertThatThrownBy(() -> scan.get(name(60))).isInstanceOf(CorruptionException.class);
+        assertThatThrownBy(() -> saved.get(MIDDLE, name(60)))
+            .isInstanceOf(CorruptionException.class);
+      }
+      store.fill(MIDDLE, span, List.of(RowChange.put(name(60), expected.get(MIDDLE).get(60))));
+      requireNoCorruptFile(store);
+    }
+    assertThat(damageNoticed("after filling")).isFalse();
+  }
+
+  @ParameterizedTest(name = "byte {0}")
+  @ValueSource(longs = {200, 10_000})
+  void corruptFileOfOneTableIsRemovedWhileTheStoreIsInUse(long at) throws Exception {
+    compact();
+    String file = fileOf(MIDDLE);
+    try (StateStore store = rescue();
+        TableScan earlier = store.scan(MIDDLE, new byte[0], null)) {
+      flip(directory.resolve(file), at);
+      store.suspect(Set.of(MIDDLE));
+      store.isolateDamage();
+      assertThat(store.damage()).isEmpty();
+      assertThatThrownBy(() -> earlier.get(name(149))).hasMessageContaining("restart the scan");
+    }
+    try (StateStore store = rescue()) {
+      assertThat(store.marks()).hasSize(TABLES);
+      assertThat(store.holes()).containsOnlyKeys(MIDDLE);
+      assertThat(unreadableRows(store)).isBetween(1, ROWS_PER_BLOCK);
+      requireNoCorruptFile(store);
+    }
+  }
+
+  @Test
+  void corruptSharedFileNeitherRevealsOlderValuesNorHidesOtherRows() throws Exception {
+    compact();
+    Random random = new Random(1);
+    try (StateStore store = rescue()) {
+      for (int row = 1; row < ROWS; row += 2) {
+        byte[] value = new byte[1000];
+        random.nextBytes(value);
+        expected.get(MIDDLE).put(row, value);
+        store.apply(MIDDLE, 10 + row, List.of(RowChange.put(name(row), value)), new byte[0]);
+      }
+    }
+    List<Path> sorted = files(directory, ".sst");
+    flip(sorted.get(sorted.size() - 1), 20_000);
+    flip(sorted.get(sorted.size() - 1), 50_000);
+    int unreadable;
+    Optional<Set<TableId>> suspects;
+    try (StateStore store = rescue()) {
+      unreadable = unreadableRows(store);
+      store.isolateDamage();
+      suspects = store.damage().map(CorruptionException::tables);
+    }
+    try (StateStore store = rescue(suspects)) {
+      assertThat(unreadableRows(store)).isEqualTo(unreadable).isBetween(2, 20);
+      assertThat(store.holes(MIDDLE).spans()).hasSize(2);
+      requireNoCorruptFile(store);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({".sst, true, 150", ".sst, false, 450", ".blob, true, 12", ".blob, false, 15"})
+  void missingOrTruncatedFileLosesOnlyItsRows(String kind, boolean compacted, int lost)
+      throws Exception {
+    if (compacted) {
+      compact();
+    }
+    Path original = directory;
+    for (boolean deletes : new boolean[] {false, true}) {
+      directory = Files.createDirectory(temporary.resolve("deletes-" + deletes));
+      for (Path file : files(original, "")) {
+        Files.copy(file, directory.resolve(file.getFileName()));
+      }
+      Path victim = files(directory, kind).get(0);
+      Files.write(victim, Arrays.copyOf(Files.readAllBytes(victim), 3000));
+      if (deletes) {
+        Files.delete(victim);
+      }
+      try (StateStore store =
+          rescue(kind.equals(".sst") ? Optional.empty() : Optional.of(Set.of()))) {
+        assertThat(store.tables()).hasSize(TABLES);
+        assertThat(unreadableRows(store)).isEqualTo(lost);
+        requireNoCorruptFile(store);
+      }
+    }
+  }
+
+  @Test
+  void tableWhoseMarkIsLostKeepsItsRowsAndTakesNoEventsUntilItHasANewMark() throws Exception {
+    compact();
+    flip(directory.resolve(fileOf(MIDDLE)), 200);
+    try (StateStore store = rescue()) {
+      assertThat(unreadableRows(store)).isBetween(1, ROWS_PER_BLOCK);
+      assertThatThrownBy(() -> store.mark(MIDDLE)).isInstanceOf(CorruptionException.class);
+      assertThatThrownBy(() -> store.apply(MIDDLE, 9, List.of(), new byte[0]))
+          .isInstanceOf(CorruptionException.class);
+      store.apply(MIDDLE, 0, List.of(), new byte[0]);
+    }
+    try (StateStore store = rescue()) {
+      assertThat(store.mark(MIDDLE)).contains(TableMark.NONE);
+      assertThat(store.holes()).isEqualTo(Map.of(MIDDLE, Holes.ALL));
+    }
+  }
+
+  @Test
+  void lossIsReportedIfTablesMayHaveVanishedWithTheirCatalog() throws Exception {
+    flip(directory.resolve("TABLES"), 15);
+    Files.delete(files(directory, ".sst").get(0));
+    assertThatThrownBy(this::rescue).hasMessageContaining("outside of holes");
+  }
+
+  @Test
+  void earlierReleasesCannotDecodeATableWhileItHasHoles() {
+    assertThat(TableState.encode(TableMark.NONE, Holes.NONE)).isEqualTo(TableMark.NONE.encode());
+    byte[] stored = TableState.encode(TableMark.NONE, Holes.NONE.with(Holes.Span.of(name(1))));
+    assertThat(stored).asHexString().isEqualTo("0209010000000000000000" + "0400000001050000000100");
+    assertThatThrownBy(() -> TableMark.decode(stored)).isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void holesStayFewAndCoverEveryLostRow() {
+    Holes holes = Holes.NONE;
+    int[] rows = new Random(1).ints(2 * Holes.MAX_SPANS).toArray();
+    for (int row : rows) {
+      holes = holes.with(Holes.Span.of(name(row)));
+    }
+    assertThat(holes.spans()).hasSize(Holes.MAX_SPANS);
+    assertThat(Arrays.stream(rows).mapToObj(row -> name(row))).allMatch(holes::contains);
+  }
+
+  @ParameterizedTest(name = "compacted={0}")
+  @ValueSource(booleans = {false, true})
+  void repairKeepsEveryRowThatWasReadableWhicheverPartOfAFileIsCorrupt(boolean compacted)
+      throws Exception {
+    if (compacted) {
+      compact();
+    }
+    Path original = directory;
+    // The filter, the index, the properties and the footer are at the end of the file.
+    for (int fromEnd = 5; fromEnd < 2500; fromEnd += 407) {
+      directory = Files.createDirectory(temporary.resolve("at-" + fromEnd));
+      for (Path file : files(original, "")) {
+        Files.copy(file, directory.resolve(file.getFileName()));
+      }
+      Path victim = files(directory, ".sst").get(0);
+      flip(victim, Files.size(victim) - fromEnd);
+      int unreadable;
+      try (StateStore store = StateStore.open(directory, SETTINGS, StateStore.Mode.RESCUE)) {
+        unreadable = unreadableRows(store);
+      }
+      try (StateStore store = rescue(Optional.of(Set.of()))) {
+        assertThat(unreadableRows(store)).as("byte %d from the end", fromEnd).isEqualTo(unreadable);
+        requireNoCorruptFile(store);
+      }
+    }
+  }
+
+  private StateStore rescue() {
+    return rescue(Optional.empty());
+  }
+
+  private StateStore rescue(Optional<Set<TableId>> suspects) {
+    return StateRescue.open(directory, SETTINGS, suspects, () -> fail("a loss outside of holes"));
+  }
+
+  /** Counts the rows that fail. All others must have their newest value. */
+  private int unreadableRows(StateStore store) {
+    int unreadable = 0;
+    for (TableId table : expected.keySet()) {
+      for (int row = 0; row < ROWS; row++) {
+        try {
+          assertThat(store.get(table, name(row))).isEqualTo(expected.get(table).get(row));
+        } catch (CorruptionException e) {
+          unreadable++;
+        }
+      }
+    }
+    return unreadable;
+  }
+
+  private static void requireNoCorruptFile(StateStore store) {
+    TemporaryCheckpoints.delete(store.checkpoint());
+    store.compactor().relocateOldestBlobs(1);
+    store.compactor().compact(new StoreFiles.Span(new byte[1], Holes.END));
   }
 
   @Test
@@ -118,30 +311,15 @@ class StateDamageTest {
     }
   }
 
-  /**
-   * Corrupts either the SST file's first block, which holds the table's metadata, or a later block.
-   */
-  @Tag("extended")
-  @ParameterizedTest(name = "byte {0}")
-  @ValueSource(longs = {200, 10_000})
-  void compactionResumesAfterCorruptTablesAreDroppedOnReopen(long at) throws Exception {
-    TableId damaged = TableId.range(1, 1);
+  @Test
+  void corruptionThatStopsACompactionIsRemovedOnReopen() throws Exception {
     compact();
-    flip(directory.resolve(fileOf(damaged)), at);
+    flip(directory.resolve(fileOf(MIDDLE)), 10_000);
     CorruptionException error = writeUntilCompactionFails();
-    assertThat(error.tables()).containsExactly(damaged);
-
-    try (StateStore store = StateStore.open(directory, SETTINGS, error.tables())) {
-      assertThat(store.tables()).doesNotContain(damaged).hasSize(TABLES - 1);
-      readAll(store, TableId.range(0, 1));
-      for (int i = 0; i < 8; i++) {
-        overwriteFirstRow(store);
-        store.flush();
-      }
-      await().until(() -> store.statistics().level0Files() < 4);
-      overwriteFirstRow(store);
-      store.flush();
-      assertThat(store.statistics().backgroundErrors()).isZero();
+    assertThat(error.tables()).containsExactly(MIDDLE);
+    try (StateStore store = rescue(Optional.of(error.tables()))) {
+      assertThat(unreadableRows(store)).isBetween(1, ROWS_PER_BLOCK);
+      requireNoCorruptFile(store);
     }
   }
 
@@ -160,8 +338,8 @@ class StateDamageTest {
       rocks.deleteRange(RowKeys.start(damaged), RowKeys.end(damaged));
       rocks.syncWal();
     }
-    assertThat(StateRescue.rewrite(directory, SETTINGS)).isTrue();
-    try (StateStore store = StateStore.open(directory, SETTINGS)) {
+    try (StateStore store = rescue(Optional.of(Set.of(damaged)))) {
+      requireNoCorruptFile(store);
       assertThat(store.tables()).doesNotContain(damaged).hasSize(TABLES - 1);
       readAll(store, TableId.range(0, 1));
     }
@@ -305,6 +483,7 @@ class StateDamageTest {
 
   private void overwriteFirstRow(StateStore store) {
     for (TableId table : store.tables()) {
+      expected.get(table).putAll(Map.of(0, name(0), ROWS - 1, name(1)));
       store.apply(
           table,
           store.mark(table).orElseThrow().seqNr() + 1,

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,7 +39,7 @@ class StateRescueTest {
   }
 
   private StateStore rescue() {
-    return StateRescue.open(state, SETTINGS, Set.of(), losses::incrementAndGet);
+    return StateRescue.open(state, SETTINGS, Optional.empty(), losses::incrementAndGet);
   }
 
   @Test
@@ -52,7 +52,7 @@ class StateRescueTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"CURRENT", "MANIFEST", ".sst"})
+  @ValueSource(strings = {"CURRENT", "MANIFEST"})
   void storeWithAMissingFileIsMovedAwayAndReplacedByAnEmptyOne(String kind) throws IOException {
     for (int i = 1; i <= 2; i++) {
       Files.delete(file(kind));
@@ -60,7 +60,7 @@ class StateRescueTest {
         assertThat(store.tables()).isEmpty();
       }
       assertThat(losses).hasValue(i);
-      assertThat(movedAway()).as("only the newest damaged store is kept").hasSize(1);
+      assertThat(movedAway()).as("each store may hold last copies").hasSize(i);
       write();
     }
   }

@@ -11,10 +11,8 @@ import java.util.Set;
  * writes until the store is reopened; {@link #tables()} contains the tables that may have rows in
  * the corrupt file.
  *
- * <p>In both cases, drop these tables ({@link aitta.server.persistence.state.StateStore#drop}) and
- * refill them from other nodes. After a failed write, also reopen the store.
- *
- * <p>If opening the store throws it, the whole directory is unusable.
+ * <p>In both cases, the store then records what is unreadable as {@link Holes}. A read that finds
+ * no row in a hole throws this exception too.
  */
 public final class CorruptionException extends StorageException {
   private final String file;

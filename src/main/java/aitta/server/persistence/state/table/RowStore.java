@@ -24,4 +24,11 @@ public interface RowStore extends TableRows {
   void flush();
 
   void drop(TableId table);
+
+  /**
+   * Atomically applies row changes outside of any event, and removes {@code span} from the table's
+   * {@link Holes}. The result is durable after the next {@link #flush}. Only the table's writer may
+   * call this method.
+   */
+  void fill(TableId table, Holes.Span span, List<RowChange> changes);
 }

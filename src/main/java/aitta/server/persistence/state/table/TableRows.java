@@ -11,4 +11,14 @@ public interface TableRows {
    * @param toExclusive the upper bound, or null to scan to the end of the table
    */
   RowScan scan(TableId table, byte[] fromInclusive, byte[] toExclusive);
+
+  /** Returns where the table may have lost rows. Another thread may add holes at any time. */
+  default Holes holes(TableId table) {
+    return Holes.NONE;
+  }
+
+  /** Like {@link #scan}, but returns the rows that are present instead of failing at a hole. */
+  default RowScan scanReadable(TableId table, byte[] fromInclusive, byte[] toExclusive) {
+    return scan(table, fromInclusive, toExclusive);
+  }
 }

@@ -1,0 +1,123 @@
+package aitta.server.persistence.state;
+
+import aitta.server.persistence.state.StoreFiles.SortedFile;
+import aitta.server.persistence.state.table.CorruptionException;
+import aitta.server.persistence.state.table.Holes;
+import aitta.server.persistence.state.table.RowScan;
+import aitta.server.persistence.state.table.TableId;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Turns corrupt files into {@link Holes} and keeps every readable row. One object serves one pass
+ * over the tables, on one thread.
+ *
+ * <p>The SST files only supply the keys. Each value comes from an ordinary lookup, which fails
+ * rather than return a version that an unreadable one may have replaced.
+ */
+final class DamageIsolation {
+  private final StateStore store;
+  private final Compactor compactor;
+  private final Map<String, Boolean> intactFiles = new HashMap<>();
+
+  DamageIsolation(StateStore store) {
+    this.store = store;
+    this.compactor = store.compactor();
+  }
+
+  /** Verifies all files and rows of a table. */
+  boolean isIntact(TableId table) {
+    // A compaction may have deleted a file before it was read, so a corrupt one must still be live.
+    return (filesOf(table).stream().allMatch(this::isIntact)
+            || filesOf(table).stream().allMatch(this::isIntact))
+        && store.isMarkReadable(table)
+        && areRowsReadable(table);
+  }
+
+  /**
+   * Records a table's holes while it stays in use. If an SST file is corrupt, this method writes
+   * all readable rows again and then deletes the table's old files. No step changes a readable row,
+   * so a crash at any point is harmless.
+   *
+   * @return false if only a {@link #copy} of all tables can remove the damage. RocksDB cannot
+   *     forget a missing blob file, or delete a file that is in level 0 or holds other tables too.
+   */
+  boolean repair(TableId table) {
+    try {
+      compactor.setAutomatic(false);
+      List<SortedFile> files = filesOf(table);
+      boolean rewrites = !files.stream().allMatch(this::isIntact);
+      boolean areDeletable =
+          files.stream()
+              .allMatch(file -> file.level() == 0 ? isIntact(file) : file.holdsOnly(table));
+      if (rewrites && !areDeletable || compactor.blobFiles().containsValue(0L)) {
+        return false;
+      }
+      salvage(table, store, rewrites);
+      store.flush();
+      if (rewrites) {
+        store.deleteCompactedFiles(table);
+      }
+      return filesOf(table).stream().allMatch(this::isIntact);
+    } finally {
+      compactor.setAutomatic(store.compacts());
+    }
+  }
+
+  /** Returns the tables that have a readable key in an SST file. */
+  Set<TableId> tablesInFiles() {
+    Set<TableId> found = new HashSet<>();
+    for (SortedFile file : compactor.files().files()) {
+      if (file.holdsOnly(file.table())) {
+        found.add(file.table());
+      } else {
+        new SortedFileKeys(store.directory(), file)
+            .visit(new byte[0], Holes.END, key -> found.add(RowKeys.table(key)), (from, to) -> {});
+      }
+    }
+    return found;
+  }
+
+  /** Copies all tables into an empty store. Nothing else may use either store, then or later. */
+  void copy(StateStore target) {
+    store.flush();
+    store.tables().forEach(table -> salvage(table, target, true));
+  }
+
+  private void salvage(TableId table, StateStore target, boolean rewrites) {
+    target.adopt(table, store);
+    for (SortedFile file : filesOf(table)) {
+      new SortedFileKeys(store.directory(), file)
+          .visit(
+              RowKeys.section(table, RowKeys.ROW),
+              RowKeys.end(table),
+              key -> target.salvage(table, RowKeys.rowAt(table, key), store, rewrites),
+              (from, to) ->
+                  target.addHole(
+                      table, new Holes.Span(RowKeys.rowAt(table, from), RowKeys.rowAt(table, to))));
+    }
+  }
+
+  private boolean areRowsReadable(TableId table) {
+    try (RowScan rows = store.scanReadable(table, new byte[0], null)) {
+      while (rows.next()) {
+        rows.value();
+      }
+      return true;
+    } catch (CorruptionException e) {
+      return false;
+    }
+  }
+
+  private List<SortedFile> filesOf(TableId table) {
+    return compactor.files().files().stream().filter(file -> file.mayHold(table)).toList();
+  }
+
+  private boolean isIntact(SortedFile file) {
+    return intactFiles.computeIfAbsent(
+        file.name(), name -> new SortedFileKeys(store.directory(), file).isIntact());
+  }
+}
