@@ -83,6 +83,7 @@ class GrowingFormatsTest {
               "server.store.backup.continuous.IncrementReader",
               "has a checksum: IncrementFilesTest"),
           Map.entry("server.store.backup.StoppedNode", "reads only its own temporary rows"),
+          Map.entry("server.persistence.state.TableState", "exists only until a repair ends"),
           Map.entry("core.strong.SavedObjects", "reads the beginning: a change"),
           Map.entry(
               "server.eventual.replica.table.EventualListing", "reads a time in a row's name"),

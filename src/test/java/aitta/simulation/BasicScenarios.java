@@ -100,6 +100,11 @@ final class BasicScenarios {
     return plan(seed, random, nodes(random), draws -> keysOfOneRange(8, draws), Script::refill);
   }
 
+  static Plan damagedReplicas(long seed, SplittableRandom random) {
+    return plan(
+        seed, random, nodes(random), draws -> keysOfOneRange(8, draws), Script::damagedReplicas);
+  }
+
   private static List<Key> keysOfOneRange(int count, SplittableRandom random) {
     int range = random.nextInt(SimulatedCluster.RANGES);
     return Stream.iterate(0, i -> i + 1)

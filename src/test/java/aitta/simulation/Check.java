@@ -20,7 +20,7 @@ enum Check {
    * At the end of a run, the owners have each acknowledged version or a version that was allowed to
    * replace it.
    */
-  NO_LOST_WRITE(Guarantee.DURABILITY, Guarantee.HINTS_ARE_KEPT),
+  NO_LOST_WRITE(Guarantee.DURABILITY, Guarantee.HINTS_ARE_KEPT, Guarantee.SURVIVORS_ARE_KEPT),
   /** A cart whose siblings are merged by its clients keeps every acknowledged item. */
   CART_ITEMS(Guarantee.DURABILITY, Guarantee.CONVERGENCE),
   /**

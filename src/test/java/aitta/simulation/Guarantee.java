@@ -35,5 +35,7 @@ enum Guarantee {
   /** Every queue, buffer, retry, context and wait has a bound. */
   BOUNDED_RESOURCES,
   /** A replica that is behind catches up on any link that is faster than the writes. */
-  RECOVERY_FINISHES
+  RECOVERY_FINISHES,
+  /** Recovery never destroys the last intact copy of a key. */
+  SURVIVORS_ARE_KEPT
 }

@@ -20,8 +20,10 @@ import aitta.server.support.memory.Account;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** A read-only view of a simulated process, for use by the checks. */
@@ -136,14 +138,20 @@ final class NodeState {
     return text.toString();
   }
 
-  /** Returns the siblings of a key that this node's replica has stored. */
+  /** Returns the siblings of a key that this node's replica has stored, or is about to salvage. */
   Siblings held(Key key) {
-    byte[] row =
-        statistics()
-            .of(key.range(SimulatedCluster.RANGES))
-            .map(replica -> disk.get(replica.table(), RowNames.of(key)))
-            .orElse(null);
-    return row == null ? Siblings.EMPTY : SiblingsFormat.decode(row);
+    int range = key.range(SimulatedCluster.RANGES);
+    Stream<TableId> tables =
+        statistics().salvaging().contains(range)
+            ? disk.tables().stream()
+                .filter(table -> table.kind() == TableId.RANGE && table.range() == range)
+            : statistics().of(range).map(ReplicaStatistics.ReplicaSummary::table).stream();
+    return tables
+        .map(table -> disk.getReadable(table, RowNames.of(key)))
+        .filter(Objects::nonNull)
+        .map(SiblingsFormat::decode)
+        .reduce(Siblings::join)
+        .orElse(Siblings.EMPTY);
   }
 
   /**

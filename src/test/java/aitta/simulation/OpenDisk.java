@@ -250,4 +250,9 @@ final class OpenDisk implements RowStore {
         id, new SimulatedDisk.Table(table.rows(), table.mark(), table.holes().with(span)));
     flush();
   }
+
+  /** Returns a row's value, or null if it is absent or destroyed. */
+  byte[] getReadable(TableId table, byte[] row) {
+    return table(table).rows().get(row);
+  }
 }

@@ -87,6 +87,10 @@ record Plan(
     JOB(0),
     /** A disk block that stores a Raft log becomes unreadable. */
     DAMAGE_LOG(0),
+    /** A replica of eventual buckets loses the row of a key, and must heal without an operator. */
+    DAMAGE_KEY(0),
+    /** A replica of eventual buckets loses a random span of its rows, which may be last copies. */
+    DAMAGE_ROWS(0),
     /** The disk of one node, or of all nodes, becomes full. Only Raft replicas are affected. */
     FILL_DISK(0),
     /** A node loses incoming messages that carry Raft entries. All other messages arrive. */

@@ -163,6 +163,8 @@ enum Scenario {
    * An empty replica copies several keys in pieces, while clients write and either side crashes.
    */
   REFILL(BasicScenarios::refill),
+  /** Disk corruption destroys rows in several replicas of one range. */
+  DAMAGED_REPLICAS(BasicScenarios::damagedReplicas),
   /** The number of replicas goes up and down between 1 and 9, during random faults. */
   CHANGING_REPLICAS(ReplicationScenarios::changingReplicas),
   /** Regions are added, resized, reordered and dropped, during random faults. */

@@ -96,6 +96,38 @@ final class Script {
   }
 
   /**
+   * Adds a sequence in which three replicas of one range are damaged, while clients continue and
+   * nodes crash. Either each loses another key, or they lose random spans while one of them is
+   * stale.
+   */
+  void damagedReplicas() {
+    int[] owners = someOrder();
+    boolean overlaps = random.nextBoolean();
+    for (int key = 0; key < keys.size(); key++) {
+      strictWrites(key, 1);
+    }
+    add(Kind.STRICT_DELETE, key(), Plan.ANY, 0);
+    at +=
+        3_000 + random.nextLong(25_000); // The tombstone may be collected before or in the repair.
+    if (overlaps) {
+      add(Kind.LOSE_VERSIONS, 0, owners[2], 3_000);
+      strictWrites(key(), 2);
+      at += 100;
+    }
+    for (int owner : owners) {
+      add(overlaps ? Kind.DAMAGE_ROWS : Kind.DAMAGE_KEY, overlaps ? key() : owner, owner, 0);
+      at += random.nextLong(30);
+      if (random.nextInt(3) == 0) {
+        add(Kind.CRASH, 0, owner, 20 + random.nextLong(1_000));
+      }
+    }
+    for (int key = 0; key < keys.size(); key++) {
+      strictReads(key, 1);
+      strictWrites(key(), random.nextInt(2));
+    }
+  }
+
+  /**
    * Adds a sequence in which an owner misses writes, returns, and then coordinates a write or
    * serves reads while another owner is unreachable.
    */

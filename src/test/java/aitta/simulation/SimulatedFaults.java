@@ -2,7 +2,13 @@ package aitta.simulation;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
+import aitta.server.eventual.replica.ReplicaGuardian;
+import aitta.server.eventual.replica.table.RowNames;
+import aitta.server.persistence.state.table.Holes;
+import aitta.server.persistence.state.table.TableId;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -13,6 +19,7 @@ final class SimulatedFaults {
 
   private final SimulatedCluster cluster;
   private final RaftFaults logs;
+  private final Map<Integer, Integer> damagedSpans = new HashMap<>();
   private boolean lostDisk;
 
   SimulatedFaults(SimulatedCluster cluster) {
@@ -95,6 +102,8 @@ final class SimulatedFaults {
               cluster.keyOf(action, random).range(SimulatedCluster.RANGES),
               action.lastsMillis() == 0,
               random);
+      case DAMAGE_KEY, DAMAGE_ROWS ->
+          damage(node, cluster.keyOf(action, random), action.kind(), random);
       case FILL_DISK -> logs.fill(node, lasts(action, random), random);
       case LOSE_ENTRIES -> loseEntries(node, lasts(action, random));
       case LOSE_VERSIONS -> loseVersions(node, lasts(action, random));
@@ -144,6 +153,40 @@ final class SimulatedFaults {
       node.start();
       cluster.detect();
     }
+  }
+
+  private void damage(SimulatedNode node, Key key, Plan.Kind kind, SplittableRandom random) {
+    int range = key.range(SimulatedCluster.RANGES);
+    if (!node.isUp() || node.process().state().statistics().of(range).isEmpty()) {
+      return;
+    }
+    NodeState state = node.process().state();
+    TableId table = state.statistics().of(range).orElseThrow().table();
+    Holes.Span row = Holes.Span.of(RowNames.of(key));
+    byte[] metadata = {0, (byte) random.nextInt('a', 'z')};
+    Holes.Span span =
+        switch (kind == Plan.Kind.DAMAGE_KEY ? 0 : random.nextInt(5)) {
+          case 0 -> row;
+          case 1 -> new Holes.Span(row.from(), Holes.END);
+          case 2 -> new Holes.Span(RowNames.FIRST_KEY, row.to());
+          case 3 -> new Holes.Span(metadata, row.to());
+          default -> new Holes.Span(metadata, RowNames.FIRST_KEY);
+        };
+    cluster.log(() -> "rows " + span + " of " + table + " are destroyed at " + node.id);
+    state.disk().flush();
+    SimulatedDisk before = new SimulatedDisk(node.disk().incarnation);
+    before.flushed.put(table, node.disk().flushed.get(table));
+    state.disk().damage(table, span);
+    cluster.lostDisks().replaced(before, node.disk().copy());
+    state.replicas().get(range).tell(ReplicaGuardian.CheckHoles.INSTANCE);
+    if (kind == Plan.Kind.DAMAGE_ROWS) {
+      damagedSpans.merge(range, 1, Integer::sum);
+    }
+  }
+
+  /** Whether several replicas of a range have lost spans, so that an operator may be needed. */
+  boolean hasOverlappingDamage(int range) {
+    return damagedSpans.getOrDefault(range, 0) > 1;
   }
 
   private void loseEntries(SimulatedNode node, long lasts) {

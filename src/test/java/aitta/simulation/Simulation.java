@@ -221,6 +221,7 @@ final class Simulation {
             .filter(owner -> newest.n() <= 2 || !newest.isNewOwner(owner.id))
             .toList();
     return cluster.ring().forced().contains(range)
+        || faults.hasOverlappingDamage(range)
         || atRisk.size() <= 2 && atRisk.stream().anyMatch(SimulatedNode::hasLostDisk)
         || plan.changesSingleMembers() && hasLostVerifierWhileMembersChange(range);
   }

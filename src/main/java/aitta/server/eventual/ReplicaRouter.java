@@ -1,5 +1,6 @@
 package aitta.server.eventual;
 
+import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
@@ -239,5 +240,20 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
     if (!tell(request.range(), request)) {
       request.refuse(PeerMessage.Reason.NOT_OWNER, noReplicaOf(request.range()));
     }
+  }
+
+  @Override
+  public void gathered(int range, long incarnation, boolean isAnyCaughtUp, @Nullable Key intact) {
+    tell(range, new ReplicaGuardian.Gathered(incarnation, isAnyCaughtUp, intact));
+  }
+
+  /** Reports that a table of the range has holes. The call is idempotent. */
+  public void damageFound(int range) {
+    tell(range, ReplicaGuardian.CheckHoles.INSTANCE);
+  }
+
+  @Override
+  public Optional<Key> missingKey(int range) {
+    return statistics.missingKey(range);
   }
 }

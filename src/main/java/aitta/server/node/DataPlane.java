@@ -159,6 +159,7 @@ public final class DataPlane implements Part {
 
   private void checkStorageHealth(NodeContext context, JournalMonitor journal) {
     storage.disk().checkFreeSpace();
+    storage.store().holes().keySet().forEach(actors::damageFound);
     if (storage.tables().recordCorruption()) {
       restart(context, "corrupt files must be removed from the storage");
     } else if (storage.disk().needsReopen()) {

@@ -551,4 +551,11 @@ final class DataWiring {
   Backups backups() {
     return backups;
   }
+
+  /** Makes the replica that owns a table look at its holes. The hint store polls for its own. */
+  void damageFound(TableId table) {
+    if (table.kind() == TableId.RANGE) {
+      local.router().damageFound(table.range());
+    }
+  }
 }

@@ -6,6 +6,7 @@ import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.replica.RaftRouter;
 import aitta.server.strong.table.RaftTables;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -57,10 +58,16 @@ public final class StartupReplay {
   }
 
   /**
-   * Throws an {@link IllegalStateException} if a table lacks events because its replay failed. The
-   * node still serves its other ranges in that case, but a backup would miss acknowledged writes.
+   * Throws an {@link IllegalStateException} if a table lacks events because its replay failed, or
+   * keys because it is replacing a damaged one. The node still serves its other ranges in that
+   * case, but a backup would miss acknowledged writes.
    */
   public void check() {
+    Set<Integer> salvaging = local.router().statistics().salvaging();
+    if (!salvaging.isEmpty()) {
+      throw new IllegalStateException(
+          "the damaged tables of ranges " + salvaging + " are being repaired; try again later");
+    }
     List<Integer> failed = logs.states().failedReplays();
     if (!failed.isEmpty() || !local.hintStatistics().hasAllEvents()) {
       throw new IllegalStateException(

@@ -1,5 +1,6 @@
 package aitta.server.eventual.antientropy;
 
+import aitta.core.model.Key;
 import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.ReplicaStatistics;
 import java.util.Optional;
@@ -38,6 +39,17 @@ public interface LocalReplicas {
 
   /** Notifies a replica that it has caught up with the other owners. */
   void caughtUp(int range, long incarnation);
+
+  /**
+   * Notifies a replica that it has the data of all other owners, although too few of them are
+   * caught up. That can be enough for a replica that has lost only some keys to disk corruption.
+   *
+   * @param intact a {@link #missingKey} that enough other owners have not lost, or null
+   */
+  void gathered(int range, long incarnation, boolean isAnyCaughtUp, @Nullable Key intact);
+
+  /** Returns a key that a replica has lost to disk corruption and has not got back unchanged. */
+  Optional<Key> missingKey(int range);
 
   /**
    * Marks a replica as caught up although it may lack writes, because an operator has accepted

@@ -286,4 +286,15 @@ final class RecoveryExchanges {
     Replica replica = replicas.get(range);
     return replica != null && replica.isDone();
   }
+
+  /** Returns whether exchanges with all required nodes have completed, caught up or not. */
+  boolean hasGathered(int range) {
+    Replica replica = replicas.get(range);
+    return replica != null && replica.completed.containsAll(replica.helpers());
+  }
+
+  boolean hasCaughtUpSource(int range) {
+    Replica replica = replicas.get(range);
+    return replica != null && replica.needs.owners().stream().anyMatch(replica.caughtUp::contains);
+  }
 }

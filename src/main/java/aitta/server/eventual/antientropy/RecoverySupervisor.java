@@ -1,5 +1,6 @@
 package aitta.server.eventual.antientropy;
 
+import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -46,6 +48,12 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
   }
 
   private record Confirmed(NodeId from, PeerMessage.PeerResponse reply) implements Command {}
+
+  private record Probed(int range, NodeId from, PeerMessage.PeerResponse reply)
+      implements Command {}
+
+  /** Collects the other owners that count as caught up for a key that this node has lost. */
+  private record Probe(long id, long incarnation, Key key, long askedNanos, Set<NodeId> intact) {}
 
   private record ExchangeEnded(Ended ended) implements Command {}
 
@@ -88,6 +96,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
   private final Map<NodeId, Long> askedNanos = new HashMap<>();
   private final Map<Task, Attempt> attempts = new HashMap<>();
   private final RecoveryLog log;
+  private final Map<Integer, Probe> probes = new HashMap<>();
   private boolean wasIdle; // True if no replica was recovering at the previous tick.
 
   private RecoverySupervisor(
@@ -124,6 +133,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
     return newReceiveBuilder()
         .onMessageEquals(Tick.INSTANCE, this::onTick)
         .onMessage(Confirmed.class, this::onConfirmed)
+        .onMessage(Probed.class, this::onProbed)
         .onMessage(ExchangeEnded.class, message -> onExchangeEnded(message.ended()))
         .onSignal(PreRestart.class, signal -> closeAll())
         .onSignal(PostStop.class, signal -> closeAll())
@@ -167,6 +177,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
       }
       catchUp(catchingUp);
     }
+    closeProbes(probe -> shared.clock().nanos() - probe.askedNanos() > RESPONSE_TIMEOUT.toNanos());
     wasIdle = isIdle;
     timers.startSingleTimer(Tick.INSTANCE, caughtUp < ranges.size() ? SHORT_INTERVAL : INTERVAL);
     return this;
@@ -309,12 +320,62 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
                   || verification.verdict(range, owners::isReachable) == Verdict.CONFIRMED;
           if (isVerified && exchanges.hasCaughtUp(range)) {
             replicas.caughtUp(range, replica.incarnation());
+          } else if (replica.recovery() == RecoveryState.CATCHING_UP
+              && exchanges.hasGathered(range)) {
+            replicas.gathered(
+                range, replica.incarnation(), exchanges.hasCaughtUpSource(range), null);
+            replicas.missingKey(range).ifPresent(key -> probe(replica, key));
           }
         });
     for (Attempt attempt : exchanges.begin(millis(), owners::isReachable)) {
       Task task = new Task(attempt.range(), attempt.peer(), true);
       attempts.put(task, attempt);
       setup.repairs().tell(new RepairScheduler.CatchUp(task, exchangeEnded));
+    }
+  }
+
+  /**
+   * Applies the rule for catching up to a single key. This settles a lost key that was written
+   * again during the repair, when the other owners are repairing other keys.
+   */
+  private void probe(ReplicaSummary replica, Key key) {
+    int range = replica.table().range();
+    if (!probes.containsKey(range)) {
+      long id =
+          shared
+              .peers()
+              .open(getContext().getSelf(), (from, reply) -> new Probed(range, from, reply));
+      probes.put(
+          range,
+          new Probe(id, replica.incarnation(), key, shared.clock().nanos(), new HashSet<>()));
+      PeerMessage.Fetch fetch = new PeerMessage.Fetch(id, key, false);
+      owners
+          .othersOf(range)
+          .forEach(node -> shared.peers().ask(node, fetch, (int) RESPONSE_TIMEOUT.toMillis()));
+    }
+  }
+
+  private Behavior<Command> onProbed(Probed message) {
+    int range = message.range();
+    Probe probe = probes.get(range);
+    if (probe != null
+        && message.reply() instanceof PeerMessage.DigestReply reply
+        && reply.id() == probe.id()
+        && reply.caughtUp()) {
+      probe.intact().add(message.from());
+      if (probe.intact().size() >= RecoveryExchanges.needed(owners.replicaSet(range).n())
+          && exchanges.hasGathered(range)) {
+        replicas.gathered(range, probe.incarnation(), false, probe.key());
+        closeProbes(probe::equals);
+      }
+    }
+    return this;
+  }
+
+  private void closeProbes(Predicate<Probe> matches) {
+    for (Probe probe : probes.values().stream().filter(matches).toList()) {
+      shared.peers().close(probe.id());
+      probes.values().remove(probe);
     }
   }
 
@@ -365,6 +426,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
   private Behavior<Command> closeAll() {
     open.keySet().forEach(shared.peers()::close);
     open.clear();
+    closeProbes(probe -> true);
     return this;
   }
 }

@@ -1,13 +1,14 @@
 package aitta.server.eventual.hint;
 
 import aitta.core.codec.MalformedException;
-import aitta.server.persistence.state.table.CorruptionException;
+import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -25,12 +26,6 @@ final class HintRows {
   }
 
   private static final int MAX_REPORTED = 1000;
-
-  /**
-   * The maximum length, in bytes, of the row names that the search for the end of a damaged block
-   * tries. With longer names, the search is more precise and skips fewer intact rows.
-   */
-  private static final int MAX_DEPTH = 96;
 
   private final RowStore store;
   private final Supplier<TableId> table;
@@ -62,23 +57,25 @@ final class HintRows {
    * @return the row at which the visitor stopped, or null if the rows were exhausted
    */
   byte[] scan(byte[] from, byte[] end, Visitor visitor) {
-    byte[] at = from;
-    while (at != null) {
-      try (RowScan scan = store.scan(table.get(), at, end)) {
-        while (scan.next()) {
-          byte[] row = scan.row();
-          at = successor(row);
-          if (!visit(row, scan.value(), visitor)) {
-            return row;
-          }
+    try (RowScan scan = store.scanReadable(table.get(), from, end)) {
+      while (scan.next()) {
+        byte[] row = scan.row();
+        if (!visit(row, scan.value(), visitor)) {
+          return row;
         }
-        return null;
-      } catch (CorruptionException e) {
-        report("after row " + HexFormat.of().formatHex(at), e);
-        at = nextReadable(at, end);
       }
+      return null;
     }
-    return null;
+  }
+
+  /**
+   * Gives up the hints in the table's holes, which no node can supply. Its writer must be stopped.
+   */
+  void closeHoles() {
+    for (Holes.Span span : store.holes(table.get()).spans()) {
+      report("rows " + span, Holes.failure(table.get()));
+      store.fill(table.get(), span, List.of());
+    }
   }
 
   private boolean visit(byte[] row, byte[] value, Visitor visitor) {
@@ -96,70 +93,6 @@ final class HintRows {
 
   static byte[] successor(byte[] row) {
     return Arrays.copyOf(row, row.length + 1);
-  }
-
-  /**
-   * Skips a damaged block: finds the smallest row name after {@code at} from which a scan succeeds,
-   * with a binary search for each byte of the name.
-   *
-   * @return that name, or null if nothing readable remains before {@code end}
-   */
-  private byte[] nextReadable(byte[] at, byte[] end) {
-    byte[] below = new byte[0]; // The longest prefix found so far from which a scan still fails.
-    byte[] best = null;
-    int depth = Math.min(MAX_DEPTH, at.length + 16);
-    for (int i = 0; i < depth; i++) {
-      int least = leastReadable(below, at, end);
-      best = least <= 0xff ? with(below, least) : best;
-      if (least == 0) {
-        break;
-      }
-      below = with(below, least - 1);
-    }
-    return best == null || isAtEnd(best, end) ? null : best;
-  }
-
-  /**
-   * Returns the smallest byte that, appended to {@code below}, gives a row name from which a scan
-   * succeeds, or 256 if there is none.
-   */
-  private int leastReadable(byte[] below, byte[] at, byte[] end) {
-    int low = 0;
-    int high = 0x100;
-    while (low < high) {
-      int middle = (low + high) / 2;
-      if (isReadableFrom(with(below, middle), at, end)) {
-        high = middle;
-      } else {
-        low = middle + 1;
-      }
-    }
-    return low;
-  }
-
-  private boolean isReadableFrom(byte[] name, byte[] at, byte[] end) {
-    if (Arrays.compareUnsigned(name, at) <= 0) {
-      return false;
-    }
-    if (isAtEnd(name, end)) {
-      return true;
-    }
-    try (RowScan scan = store.scan(table.get(), name, end)) {
-      scan.next();
-      return true;
-    } catch (CorruptionException e) {
-      return false; // The caller has already reported this damage.
-    }
-  }
-
-  private static boolean isAtEnd(byte[] name, byte[] end) {
-    return end != null && Arrays.compareUnsigned(name, end) >= 0;
-  }
-
-  private static byte[] with(byte[] below, int last) {
-    byte[] name = Arrays.copyOf(below, below.length + 1);
-    name[below.length] = (byte) last;
-    return name;
   }
 
   private void report(String location, RuntimeException e) {

@@ -360,19 +360,24 @@ public final class HintStore
   }
 
   private void onRecoveryFailed(Throwable cause) {
-    if (!Damage.isDamage(cause)) {
+    if (!needsNewTable(cause)) {
       // The node serves requests without hints until a replay succeeds.
       setup.statistics().replayed(false);
     }
     onFailure(cause);
   }
 
+  /** Damage that does not prevent a replay leaves the table in use, with holes. */
+  private boolean needsNewTable(@Nullable Throwable cause) {
+    return rows.isReplaying() && Damage.isDamage(cause);
+  }
+
   private void onFailure(@Nullable Throwable cause) {
     pending.fail();
-    rows.reset();
-    if (Damage.isDamage(cause)) {
+    if (needsNewTable(cause)) {
       parent.tell(new Damaged(cause.getMessage()));
     }
+    rows.reset();
     parent.tell(new Restarting(cause instanceof RecoveryTimedOut));
   }
 

@@ -346,7 +346,10 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
     if (isServing()) {
       deliveries.startPasses(setup.statistics().counts().keySet());
     }
-    return this;
+    // A new store counts the remaining hints, and draws new writer ids.
+    return isServing() && !setup.disk().store().holes(tables.inUse()).isEmpty()
+        ? replaceStore()
+        : this;
   }
 
   private Behavior<Command> onDeliveryReplied(DeliveryReplied message) {
@@ -389,6 +392,11 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
 
   private void startStore() {
     TableId table = tables.inUse();
+    try {
+      rows.closeHoles();
+    } catch (StorageException e) {
+      getContext().getLog().error("Cannot close the holes in {} yet: {}", table, e.getMessage());
+    }
     lookup = new HintLookup(setup.disk().store(), table);
     Behavior<HintStore.Command> behavior =
         HintStore.create(table, setup, getContext().getSelf().narrow());
@@ -464,6 +472,7 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
         tables.salvage((id, hint) -> hints.add(new HintStore.StoredHint(id, hint)));
       }
     } catch (StorageException | MalformedException e) {
+      timers.startSingleTimer(Timer.SALVAGE, CHECK_INTERVAL);
       getContext()
           .getLog()
           .error(

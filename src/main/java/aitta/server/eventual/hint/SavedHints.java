@@ -55,7 +55,7 @@ public final class SavedHints {
   private <E extends Exception> void search(RowVisitor<E> visitor) throws E {
     for (CheckpointReader state : states) {
       for (TableId table : state.marks().keySet().stream().filter(SavedHints::isOfHints).toList()) {
-        try (TableScan scan = state.scan(table, new byte[0], null)) {
+        try (TableScan scan = state.scanReadable(table, new byte[0], null)) {
           while (scan.next()) {
             int range = HintId.ofRow(scan.row()).key().range(indexBytes.length);
             visitor.visit(range, new Location(state, table, scan.row()));
@@ -139,7 +139,7 @@ public final class SavedHints {
 
   private static <E extends Exception> void read(
       CheckpointReader state, TableId table, Visitor<E> visitor) throws E {
-    try (TableScan scan = state.scan(table, new byte[0], null)) {
+    try (TableScan scan = state.scanReadable(table, new byte[0], null)) {
       while (scan.next()) {
         Hint hint = Hint.decode(scan.value());
         if (!hint.isDeleted()) {

@@ -344,10 +344,14 @@ public final class RangeReplica
   /** The replica's table can no longer be used, and the parent must replace it. */
   sealed interface Unusable extends Report {}
 
-  /** The table or its events are damaged. Its readable keys can be salvaged. */
-  record Damaged(String why) implements Unusable {
+  /**
+   * The table or its events are damaged. Its readable keys can be salvaged.
+   *
+   * @param lacksEvents whether the damage has prevented a complete replay of the journal
+   */
+  record Damaged(String why, boolean lacksEvents) implements Unusable {
     static Damaged of(Throwable cause) {
-      return new Damaged(String.valueOf(cause.getMessage()));
+      return new Damaged(String.valueOf(cause.getMessage()), false);
     }
   }
 
@@ -673,7 +677,7 @@ public final class RangeReplica
     epoch = new ReplicaEpoch(setup.self(), table.acceptor(), newest);
     tracker = new RecoveryTracker(setup, table, pending, state, origin, epoch.replicaSet());
     feed = new ChangeFeed(setup, table, pending, epoch, state.isEmpty() ? origin : null);
-    long collections = state.isEmpty() ? origin.collections() : state.collections();
+    long collections = Math.max(origin.collections(), state.collections());
     rangeRequests =
         new RangeRequests(
             setup, table, pending, epoch, tracker, feed, collections, state.keptFrom(), parent);
@@ -684,9 +688,10 @@ public final class RangeReplica
   }
 
   private void onFailure(@Nullable Throwable cause) {
+    boolean lacksEvents = rows.isReplaying();
     close("the replica is restarting after a failure");
     if (cause != null && Damage.isDamage(cause)) {
-      parent.tell(Damaged.of(cause));
+      parent.tell(new Damaged(String.valueOf(cause.getMessage()), lacksEvents));
     }
     parent.tell(new Restarting(cause instanceof RecoveryTimedOut));
   }
@@ -919,6 +924,7 @@ public final class RangeReplica
   }
 
   private Effect<Event, State> onSalvage(State state, SalvageAndFlush command) {
+    tracker.beforeRepair();
     try {
       command.keys().forEach(key -> pending.merge(key.key(), key.siblings(), SiblingLimits.NONE));
     } catch (StorageException | MalformedException e) {

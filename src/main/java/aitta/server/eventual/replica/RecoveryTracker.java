@@ -66,7 +66,7 @@ final class RecoveryTracker {
     } else if (state.isEmpty()) {
       completeness = origin.salvaged() ? Partial.MAY_HAVE_OLD_DATA : Partial.ONLY_NEW_WRITES;
       startCatchingUp();
-    } else if (wasCaughtUpHere()) {
+    } else if (wasCaughtUpHere(completeness, replicaSet, setup)) {
       recovery = RecoveryState.UNVERIFIED;
       awaitsVerdict = true;
     } else {
@@ -80,7 +80,8 @@ final class RecoveryTracker {
    * original of which this directory is a copy. Returns false if a change of owners has been forced
    * since then.
    */
-  private boolean wasCaughtUpHere() {
+  static boolean wasCaughtUpHere(
+      Completeness completeness, ReplicaSet replicaSet, ReplicaSetup setup) {
     return completeness instanceof Completeness.CaughtUp was
         && (was.directoryId().equals(setup.directory().id())
             || setup.directory().isCopied().getAsBoolean())

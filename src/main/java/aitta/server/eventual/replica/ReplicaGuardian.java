@@ -3,6 +3,7 @@ package aitta.server.eventual.replica;
 import aitta.core.codec.MalformedException;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
+import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
@@ -15,7 +16,9 @@ import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.eventual.replica.table.StoredSiblings;
 import aitta.server.persistence.CommandQueue;
 import aitta.server.persistence.Damage;
+import aitta.server.persistence.EventSourcedTable;
 import aitta.server.persistence.RequestGuard;
+import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
 import java.time.Duration;
@@ -53,6 +56,8 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   public sealed interface Command
       permits HandleReplicaRequest,
           StopAndDelete,
+          CheckHoles,
+          Gathered,
           Timer,
           RangeReplica.Command,
           RangeReplica.Report {}
@@ -76,6 +81,15 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   public enum StopAndDelete implements Command {
     INSTANCE
   }
+
+  /** Reports that a table of the range has {@link Holes}. */
+  public enum CheckHoles implements Command {
+    INSTANCE
+  }
+
+  /** See {@link aitta.server.eventual.antientropy.LocalReplicas#gathered}. */
+  public record Gathered(long incarnation, boolean isAnyCaughtUp, @Nullable Key intact)
+      implements Command {}
 
   private enum Timer implements Command {
     CHECK_QUEUE,
@@ -112,6 +126,8 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   private Phase phase;
   private long flushStartNanos;
   private boolean isSalvageDue;
+  // The replica set from all of whose owners the repair of a damaged table has the data, if any.
+  private @Nullable ReplicaSet gatheredFrom;
   private RangeReplica.@Nullable Unusable unusable;
 
   /**
@@ -149,6 +165,9 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessage(HandleReplicaRequest.class, this::onPeerRequest)
+        .onMessage(RangeReplica.ApplyVerdict.class, this::onVerdict)
+        .onMessage(Gathered.class, this::onGathered)
+        .onMessageEquals(CheckHoles.INSTANCE, this::onCheckHoles)
         .onMessage(RangeReplica.Command.class, this::submit)
         .onMessage(RangeReplica.Report.class, report -> isStopping(), stale -> Behaviors.same())
         .onMessage(RangeReplica.Ready.class, this::onReady)
@@ -197,25 +216,36 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     if (refusal != null) {
       return refusal;
     }
-    boolean isCaughtUp = summary.recovery() == RecoveryState.CAUGHT_UP;
+    boolean isCaughtUp =
+        summary.recovery() == RecoveryState.CAUGHT_UP
+            || tables.isRepairing()
+                && summary.replicaSet().equals(gatheredFrom)
+                && !tables.mayLack(request.key());
     try {
+      if (tables.isRepairing() && !isCaughtUp && request instanceof PeerMessage.Fetch fetch) {
+        return fetchDuringRepair(fetch);
+      }
       return request instanceof PeerMessage.Fetch fetch
           ? fetch(fetch, isCaughtUp)
           : ((PeerMessage.FetchContext) request).toResponse(committed(request.key()), isCaughtUp);
     } catch (StorageException | MalformedException e) {
-      getContext()
-          .getLog()
-          .error(
-              "Range {}: cannot read table {}; check the disk for errors: {}",
-              range,
-              tables.inUse(),
-              e.getMessage());
-      if (Damage.isDamage(e)) {
-        onUnusable(RangeReplica.Damaged.of(e));
-      }
+      onReadFailure(e);
       return new PeerMessage.Refused(request.id(), LocalDisk.reasonOf(e), e.getMessage());
     } catch (RuntimeException | Error e) {
       return new PeerMessage.Refused(request.id(), Reason.INTERNAL_ERROR, RequestGuard.report(e));
+    }
+  }
+
+  private void onReadFailure(RuntimeException e) {
+    getContext()
+        .getLog()
+        .error(
+            "Range {}: cannot read table {}; check the disk for errors: {}",
+            range,
+            tables.inUse(),
+            e.getMessage());
+    if (Damage.isDamage(e)) {
+      onUnusable(RangeReplica.Damaged.of(e));
     }
   }
 
@@ -229,6 +259,23 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     Siblings siblings = committed(fetch.key());
     largeRows.recordSize(fetch.key(), siblings);
     return fetch.toResponse(siblings, isCaughtUp);
+  }
+
+  /** Never reports a key as absent that a damaged table may have had. */
+  private PeerResponse fetchDuringRepair(PeerMessage.Fetch fetch) {
+    Siblings siblings = committed(fetch.key());
+    boolean mayLack = tables.mayLack(fetch.key());
+    try {
+      siblings = tables.withUncopied(fetch.key(), siblings);
+    } catch (StorageException | MalformedException e) {
+      mayLack = true;
+    }
+    return mayLack && siblings.isEmpty()
+        ? new PeerMessage.Refused(
+            fetch.id(),
+            Reason.DAMAGED,
+            "disk corruption may have destroyed this copy of " + fetch.key())
+        : fetch.toResponse(siblings, false);
   }
 
   private Siblings committed(Key key) {
@@ -279,9 +326,12 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   }
 
   private @Nullable Reason refusal(RangeReplica.Refusable request, long bytes) {
-    // No tombstone garbage collection may start while keys are being copied from a damaged table.
-    // The remaining keys of that table would then be outdated and have to be dropped.
-    if (!isServing() || request instanceof RangeReplica.FindDeadKeys && tables.salvage() != null) {
+    // While keys are being copied from a damaged table, an exchange would miss the remaining ones,
+    // and a tombstone garbage collection would make them outdated.
+    boolean needsAllKeys =
+        request instanceof RangeReplica.FindDeadKeys
+            || request instanceof RangeReplica.RangeRequest;
+    if (!isServing() || needsAllKeys && tables.salvage() != null) {
       return Reason.STARTING;
     }
     if (queue.isFull()) {
@@ -343,12 +393,14 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
       return stopReplica(Phase.REPLACING);
     }
     if (phase == Phase.STARTING) {
+      gatheredFrom = null;
       tables.restartSalvage();
       isSalvageDue = tables.salvage() != null;
     }
     if (ready.isCaughtUp()) {
       tables.dropReplaced();
     }
+    setup.published().statistics().setSalvaging(range, tables.salvage() != null);
     phase = Phase.IDLE;
     if (!queue.isEmpty() || isSalvageDue) {
       queue.removeAll().forEach(replica::tell);
@@ -393,7 +445,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
    * finishes it and sends its responses.
    */
   private Behavior<Command> onUnusable(RangeReplica.Unusable report) {
-    if (!(unusable instanceof RangeReplica.Outdated)) {
+    if (unusable == null || report instanceof RangeReplica.Outdated) {
       unusable = report; // An outdated table must not be salvaged, even if it is also damaged.
     }
     return phase == Phase.FLUSHING ? Behaviors.same() : stopReplica(Phase.REPLACING);
@@ -408,6 +460,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
 
   private Behavior<Command> onTerminated(Terminated signal) {
     if (phase == Phase.ENDING) {
+      setup.published().statistics().setSalvaging(range, false);
       tables.discardAll();
       return Behaviors.stopped();
     }
@@ -419,7 +472,8 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     if (unusable instanceof RangeReplica.Outdated outdated) {
       tables.replaceOutdated(outdated.collections());
     } else if (unusable instanceof RangeReplica.Damaged damaged) {
-      tables.replaceDamaged(damaged.why());
+      setup.published().statistics().setSalvaging(range, true);
+      tables.replaceDamaged(damaged);
     }
     unusable = null;
     startReplica();
@@ -431,7 +485,78 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     return Behaviors.same();
   }
 
-  // Salvaging keys from a damaged table
+  // Repairing a damaged table
+
+  private Behavior<Command> onCheckHoles() {
+    if (isServing() && !setup.store().holes(tables.inUse()).isEmpty()) {
+      return onUnusable(RangeReplica.Damaged.of(Holes.failure(tables.inUse())));
+    }
+    findMissing();
+    return Behaviors.same();
+  }
+
+  /** The supervisor repeats a verdict until it has taken effect, so an early one is dropped. */
+  private Behavior<Command> onVerdict(RangeReplica.ApplyVerdict command) {
+    ReplicaStatistics.ReplicaSummary summary = published();
+    if (!tables.isRepairing()
+        || summary != null && summary.recovery() != RecoveryState.CATCHING_UP) {
+      return submit(command);
+    } else if (summary == null || tables.salvage() != null) {
+      return Behaviors.same();
+    }
+    // A sole owner needs no exchange for this verdict, which then says nothing about the lost keys.
+    return command.verdict() == RangeReplica.Verdict.CAUGHT_UP && summary.replicaSet().n() == 1
+        ? onGathered(new Gathered(command.incarnation(), false, null))
+        : submit(command);
+  }
+
+  /**
+   * Ends a repair that too few caught-up owners could end. Each key that is known to have existed
+   * must be back, or be intact on enough other owners. Spans with unknown keys are settled by the
+   * data of one caught-up owner.
+   */
+  private Behavior<Command> onGathered(Gathered gathered) {
+    ReplicaStatistics.ReplicaSummary summary = published();
+    if (summary == null || summary.incarnation() != gathered.incarnation()) {
+      return Behaviors.same();
+    }
+    if (gathered.intact() != null) {
+      tables.settle(gathered.intact());
+    }
+    Holes missing = findMissing();
+    if (missing == null) {
+      return Behaviors.same();
+    }
+    if (missing.spans().stream().allMatch(span -> gathered.isAnyCaughtUp() && !span.isOneRow())) {
+      return submit(
+          new RangeReplica.ApplyVerdict(RangeReplica.Verdict.CAUGHT_UP, gathered.incarnation()));
+    }
+    if (!summary.replicaSet().equals(gatheredFrom)) {
+      gatheredFrom = summary.replicaSet();
+      getContext()
+          .getLog()
+          .error(
+              "Range {}: no other owner has supplied the keys that disk corruption has destroyed. If"
+                  + " this lasts, restore a backup or run 'aitta repair --accept-loss'",
+              range);
+    }
+    return Behaviors.same();
+  }
+
+  /** Finds and publishes the rows that the repair lacks. Returns null if they are not known now. */
+  private @Nullable Holes findMissing() {
+    if (!isServing() || !tables.isRepairing() || tables.salvage() != null) {
+      return null;
+    }
+    try {
+      Holes missing = tables.findMissing();
+      setup.published().statistics().setMissing(tables.inUse(), missing);
+      return missing;
+    } catch (StorageException | MalformedException e) {
+      onReadFailure(e);
+      return null;
+    }
+  }
 
   private Behavior<Command> onSalvageDue() {
     isSalvageDue = true;
@@ -452,16 +577,15 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
       return RangeReplica.Flush.INSTANCE;
     }
     timers.startSingleTimer(Timer.SALVAGE, SALVAGE_PAUSE);
-    if (salvage.isFinished()) {
+    try {
+      if (setup.disk().refusal() == null) {
+        return new RangeReplica.SalvageAndFlush(salvage.next());
+      }
+    } catch (StorageException e) {
       getContext()
           .getLog()
-          .info(
-              "Range {}: finished copying the readable keys of a damaged table: {}",
-              range,
-              salvage);
-      tables.endSalvage();
-    } else if (setup.disk().refusal() == null) {
-      return new RangeReplica.SalvageAndFlush(salvage.next());
+          .warn("Range {}: cannot copy the keys of a damaged table yet: {}", range, e.getMessage());
+      timers.startSingleTimer(Timer.SALVAGE, EventSourcedTable.RETRY_DELAY);
     }
     return RangeReplica.Flush.INSTANCE;
   }

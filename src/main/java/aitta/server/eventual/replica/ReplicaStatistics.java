@@ -1,14 +1,20 @@
 package aitta.server.eventual.replica;
 
+import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
 import aitta.server.cluster.peer.message.ReplicaStatus;
 import aitta.server.eventual.replica.table.RangeStatistics;
 import aitta.server.eventual.replica.table.RecoveryState;
+import aitta.server.eventual.replica.table.RowNames;
+import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.TableId;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,15 +56,21 @@ public final class ReplicaStatistics {
   }
 
   private final Map<Integer, ReplicaSummary> ready = new ConcurrentHashMap<>();
+  private final Set<Integer> salvaging = ConcurrentHashMap.newKeySet();
+  private final Map<TableId, Holes> missing = new ConcurrentHashMap<>();
 
   void put(int range, ReplicaSummary replica) {
     ready.put(range, replica);
+    if (replica.recovery() == RecoveryState.CAUGHT_UP) {
+      missing.remove(replica.table());
+    }
   }
 
   /**
    * Removes the published state of a replica, unless the replica already uses a different table.
    */
   void remove(TableId table) {
+    missing.remove(table);
     ready.computeIfPresent(
         table.range(), (range, known) -> known.table().equals(table) ? null : known);
   }
@@ -120,5 +132,44 @@ public final class ReplicaStatistics {
     return ready.values().stream()
         .map(ReplicaSummary::statistics)
         .reduce(RangeStatistics.NONE, RangeStatistics::plus);
+  }
+
+  void setSalvaging(int range, boolean isSalvaging) {
+    if (isSalvaging) {
+      salvaging.add(range);
+    } else {
+      salvaging.remove(range);
+    }
+  }
+
+  /** Returns the ranges whose table has yet to receive the readable keys of a damaged one. */
+  public Set<Integer> salvaging() {
+    return Set.copyOf(salvaging);
+  }
+
+  void setMissing(TableId table, Holes rows) {
+    missing.put(table, rows);
+  }
+
+  /** Describes the keys that disk corruption has destroyed and no other owner has supplied yet. */
+  public List<String> unreadable(int range) {
+    return missing(range).map(RowNames::describe).toList();
+  }
+
+  /** Returns the first {@link #unreadable} key whose name is known. */
+  public Optional<Key> missingKey(int range) {
+    return missing(range)
+        .filter(Holes.Span::isOneRow)
+        .findFirst()
+        .map(row -> RowNames.keyOf(row.from()));
+  }
+
+  private Stream<Holes.Span> missing(int range) {
+    return of(range)
+        .filter(replica -> replica.recovery() == RecoveryState.CATCHING_UP)
+        .map(replica -> missing.get(replica.table()))
+        .orElse(Holes.NONE)
+        .spans()
+        .stream();
   }
 }

@@ -1,11 +1,21 @@
 package aitta.server.eventual.replica;
 
 import aitta.core.codec.MalformedException;
-import aitta.core.model.NodeId;
+import aitta.core.model.Key;
+import aitta.core.ring.Acceptor;
+import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.ColdFormat;
+import aitta.server.eventual.replica.table.RowNames;
+import aitta.server.eventual.replica.table.TombstoneCollection;
+import aitta.server.persistence.state.table.CorruptionException;
+import aitta.server.persistence.state.table.Holes;
+import aitta.server.persistence.state.table.RowChange;
+import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,16 +40,13 @@ final class ReplicaTables {
 
   private final ReplicaSetup shared;
   private final List<TableId> replaced;
-  // The damaged tables whose readable keys are still to be copied. The first of them is being read.
-  private final List<TableId> toSalvage = new ArrayList<>();
+  // One for each replaced table whose keys are still valid.
+  private List<TableSalvage> salvages = List.of();
   private TableId inUse;
   private Origin origin;
-  private @Nullable TableSalvage salvage; // Null unless keys are being copied from a damaged table.
 
   /**
-   * Takes over the tables found on disk. If this node is the range's only owner, it resumes copying
-   * keys from damaged tables, because no other node has those keys. A table that missed a round of
-   * tombstone garbage collection is not copied, since it could resurrect deleted keys.
+   * Takes over the tables found on disk.
    *
    * @param tables all tables, oldest first; the last one is in use
    * @param fresh whether the range has never had data; used only if the last table has no events
@@ -49,13 +56,7 @@ final class ReplicaTables {
     this.shared = shared;
     this.replaced = new ArrayList<>(tables.subList(0, tables.size() - 1));
     this.inUse = tables.get(tables.size() - 1);
-    List<NodeId> owners = shared.ownership().replicaSets().apply(inUse.range()).owners();
-    if (owners.equals(List.of(shared.self()))) {
-      replaced.stream()
-          .filter(old -> collectionsOnDisk(old) >= collectionsOnDisk(inUse))
-          .forEach(toSalvage::add);
-    }
-    this.origin = new Origin(fresh, !toSalvage.isEmpty(), 0);
+    this.origin = new Origin(fresh && replaced.isEmpty(), !replaced.isEmpty(), 0);
   }
 
   TableId inUse() {
@@ -71,12 +72,50 @@ final class ReplicaTables {
   }
 
   /**
-   * Replaces the damaged current table with an empty one, which will receive the keys that are
-   * still readable.
+   * Replaces the damaged current table with one that will receive the keys that are still readable.
+   * The new table inherits the votes and the last round of tombstone garbage collection, because
+   * the tables of all other owners may be damaged too.
    */
-  void replaceDamaged(String why) {
-    toSalvage.add(inUse);
-    replace(why, new Origin(false, true, collectionsOnDisk(inUse)));
+  void replaceDamaged(RangeReplica.Damaged damage) {
+    RowStore store = shared.store();
+    List<RowChange> inherited = new ArrayList<>();
+    boolean hasVotes =
+        inherit(
+            RowNames.ACCEPTOR, row -> ColdFormat.RECORDS.decode(row, Acceptor.class), inherited);
+    inherit(RowNames.COLLECTION, TombstoneCollection::decode, inherited);
+    if (damage.lacksEvents() || !hasVotes) {
+      try {
+        store.fill(
+            inUse,
+            Holes.Span.of(RowNames.CAUGHT_UP_IN),
+            List.of(RowChange.delete(RowNames.CAUGHT_UP_IN)));
+      } catch (CorruptionException e) {
+        if (e.stopsWrites()) {
+          throw e; // Otherwise the mark is lost, and the table counts as incomplete anyway.
+        }
+      }
+    }
+    RangeReplica.State first =
+        RangeReplica.State.EMPTY.withCollectionsUpTo(collectionsOnDisk(inUse));
+    store.apply(inUse.next(), 0, inherited, RangeReplicaSerializer.encodeState(first));
+    replace(
+        "is damaged, and is rebuilt from its readable keys and the other owners",
+        damage.why(),
+        new Origin(false, true, 0));
+  }
+
+  /** Adds a row of the current table to a list. Returns false if the row is unreadable. */
+  private boolean inherit(byte[] name, Consumer<byte[]> decode, List<RowChange> rows) {
+    try {
+      byte[] value = shared.store().get(inUse, name);
+      if (value != null) {
+        decode.accept(value);
+        rows.add(RowChange.put(name, value));
+      }
+      return true;
+    } catch (CorruptionException | MalformedException e) {
+      return false;
+    }
   }
 
   /**
@@ -84,32 +123,31 @@ final class ReplicaTables {
    * collection up to {@code collections} as applied.
    */
   void replaceOutdated(long collections) {
-    toSalvage.clear();
     replace(
+        "is dropped and rebuilt from the other owners",
         "the replica could resurrect deleted keys, because it missed a tombstone collection",
         new Origin(false, false, collections));
   }
 
-  private void replace(String why, Origin next) {
+  private void replace(String outcome, String why, Origin next) {
     LOG.error(
-        "Range {}: the local replica (table {}) is dropped and rebuilt from the other owners. Cause: {}",
-        inUse.range(),
-        inUse,
-        why);
+        "Range {}: the local replica (table {}) {}. Cause: {}", inUse.range(), inUse, outcome, why);
     replaced.add(inUse);
     inUse = inUse.next();
     origin = next;
   }
 
   /**
-   * Restarts copying the damaged table from its first key, because a failure of the replica may
-   * have lost the keys that were copied last.
+   * Restarts copying the damaged tables from their first keys, because a failure of the replica may
+   * have lost the keys that were copied last. A table that missed a round of tombstone garbage
+   * collection is not copied, since it could resurrect deleted keys.
    */
   void restartSalvage() {
-    salvage =
-        toSalvage.isEmpty()
-            ? null
-            : new TableSalvage(toSalvage.get(0), shared.store(), shared.ranges());
+    salvages =
+        replaced.stream()
+            .filter(old -> collectionsOnDisk(old) >= collectionsOnDisk(inUse))
+            .map(old -> new TableSalvage(old, shared))
+            .toList();
   }
 
   /**
@@ -124,9 +162,13 @@ final class ReplicaTables {
           .map(mark -> RangeReplicaSerializer.decodeState(mark.note()).collections())
           .orElse(0L);
     } catch (StorageException | MalformedException e) {
-      // Assume that no round was applied. The keys copied from this table are then dropped if other
-      // owners have garbage-collected any tombstones.
-      return 0;
+      try {
+        return TombstoneCollection.decode(shared.store().get(table, RowNames.COLLECTION)).number();
+      } catch (StorageException | MalformedException again) {
+        // Assume that no round was applied. The keys copied from this table are then dropped if
+        // other owners have garbage-collected any tombstones.
+        return 0;
+      }
     }
   }
 
@@ -135,13 +177,39 @@ final class ReplicaTables {
    * running.
    */
   @Nullable TableSalvage salvage() {
-    return salvage;
+    return salvages.isEmpty()
+        ? null
+        : salvages.stream().filter(one -> !one.isFinished()).findFirst().orElse(null);
   }
 
-  /** Finishes the salvage of the current damaged table and moves on to the next one, if any. */
-  void endSalvage() {
-    toSalvage.remove(0);
-    restartSalvage();
+  /** Returns whether the current table has replaced a damaged one and has yet to catch up. */
+  boolean isRepairing() {
+    return !salvages.isEmpty();
+  }
+
+  /** Adds the versions of a key that have yet to be copied from a damaged table. */
+  Siblings withUncopied(Key key, Siblings current) {
+    return salvages.stream().map(one -> one.uncopied(key)).reduce(current, Siblings::join);
+  }
+
+  void settle(Key key) {
+    salvages.forEach(one -> one.settle(key));
+  }
+
+  boolean mayLack(Key key) {
+    return salvages.stream().anyMatch(one -> one.missing().contains(RowNames.of(key)));
+  }
+
+  /** Returns the rows that the current table may still lack because of the damage. */
+  Holes findMissing() {
+    Holes all = Holes.NONE;
+    for (TableSalvage salvage : salvages) {
+      salvage.update(inUse);
+      for (Holes.Span span : salvage.missing().spans()) {
+        all = all.with(span);
+      }
+    }
+    return all;
   }
 
   /**
@@ -149,7 +217,8 @@ final class ReplicaTables {
    * replica is caught up.
    */
   void dropReplaced() {
-    if (!replaced.isEmpty() && toSalvage.isEmpty()) {
+    if (!replaced.isEmpty() && salvage() == null) {
+      salvages = List.of();
       List<TableId> old = List.copyOf(replaced);
       replaced.clear();
       old.forEach(shared.disk().discard());

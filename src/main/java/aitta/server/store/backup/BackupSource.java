@@ -7,6 +7,7 @@ import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.eventual.hint.SavedHints;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.TableScan;
+import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
@@ -73,7 +74,7 @@ public record BackupSource(
   }
 
   private boolean hasRows(TableId table) {
-    try (TableScan rows = store.scan(table, new byte[0], null)) {
+    try (TableScan rows = store.scanReadable(table, new byte[0], null)) {
       return rows.next();
     }
   }
@@ -91,5 +92,16 @@ public record BackupSource(
   @Override
   public boolean isDiskFull() {
     return store.diskSpace().full();
+  }
+
+  /** A backup stops at the first corrupt table, so all tables are verified. */
+  @Override
+  public void failed(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      // A read in a known hole has no error of RocksDB as its cause.
+      if (cause instanceof CorruptionException && cause.getCause() != null) {
+        store.suspect(Set.of());
+      }
+    }
   }
 }

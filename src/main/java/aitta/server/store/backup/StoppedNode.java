@@ -19,6 +19,7 @@ import aitta.server.persistence.state.CheckpointReader;
 import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.table.CorruptionException;
+import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.StorageException;
@@ -128,7 +129,12 @@ public final class StoppedNode {
     for (TableId table : state.newest(TableId.RANGE).keySet()) {
       unlessDamaged(
           () -> {
-            try (RowScan scan = state.scan(table, RowNames.FIRST_KEY, null)) {
+            try (RowScan scan = state.scanReadable(table, RowNames.FIRST_KEY, null)) {
+              state
+                  .holes(table)
+                  .within(RowNames.FIRST_KEY, Holes.END)
+                  .spans()
+                  .forEach(span -> damage.accept(table + " has lost " + RowNames.describe(span)));
               while (scan.next()) {
                 add(RowNames.keyOf(scan.row()), SiblingsFormat.decode(scan.value()), sorted);
               }

@@ -1,5 +1,6 @@
 package aitta.server.eventual.antientropy;
 
+import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
@@ -83,6 +84,14 @@ final class ExchangingNode implements LocalHandlers {
         @Override
         public void acceptLoss(int range) {
           events.add("accepted " + range);
+        }
+
+        @Override
+        public void gathered(int range, long incarnation, boolean isAnyCaughtUp, Key intact) {}
+
+        @Override
+        public Optional<Key> missingKey(int range) {
+          return Optional.empty();
         }
 
         @Override

@@ -9,6 +9,10 @@ import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.eventual.replica.Writes;
+import aitta.server.persistence.state.StateRescue;
+import aitta.server.persistence.state.StateSettings;
+import aitta.server.persistence.state.StoreDamage;
+import aitta.server.persistence.state.table.Holes;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -18,7 +22,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -26,10 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests hint delivery from a table with a corrupt RocksDB block that compaction has not yet
- * detected.
- */
+/** Tests hint delivery from a table with a corrupt RocksDB block. */
 @Tag("extended")
 class DamagedHintsTest {
   private static final NodeId A = new NodeId("a");
@@ -63,9 +66,9 @@ class DamagedHintsTest {
       system.store().flush();
     }
     corruptLargestFile();
-    // In each delivery interval, the store needs a few hundred scans to get past the damage. The
-    // default test interval of 50 ms would saturate a busy machine.
-    targets.setInterval(Duration.ofSeconds(1));
+    StateRescue.open(
+            dir.resolve("state"), StateSettings.defaults(), Optional.of(Set.of()), () -> {})
+        .close();
     try (TestSystem system = TestSystem.withLargeMemtables(dir)) {
       HintsUnderTest hints = HintsUnderTest.ready(system, targets);
       targets.reach(A);
@@ -85,6 +88,20 @@ class DamagedHintsTest {
       assertThat(HintsUnderTest.get(hints.store(fresh, set(0), A)))
           .isInstanceOf(PeerMessage.HintStored.class);
       await().until(() -> targets.siblings(A, fresh).equals(set(0)));
+    }
+  }
+
+  @Test
+  void runningStoreGivesUpOnlyTheHintsInAHole() {
+    try (TestSystem system = TestSystem.withLargeMemtables(dir)) {
+      HintsUnderTest hints = HintsUnderTest.ready(system, targets);
+      HintsUnderTest.get(hints.store(key(0), set(0), A, B));
+      StoreDamage.destroy(
+          system.store(), HintStore.TABLE, Holes.Span.of(new HintId(A, key(0)).row()));
+      await().until(() -> hints.statistics.counts().getOrDefault(A, 0L) == 0);
+      assertThat(system.store().holes()).isEmpty();
+      targets.reach(B);
+      await().until(() -> targets.siblings(B, key(0)).equals(set(0)));
     }
   }
 

@@ -13,6 +13,7 @@ import aitta.server.cluster.peer.message.RangeMessage.KeySiblings;
 import aitta.server.persistence.Damage;
 import aitta.server.persistence.EventSourcedTable;
 import aitta.server.persistence.state.table.CorruptionException;
+import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
@@ -113,9 +114,13 @@ public final class ReplicaTable {
   /**
    * Checks that the indexes agree with the keys.
    *
-   * @throws CorruptionException if a replay has skipped index updates because of a damaged row
+   * @throws CorruptionException if the table has holes, or a replay has skipped index updates
+   *     because of a damaged row
    */
   public void requireCurrentIndexes() {
+    if (!rows.store().holes(id()).isEmpty()) {
+      throw Holes.failure(id());
+    }
     if (rows.get(RowNames.STALE_INDEXES) != null) {
       String message = "the replay of the event journal found an unreadable row in " + id();
       throw new CorruptionException(message, null, Set.of(id()), null);

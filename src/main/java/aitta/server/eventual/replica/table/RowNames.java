@@ -3,6 +3,8 @@ package aitta.server.eventual.replica.table;
 import aitta.core.codec.Input;
 import aitta.core.codec.Output;
 import aitta.core.model.Key;
+import aitta.server.persistence.state.table.Holes;
+import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -167,7 +169,7 @@ public final class RowNames {
   }
 
   /** Returns the prefix of the index that lists the keys of each Merkle leaf. */
-  static byte[] leafIndexRow() {
+  public static byte[] leafIndexRow() {
     return KEYS.clone();
   }
 
@@ -238,5 +240,19 @@ public final class RowNames {
 
   static long hash(byte[] value) {
     return new Input(value).getLong();
+  }
+
+  /** Describes a span of key rows to an operator, with percent-encoded names. */
+  public static String describe(Holes.Span span) {
+    String from = Arrays.equals(span.from(), FIRST_KEY) ? "" : " from " + text(span.from());
+    String to = Arrays.equals(span.to(), Holes.END) ? "" : " up to " + text(span.to());
+    return span.isOneRow() ? text(span.from()) : "unknown keys of eventual buckets" + from + to;
+  }
+
+  private static String text(byte[] row) {
+    String bytes = new String(row, StandardCharsets.ISO_8859_1);
+    return URLEncoder.encode(bytes, StandardCharsets.ISO_8859_1)
+        .replace("+", "%20")
+        .replaceFirst("%00", "/");
   }
 }

@@ -9,4 +9,9 @@ public final class BackupDamagedException extends IOException implements Explain
   public BackupDamagedException(String message) {
     super(message);
   }
+
+  public BackupDamagedException(String message, Throwable cause) {
+    this(message);
+    initCause(cause);
+  }
 }

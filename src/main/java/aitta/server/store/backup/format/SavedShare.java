@@ -284,7 +284,7 @@ public final class SavedShare implements NodeShare {
       return reading.read();
     } catch (CorruptionException e) {
       String file = e.file().orElse(("a blob file " + blobs()).strip());
-      throw new BackupDamagedException(folder + ": " + file + " is damaged: " + e.getMessage());
+      throw new BackupDamagedException(folder + ": " + file + " is damaged: " + e.getMessage(), e);
     } catch (MalformedException | StorageException e) {
       throw new BackupDamagedException(folder + " cannot be read: " + e.getMessage());
     }

@@ -63,6 +63,9 @@ public final class NodeBackup {
 
     /** Returns whether this node stores hints for other nodes. */
     boolean holdsHints();
+
+    /** Reports why a step has failed, which may be corruption in the files of a checkpoint. */
+    default void failed(Throwable failure) {}
   }
 
   /**
@@ -472,6 +475,7 @@ public final class NodeBackup {
       abortIfStalled();
       markFailed(mine, why);
       discard(mine);
+      source.failed(e);
       throw new IOException(why, e);
     }
   }

@@ -8,11 +8,13 @@ import static org.awaitility.Awaitility.await;
 import aitta.core.merkle.MerkleTree;
 import aitta.core.model.Key;
 import aitta.core.ring.AcceptorState;
+import aitta.core.ring.ProposalNumber;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Dot;
 import aitta.core.version.HybridTime;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
+import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.cluster.peer.message.RangeMessage;
@@ -22,9 +24,12 @@ import aitta.server.cluster.peer.message.ReplicaStatus;
 import aitta.server.eventual.replica.PeerPositions.PeerPosition;
 import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.ReplicaFixture;
+import aitta.server.eventual.replica.ReplicaGuardian;
 import aitta.server.eventual.replica.ReplicaUnderTest;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.eventual.replica.Writes;
+import aitta.server.persistence.state.StoreDamage;
+import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
@@ -357,15 +362,10 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void allKeysAreRecoveredFromADamagedTableEvenIfAMerkleLeafSpansSeveralBatches()
-      throws IOException {
+  void allKeysAreRecoveredFromADamagedTableInSeveralBatches() throws IOException {
 
     List<Key> keys =
-        Stream.iterate(0, i -> i + 1)
-            .map(i -> Key.of("bucket", "key-" + i))
-            .filter(key -> MerkleTree.leafOf(key.token(), 128, MerkleTree.leavesFor(128)) == 7)
-            .limit(150)
-            .toList();
+        Stream.iterate(0, i -> i + 1).map(i -> Key.of("bucket", "key-" + i)).limit(150).toList();
     keys.forEach(key -> get(replica.store(key, Writes.set(PEER, 1, "whole"))));
     loseAnEvent();
     for (Key key : keys) {
@@ -396,7 +396,10 @@ class WholeRangeTest extends ReplicaFixture {
     system = TestSystem.real(dir);
     replica = ReplicaUnderTest.starting(system);
     replica.awaitReady();
+    replica.awaitSalvaged();
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
+    requireRefused(
+        get(replica.ask(new PeerMessage.Fetch(6, Key.of("bucket", "lost"), true))), Reason.DAMAGED);
   }
 
   private static ReplicaStatus statusWithCollections(long collections) {
@@ -414,8 +417,8 @@ class WholeRangeTest extends ReplicaFixture {
     requireRefused(get(replica.ask(new PeerMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
     awaitOtherIncarnation(incarnation);
     await().until(() -> Writes.values(replica.fetch(other)).equals(Set.of("whole")));
-    assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
-    assertThat(full().caughtUp()).isFalse();
+    replica.awaitSalvaged();
+    requireRefused(get(replica.ask(new PeerMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
     replica.applyVerdict(RangeReplica.Verdict.LOSS_ACCEPTED);
     replica.awaitCaughtUp();
     await().until(() -> replica.discarded.equals(List.of(TABLE)));
@@ -439,6 +442,7 @@ class WholeRangeTest extends ReplicaFixture {
     damage(TABLE);
     damage(TABLE.next());
     replica.diskFull.set(false);
+    replica.awaitSalvaged();
     replica.applyVerdict(RangeReplica.Verdict.LOSS_ACCEPTED);
     await().until(() -> replica.discarded.equals(List.of(TABLE, TABLE.next())));
     assertThat(Writes.values(replica.fetch(OTHER))).containsExactly("whole");
@@ -456,22 +460,95 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void tombstoneGarbageCollectionWaitsWhileKeysAreCopiedFromADamagedTable() {
-    get(replica.assign(Writes.delete(OTHER)).stored());
-    awaitDead();
-    for (int batch = 0; batch < 50; batch++) {
-      String bucket = "bucket-" + batch;
-      storeSets(
-          ELSEWHERE,
-          IntStream.range(0, 64)
-              .mapToObj(i -> new KeySiblings(Key.of(bucket, "k" + i), Writes.set(PEER, 1, "x")))
-              .toArray(KeySiblings[]::new));
-    }
+  void replicaServesReadsButNeitherExchangesNorCatchesUpWhileKeysAreCopied() {
+    get(replica.store(OTHER, Writes.set(PEER, 1, "whole")));
+    replica.diskFull.set(true);
     damage(TABLE);
+    assertThat(Writes.values(replica.fetch(OTHER))).containsExactly("whole");
+    requireRefused(
+        get(replica.ask(new RangeMessage.Compare(1, RANGE, ELSEWHERE, 0))), Reason.STARTING);
+    replica.applyVerdict(RangeReplica.Verdict.LOSS_ACCEPTED);
+    replica.diskFull.set(false);
+    replica.awaitSalvaged();
+    assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
+  }
+
+  @Test
+  void destroyedKeyIsRestoredByItsOwnVersionButNotByAnOlderOne() {
+    get(replica.assign(Writes.put(KEY, "old")).stored());
+    Siblings old = replica.fetch(KEY);
+    get(replica.assign(Writes.put(KEY, "new")).stored());
+    Siblings newest = replica.fetch(KEY);
+    destroy(new Holes.Span(RowNames.FIRST_KEY, Holes.END));
+    get(replica.store(KEY, old));
+    gathered(true);
+    assertThat(full().caughtUp()).isFalse();
+    assertThat(replica.statistics.unreadable(RANGE)).containsExactly("bucket/key");
+    get(replica.store(KEY, newest));
+    gathered(false);
+    replica.awaitCaughtUp();
+    await().until(() -> replica.discarded.equals(List.of(TABLE)));
+  }
+
+  @Test
+  void soleOwnerFailsOnlyTheDestroyedKeyUntilItsLossIsAcceptedEvenAfterARestart() {
+    get(replica.store(KEY, Writes.set(PEER, 1, "lost")));
+    destroy(new Holes.Span(RowNames.FIRST_KEY, Holes.END));
+    reopen();
+    ReplicaSet alone = new ReplicaSet(RANGE, 2, List.of(ReplicaUnderTest.SELF));
+    replica = ReplicaUnderTest.withReplicaSet(system, "directory-1", alone);
+    replica.awaitSalvaged();
+    replica.applyVerdict(RangeReplica.Verdict.CAUGHT_UP);
+    requireRefused(get(replica.ask(new PeerMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
+    assertThat(get(replica.ask(new PeerMessage.Fetch(6, OTHER, true))))
+        .isEqualTo(new PeerMessage.DataReply(6, Siblings.EMPTY, true));
     replica.applyVerdict(RangeReplica.Verdict.LOSS_ACCEPTED);
     replica.awaitCaughtUp();
-    await().pollInterval(Duration.ofMillis(1)).until(() -> !dead().isEmpty());
-    assertThat(replica.discarded).containsExactly(TABLE);
+    assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
+  }
+
+  @Test
+  void replicaThatCannotNameItsLostKeysNeedsACaughtUpOwner() {
+    destroy(Holes.ALL.spans().get(0));
+    gathered(false);
+    requireRefused(get(replica.ask(new PeerMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
+    assertThat(replica.statistics.unreadable(RANGE))
+        .containsExactly("unknown keys of eventual buckets");
+    gathered(true);
+    replica.awaitCaughtUp();
+  }
+
+  @Test
+  void replacementOfADamagedTableInheritsItsVotesAndLastCollection() {
+    get(replica.assign(Writes.delete(KEY)).stored());
+    apply(1, awaitDead());
+    get(
+        replica.ask(
+            new OwnerMessage.Prepare(1, RANGE, 1, new ProposalNumber(7, ReplicaUnderTest.PEER))));
+    AcceptorState votes = replica.replica().status().acceptorState();
+    destroy(Holes.Span.of(RowNames.of(OTHER)));
+    assertThat(replica.replica().status().acceptorState())
+        .isEqualTo(votes)
+        .isNotEqualTo(AcceptorState.NONE);
+    assertThat(
+            ((RangeMessage.LastCollection)
+                    get(replica.ask(new RangeMessage.FetchCollection(1, RANGE, 1))))
+                .keys())
+        .hasSize(1);
+  }
+
+  private void destroy(Holes.Span span) {
+    long incarnation = replica.replica().incarnation();
+    StoreDamage.destroy(system.store(), TABLE, span);
+    replica.actor.tell(ReplicaGuardian.CheckHoles.INSTANCE);
+    awaitOtherIncarnation(incarnation);
+    replica.awaitSalvaged();
+  }
+
+  private void gathered(boolean isAnyCaughtUp) {
+    replica.actor.tell(
+        new ReplicaGuardian.Gathered(replica.replica().incarnation(), isAnyCaughtUp, null));
+    replica.awaitSalvaged();
   }
 
   /**
@@ -491,7 +568,8 @@ class WholeRangeTest extends ReplicaFixture {
     reopen();
     ReplicaSet alone = new ReplicaSet(RANGE, 2, List.of(ReplicaUnderTest.SELF));
     replica = ReplicaUnderTest.withReplicaSet(system, "directory-1", alone);
-    replica.applyVerdict(RangeReplica.Verdict.CAUGHT_UP);
+    replica.awaitSalvaged();
+    replica.applyVerdict(RangeReplica.Verdict.LOSS_ACCEPTED);
   }
 
   private List<DeadKey> dead() {
