@@ -182,12 +182,19 @@ public final class ClusterAdministration implements Administration {
 
   @Override
   public CompletionStage<NodeReply<LossReport>> acceptLoss(int range) {
-    return whenReady(() -> services.get().repairs().acceptLoss(range));
+    return whenReady(
+        () ->
+            services
+                .get()
+                .replicas()
+                .survey()
+                .thenApply(survey -> services.get().repairs().acceptLoss(range, survey)));
   }
 
   @Override
   public CompletionStage<NodeReply<RepairReport>> lostRanges(int range) {
-    return whenReady(() -> services.get().repairs().lost(range));
+    return whenReady(
+        () -> services.get().repairs().lost(range, services.get().replicas().survey()));
   }
 
   @Override

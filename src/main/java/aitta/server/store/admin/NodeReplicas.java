@@ -1,6 +1,7 @@
 package aitta.server.store.admin;
 
 import aitta.core.raft.ReplicaProgress;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -13,9 +14,12 @@ import java.util.Set;
  * @param caughtUp the epoch of each replica of eventual buckets that counts towards strict quorums,
  *     by range
  * @param raft the progress of each Raft replica that the node has started, by range
+ * @param blocked the ranges whose Raft replicas are blocked by lost or damaged data; null from
+ *     release 1.1.0
  */
 record NodeReplicas(
     String problem,
     Set<String> hintTargets,
     Map<Integer, Integer> caughtUp,
-    Map<Integer, ReplicaProgress> raft) {}
+    Map<Integer, ReplicaProgress> raft,
+    List<Integer> blocked) {}

@@ -14,6 +14,7 @@ import aitta.server.strong.replica.RaftRouter;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +27,7 @@ import java.util.stream.IntStream;
 
 /**
  * Asks all nodes for the current state of their replicas, in order to report the Raft leaders and
- * to decide whether a node can be stopped. This class is thread-safe.
+ * the lost ranges, and to decide whether a node can be stopped. This class is thread-safe.
  */
 public final class ReplicaReports {
   /** The components of this node whose state is reported. */
@@ -83,7 +84,7 @@ public final class ReplicaReports {
             });
   }
 
-  private CompletionStage<ReplicaSurvey> survey() {
+  CompletionStage<ReplicaSurvey> survey() {
     return control
         .askAll(TOPIC, "", NodeReplicas.class, NODE_TIMEOUT_MILLIS, executor)
         .thenApply(
@@ -100,7 +101,9 @@ public final class ReplicaReports {
         .thenApplyAsync(
             raft -> {
               Map<NodeId, Long> hints = local.hints().counts();
-              return Json.text(new NodeReplicas(problem(), hintTargets(hints), caughtUp(), raft));
+              List<Integer> blocked = IntStream.of(local.logs().waiting()).boxed().toList();
+              return Json.text(
+                  new NodeReplicas(problem(), hintTargets(hints), caughtUp(), raft, blocked));
             },
             executor);
   }

@@ -152,6 +152,53 @@ record ReplicaSurvey(List<ReplicaSet> ranges, NodeResponses<NodeReplicas> nodes)
         : Optional.of(owner + " is catching up: it lags behind the Raft leader");
   }
 
+  /**
+   * Returns the ranges in which no reachable owner has caught up, or in which too few Raft replicas
+   * have recovered to form a majority.
+   */
+  List<Integer> lostRanges() {
+    return ranges.stream().filter(this::isLost).map(ReplicaSet::range).toList();
+  }
+
+  private boolean isLost(ReplicaSet set) {
+    List<String> reporting = reporting(set);
+    long blocked = reporting.stream().filter(owner -> isBlocked(owner, set)).count();
+    return (behind(set.range()).size() == reporting.size()
+            && owners(set).stream().noneMatch(this::isSilent))
+        || (blocked > 0 && reporting.size() - blocked < set.majority());
+  }
+
+  /** Returns the owners of a range that report that they have not caught up. */
+  List<NodeId> behind(int range) {
+    ReplicaSet set = ranges.get(range);
+    return reporting(set).stream()
+        .filter(
+            owner ->
+                !nodes.byNode().get(owner).caughtUp().containsKey(range) || isBlocked(owner, set))
+        .map(NodeId::new)
+        .toList();
+  }
+
+  private boolean isBlocked(String owner, ReplicaSet set) {
+    List<Integer> blocked = nodes.byNode().get(owner).blocked();
+    if (blocked != null) {
+      return blocked.contains(set.range());
+    }
+    // Release 1.1.0 reports only that a replica lacks data, which a leader would supply.
+    ReplicaProgress own = progress(owner, set);
+    return !own.isIntact() && !own.equals(ReplicaProgress.UNKNOWN) && leaderOf(set).isEmpty();
+  }
+
+  /** Returns whether a node is reachable but has not reported. */
+  boolean isSilent(String node) {
+    return nodes.missing().stream()
+        .anyMatch(one -> one.node().equals(node) && one.reason() != MissingNode.Reason.UNREACHABLE);
+  }
+
+  private List<String> reporting(ReplicaSet set) {
+    return owners(set).stream().filter(nodes.byNode()::containsKey).toList();
+  }
+
   /** Returns the leader of the newest term. A deposed leader may not know of its successor yet. */
   private Optional<Leader> leaderOf(ReplicaSet set) {
     return nodes.byNode().keySet().stream()

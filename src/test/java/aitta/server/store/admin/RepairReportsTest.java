@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.api.HeldUpBy;
 import aitta.api.LossReport;
+import aitta.api.MissingNode;
 import aitta.api.RepairReport;
 import aitta.core.model.NodeId;
 import aitta.core.ring.NeededNodes;
 import aitta.core.ring.Owners;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
-import aitta.server.cluster.peer.Envelope;
+import aitta.server.cluster.control.NodeResponses;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.RangeRepair;
@@ -19,17 +20,49 @@ import aitta.server.support.config.TimeFactor;
 import aitta.testing.DirectRef;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RepairReportsTest {
   private static final NodeId N1 = new NodeId("n1");
   private static final NodeId N2 = new NodeId("n2");
   private static final NodeId N3 = new NodeId("n3");
+
+  private final Set<Integer> accepted = new TreeSet<>(); // The ranges whose loss n1 has accepted.
+
+  private RepairReports reportsOn(Ring ring) {
+    Peers peers =
+        new Peers(
+            N1,
+            new NodeClock(() -> 0, () -> 0, Duration.ofSeconds(1)),
+            (from, request, deadline, reply) -> {
+              if (request instanceof RangeMessage.AcceptLoss accept) {
+                accepted.add(accept.range());
+              }
+            },
+            (to, envelope) -> true,
+            DirectRef::of);
+    return new RepairReports(
+        peers, new Owners(N1, () -> ring, node -> true), Set::of, TimeFactor.ONE);
+  }
+
+  private static NodeReplicas replicas(List<Integer> caughtUp, Integer... blocked) {
+    Map<Integer, Integer> epochs =
+        caughtUp.stream().collect(Collectors.toMap(range -> range, range -> 1));
+    return new NodeReplicas(null, Set.of(), epochs, Map.of(), List.of(blocked));
+  }
+
+  private static ReplicaSurvey survey(
+      Ring ring, Map<String, NodeReplicas> nodes, MissingNode... missing) {
+    return new ReplicaSurvey(
+        ring.replicaSets(), new NodeResponses<>(new TreeMap<>(nodes), List.of(missing)));
+  }
 
   private static Ring ring(int replicas) {
     return Ring.create(
@@ -76,44 +109,23 @@ class RepairReportsTest {
   /**
    * Node n1 has caught up in no range, n2 has caught up in only one range, and n3 does not respond.
    */
-  @Tag("extended")
   @Test
   void acceptLossCommandAffectsOnlyRangesWhoseReplicasAllReportMissingData() {
     Ring ring = ring(2);
     List<Integer> shared =
         ring.rangesOwnedBy(N1).stream().filter(ring.rangesOwnedBy(N2)::contains).toList();
     int whole = shared.get(shared.size() - 1);
-    Set<Integer> accepted = new ConcurrentSkipListSet<>();
-    Peers[] peers = new Peers[1];
-    peers[0] =
-        new Peers(
-            N1,
-            new NodeClock(() -> 0, () -> 0, Duration.ofSeconds(1)),
-            (from, request, deadline, reply) -> {
-              if (request instanceof RangeMessage.FetchCaughtUp) {
-                reply.tell(new RangeMessage.CaughtUp(request.id(), new int[0], new int[0]));
-              } else if (request instanceof RangeMessage.AcceptLoss accept) {
-                accepted.add(accept.range());
-              }
-            },
-            (to, envelope) -> {
-              if (to.equals(N2) && envelope.message() instanceof RangeMessage.FetchCaughtUp fetch) {
-                RangeMessage.CaughtUp reply =
-                    new RangeMessage.CaughtUp(fetch.id(), new int[] {whole}, new int[0]);
-                peers[0].received(new Envelope(N2, 0, 0, 0, reply));
-              }
-              return true;
-            },
-            DirectRef::of);
-    RepairReports reports =
-        new RepairReports(
-            peers[0], new Owners(N1, () -> ring, node -> true), Set::of, TimeFactor.ONE);
+    RepairReports reports = reportsOn(ring);
+    ReplicaSurvey survey =
+        survey(
+            ring,
+            Map.of("n1", replicas(List.of()), "n2", replicas(List.of(whole))),
+            new MissingNode("n3", MissingNode.Reason.NO_RESPONSE));
 
-    LossReport report = reports.acceptLoss(RepairRequestHandler.ALL).toCompletableFuture().join();
+    LossReport report = reports.acceptLoss(RepairRequestHandler.ALL, survey);
     assertThat(report).isEqualTo(new LossReport(shared.size() - 1, List.of("n3")));
     assertThat(accepted).containsExactlyElementsOf(shared.subList(0, shared.size() - 1));
-    assertThat(reports.acceptLoss(whole).toCompletableFuture().join())
-        .isEqualTo(new LossReport(1, List.of()));
+    assertThat(reports.acceptLoss(whole, survey)).isEqualTo(new LossReport(1, List.of()));
     assertThat(accepted).contains(whole);
   }
 
@@ -124,35 +136,12 @@ class RepairReportsTest {
   @Test
   void acceptLossCommandAffectsARangeIfMostOfItsRaftLogsHaveLostEntries() {
     Ring ring = ring(3);
-    int[] all = IntStream.range(0, 16).toArray();
-    Set<Integer> accepted = new ConcurrentSkipListSet<>();
-    Peers[] peers = new Peers[1];
-    peers[0] =
-        new Peers(
-            N1,
-            new NodeClock(() -> 0, () -> 0, Duration.ofSeconds(1)),
-            (from, request, deadline, reply) -> {
-              if (request instanceof RangeMessage.FetchCaughtUp) {
-                reply.tell(new RangeMessage.CaughtUp(request.id(), all, new int[] {5}));
-              } else if (request instanceof RangeMessage.AcceptLoss accept) {
-                accepted.add(accept.range());
-              }
-            },
-            (to, envelope) -> {
-              if (envelope.message() instanceof RangeMessage.FetchCaughtUp fetch) {
-                int[] recoveringLogs = {to.equals(N2) ? 5 : 6};
-                peers[0].received(
-                    new Envelope(
-                        to, 0, 0, 0, new RangeMessage.CaughtUp(fetch.id(), all, recoveringLogs)));
-              }
-              return true;
-            },
-            DirectRef::of);
-    RepairReports reports =
-        new RepairReports(
-            peers[0], new Owners(N1, () -> ring, node -> true), Set::of, TimeFactor.ONE);
-    assertThat(reports.acceptLoss(RepairRequestHandler.ALL).toCompletableFuture().join().accepted())
-        .isEqualTo(1);
+    List<Integer> all = IntStream.range(0, 16).boxed().toList();
+    RepairReports reports = reportsOn(ring);
+    ReplicaSurvey survey =
+        survey(
+            ring, Map.of("n1", replicas(all, 5), "n2", replicas(all, 5), "n3", replicas(all, 6)));
+    assertThat(reports.acceptLoss(RepairRequestHandler.ALL, survey).accepted()).isEqualTo(1);
     assertThat(accepted).containsExactly(5);
   }
 

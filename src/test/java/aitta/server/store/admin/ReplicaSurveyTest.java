@@ -42,7 +42,7 @@ class ReplicaSurveyTest {
   }
 
   private void report(String node, ReplicaProgress progress) {
-    NodeReplicas sent = new NodeReplicas(null, Set.of(), BOTH, Map.of(0, progress));
+    NodeReplicas sent = new NodeReplicas(null, Set.of(), BOTH, Map.of(0, progress), List.of());
     nodes.put(node, Json.parse(Json.text(sent), NodeReplicas.class));
   }
 
@@ -67,6 +67,26 @@ class ReplicaSurveyTest {
     assertThat(stop(node).obstacles()).hasSize(1);
     assertThat(stop(node).obstacles().get(0).reason()).contains(reason);
     assertThat(stop(node).obstacles().get(0).ranges()).containsExactly(ranges);
+  }
+
+  private void reportAsPreviousRelease(String node, ReplicaProgress progress) {
+    Map<String, ?> sent =
+        Map.of("hintTargets", Set.of(), "caughtUp", BOTH, "raft", Map.of(0, progress));
+    nodes.put(node, Json.parse(Json.text(sent), NodeReplicas.class));
+  }
+
+  @Test
+  void raftReplicaOfThePreviousReleaseIsBlockedIfItLacksDataAndHasNoLeader() {
+    lose("c", MissingNode.Reason.UNREACHABLE);
+    reportAsPreviousRelease("b", new ReplicaProgress(1, 0, 0, false, false, Map.of()));
+    assertThat(survey().lostRanges()).isEmpty();
+
+    report("a", FOLLOWER);
+    assertThat(survey().lostRanges()).containsExactly(0);
+    assertThat(survey().behind(0)).containsExactly(new NodeId("b"));
+
+    reportAsPreviousRelease("b", ReplicaProgress.UNKNOWN);
+    assertThat(survey().lostRanges()).isEmpty();
   }
 
   @Test
@@ -99,17 +119,19 @@ class ReplicaSurveyTest {
 
   @Test
   void eventualReplicaMustBeCaughtUpInTheCurrentEpoch() {
-    nodes.put("c", new NodeReplicas(null, Set.of(), Map.of(0, 1), Map.of(0, FOLLOWER)));
+    nodes.put("c", new NodeReplicas(null, Set.of(), Map.of(0, 1), Map.of(0, FOLLOWER), List.of()));
     expectRefusal("a", "c is catching up", 1);
-    nodes.put("c", new NodeReplicas(null, Set.of(), Map.of(0, 1, 1, 2), Map.of(0, FOLLOWER)));
+    nodes.put(
+        "c", new NodeReplicas(null, Set.of(), Map.of(0, 1, 1, 2), Map.of(0, FOLLOWER), List.of()));
     expectRefusal("a", "the owners are changing", 1);
   }
 
   @Test
   void ownerWithPendingHintsOrAFullDiskDoesNotCount() {
-    nodes.put("d", new NodeReplicas(null, Set.of("c"), Map.of(), Map.of()));
+    nodes.put("d", new NodeReplicas(null, Set.of("c"), Map.of(), Map.of(), List.of()));
     expectRefusal("a", "hints", 0, 1);
-    nodes.put("c", new NodeReplicas("has a full disk", Set.of(), BOTH, Map.of(0, FOLLOWER)));
+    nodes.put(
+        "c", new NodeReplicas("has a full disk", Set.of(), BOTH, Map.of(0, FOLLOWER), List.of()));
     expectRefusal("a", "c has a full disk", 0, 1);
   }
 
@@ -117,7 +139,7 @@ class ReplicaSurveyTest {
   void leadersMemoryOfAFollowerDoesNotCountOnceThatFollowerHasLostItsLog() {
     report("c", ReplicaProgress.UNKNOWN);
     expectRefusal("a", "recovering", 0);
-    nodes.put("c", new NodeReplicas(null, Set.of(), BOTH, Map.of()));
+    nodes.put("c", new NodeReplicas(null, Set.of(), BOTH, Map.of(), List.of()));
     expectRefusal("b", "recovering", 0);
   }
 

@@ -329,7 +329,9 @@ public final class RangeMessage {
     }
   }
 
-  /** Asks the receiver which of its replicas have caught up. */
+  /**
+   * Asks the receiver which of its replicas have caught up. Only release 1.1.0 sends this request.
+   */
   public record FetchCaughtUp(long id) implements RangeMaintenanceRequest {
     @Override
     public int range() {
