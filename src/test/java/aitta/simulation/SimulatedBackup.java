@@ -72,14 +72,11 @@ final class SimulatedBackup implements AutoCloseable {
   // The simulated time until which each node's backups fail, in ns.
   private final Map<SimulatedNode, Long> failingUntil = new HashMap<>();
   private final Set<Saved> saved = new HashSet<>();
-  // At the first level, a short run suffices to make tombstone collection wait for the backup.
-  private final FeatureLevel level;
   private boolean isAtRest;
 
   SimulatedBackup(SimulatedCluster cluster, Plan plan) {
     this.cluster = cluster;
     this.keys = plan.keys();
-    this.level = plan.seed() % 2 == 0 ? FeatureLevel.FIRST : FeatureLevel.NEWEST;
     this.lastFailureNanos = plan.endMillis() * 1_000_000 + FAILURE_PERIOD_NANOS;
     this.random = new SplittableRandom(~plan.seed());
     try {
@@ -352,7 +349,7 @@ final class SimulatedBackup implements AutoCloseable {
 
     @Override
     public FeatureLevel level() {
-      return level;
+      return FeatureLevel.NEWEST;
     }
   }
 }

@@ -190,21 +190,6 @@ public final class CheckpointReader implements TableRows, AutoCloseable {
     }
   }
 
-  /**
-   * Verifies the checksums of all SST files. Large values are stored in blob files, which are
-   * checked only when they are read.
-   */
-  public void verify() {
-    long stamp = guard.enter();
-    try {
-      rocks.verifyChecksum();
-    } catch (RocksDBException e) {
-      throw RocksErrors.of(e, "checking all table files", Set.of());
-    } finally {
-      guard.leave(stamp);
-    }
-  }
-
   /** Closes the checkpoint and its scans. A second call does nothing. */
   @Override
   public void close() {

@@ -16,9 +16,7 @@
  * the files of one node, in which the latest state of each key wins.
  *
  * <p>Both kinds write the same file format to a {@link
- * aitta.server.store.backup.storage.BackupStorage}, which is a directory or a bucket. Release 1.0.0
- * stored the checkpoints themselves, and so does a node that writes to a directory at feature level
- * 1.
+ * aitta.server.store.backup.storage.BackupStorage}, which is a directory or a bucket.
  *
  * <p>{@link aitta.server.store.backup.StoppedNode} reads a data directory with the same readers.
  *

@@ -44,7 +44,7 @@ class TemporaryCheckpointsTest {
 
   private static void assertWhole(Path copy) {
     try (CheckpointReader saved = CheckpointReader.open(copy)) {
-      saved.verify();
+      saved.verifyMarks();
       assertThat(saved.get(TABLE, ROW)).containsExactly(7);
       assertThat(saved.get(TABLE, LARGE_ROW)).isEqualTo(LARGE);
     }

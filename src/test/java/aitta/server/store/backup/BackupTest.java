@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.api.BackupReport.State;
 import aitta.api.Json;
-import aitta.core.codec.FeatureLevel;
 import aitta.core.codec.Output;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
@@ -22,12 +21,10 @@ import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.store.backup.continuous.BaseFile;
 import aitta.server.store.backup.format.BackupDamagedException;
-import aitta.server.store.backup.format.Manifest;
 import aitta.server.store.backup.full.BackupSteps;
 import aitta.server.store.backup.full.BackupThreads;
 import aitta.server.store.backup.restore.SavedCluster;
 import aitta.server.store.backup.storage.Directories;
-import aitta.server.store.backup.storage.DirectoryStorage;
 import aitta.server.store.backup.storage.UnreliableStorage;
 import aitta.server.strong.table.WrittenRaftLog;
 import aitta.server.support.config.TimeFactor;
@@ -120,30 +117,12 @@ class BackupTest {
   }
 
   @Test
-  void backupAtTheFirstFeatureLevelHasTheFormatOfTheFirstRelease() throws IOException {
-    n1.level = FeatureLevel.FIRST;
-    n1.put(KEY, siblings(ONE));
-    Path share = backups.resolve("monday/n1");
-    Path leftover = Files.createDirectories(backups.resolve("monday/n1.unfinished/state"));
-    Files.writeString(leftover.resolve("CURRENT"), "left by a crash");
-    save("monday");
-    Manifest manifest = Manifest.read(new DirectoryStorage(share));
-    assertThat(manifest.level()).isEqualTo(FeatureLevel.FIRST);
-    assertThat(manifest.files())
-        .extracting(Manifest.SavedFile::path)
-        .contains("cluster", "state/CURRENT");
-    assertThat(n1.backup.report("monday").bytes()).isEqualTo(manifest.bytes());
-    assertThat(read("monday")).containsOnlyKeys(KEY);
-  }
-
-  @Test
-  void failedBackupAtTheFirstFeatureLevelLeavesNoFiles() {
-    n1.level = FeatureLevel.FIRST;
-    n1.put(KEY, siblings(ONE));
-    Path share = backups.resolve("monday/n1.unfinished");
-    n1.onDiskCheck = () -> n1.diskFull = Files.exists(share.resolve("state"));
-    assertThatThrownBy(() -> n1.save("monday", "n1")).hasMessageContaining("the disk is full");
-    assertThat(share.getParent()).isEmptyDirectory();
+  void backupOfTheFirstReleaseIsReportedAsUnusableAndNeverOverwritten() throws IOException {
+    Path share = Files.createDirectories(backups.resolve("monday/n1"));
+    Files.writeString(share.resolve("backup.json"), "{}");
+    assertThat(n1.backup.prepare("monday")).contains("already exists");
+    assertThat(n1.backup.report("monday").detail()).contains("restore it with release 1.1.0");
+    assertThat(share.toFile().list()).containsExactly("backup.json");
   }
 
   @Test
@@ -488,7 +467,7 @@ class BackupTest {
       assertThat(cluster.missing()).containsExactly("n2");
     }
     assertThatThrownBy(() -> SavedCluster.open(Directories.of(home.resolve("n1")), null))
-        .hasMessageContaining(Manifest.FILE);
+        .hasMessageContaining("no complete share");
   }
 
   @Test

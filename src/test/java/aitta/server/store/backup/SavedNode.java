@@ -48,7 +48,6 @@ public final class SavedNode implements ContinuousBackup.Source, NodeBackup.Sour
   public volatile List<String> members = List.of("n1", "n2");
   public volatile byte[] settings = new byte[0];
   public volatile boolean diskFull;
-  public volatile FeatureLevel level = FeatureLevel.SECOND;
 
   /** Runs before each check of the disk, which a backup also makes while it writes its file. */
   volatile Runnable onDiskCheck = () -> {};
@@ -164,7 +163,7 @@ public final class SavedNode implements ContinuousBackup.Source, NodeBackup.Sour
 
   @Override
   public FeatureLevel level() {
-    return level;
+    return FeatureLevel.SECOND;
   }
 
   @Override

@@ -307,8 +307,7 @@ public final class ContinuousBackup implements AutoCloseable {
     if (saved != null && collection - saved.collections() >= SavedRounds.MAX) {
       isAwaited = true;
     }
-    return !needsRounds()
-        || saved != null && collection - saved.collections() <= SavedRounds.maxAt(source.level());
+    return !needsRounds() || saved != null && collection - saved.collections() <= SavedRounds.MAX;
   }
 
   /**

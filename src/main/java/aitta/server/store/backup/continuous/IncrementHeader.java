@@ -20,8 +20,7 @@ record IncrementHeader(Manifest manifest, ClusterSecrets secrets, Contents conte
    *
    * @param places how far each replica has been backed up; the next incremental backup continues
    *     from there
-   * @param isOneTime whether the file is a one-time backup, which no other file follows. Such a
-   *     file needs feature level 2
+   * @param isOneTime whether the file is a one-time backup, which no other file follows
    * @param logs how current the strong data of each range is; empty in a continuous backup
    */
   record Contents(List<SavedPosition> places, boolean isOneTime, List<LogEnd> logs) {
@@ -50,7 +49,7 @@ record IncrementHeader(Manifest manifest, ClusterSecrets secrets, Contents conte
        * The node's hints for the range, in no particular order. Only a one-time backup has them.
        */
       HINTS,
-      /** One of the {@link SavedRounds} before the last, without rows. It needs feature level 2. */
+      /** One of the {@link SavedRounds} before the last, without rows. */
       ROUND
     }
 

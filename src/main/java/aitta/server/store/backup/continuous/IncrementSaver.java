@@ -120,7 +120,7 @@ final class IncrementSaver {
     this.savedUntil = clock.instant();
     this.startedAt = savedUntil;
     List<String> names = folder.storage().list().files();
-    if (names.contains(Manifest.FILE)) {
+    if (names.contains(StoredShare.OLD_MANIFEST)) {
       throw holdsAnotherBackup();
     }
     List<Increment> listed = IncrementFolder.parse(names);

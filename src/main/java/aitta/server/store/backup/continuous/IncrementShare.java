@@ -8,7 +8,6 @@ import aitta.server.store.backup.format.BackupDamagedException;
 import aitta.server.store.backup.format.ClusterSecrets;
 import aitta.server.store.backup.format.LogEnd;
 import aitta.server.store.backup.format.Manifest;
-import aitta.server.store.backup.format.NodeShare;
 import aitta.server.store.backup.format.SavedReplica;
 import aitta.server.store.backup.format.SavedRows;
 import aitta.server.store.backup.format.TimeSpan;
@@ -23,8 +22,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Reads the files that one node contributed to a backup, as of a given point in time. */
-public final class IncrementShare implements NodeShare {
+/**
+ * Reads the files that one node contributed to a backup, as of a given point in time. Not
+ * thread-safe.
+ */
+public final class IncrementShare implements AutoCloseable {
   /** The time allowed for an acknowledged write to reach the tables that the backup reads. */
   private static final Duration DELAY = Duration.ofMillis(1_300);
 
@@ -105,34 +107,43 @@ public final class IncrementShare implements NodeShare {
     return chain.header().contents().isOneTime();
   }
 
-  @Override
   public Manifest manifest() {
     return chain.header().manifest();
   }
 
-  @Override
+  /** Returns the time up to which the backup contains all of this node's writes. */
   public Instant savedUntil() {
     return isOneTime() ? Instant.parse(manifest().started()) : savedUntil;
   }
 
-  @Override
   public ClusterSecrets secrets() {
     return chain.header().secrets();
   }
 
-  @Override
+  /**
+   * Returns the saved replicas of either the eventual or the strong data of one range. Callers must
+   * request ascending values of {@code part}, and read each result before requesting the next.
+   *
+   * @param part identifies the range and the engine; see {@link SavedPosition#part(int, boolean)}
+   */
   public List<? extends SavedReplica> replicas(int part) throws IOException {
     return isOneTime() && SavedPosition.isStrong(part)
         ? List.of()
         : Stream.ofNullable(chain.replica(part)).toList();
   }
 
-  @Override
+  /**
+   * Returns the ends of the Raft logs in a one-time backup, at most one per range. A continuous
+   * backup has none, and returns its strong data from {@link #replicas}.
+   */
   public List<LogEnd> logs() {
     return chain.header().contents().logs();
   }
 
-  @Override
+  /**
+   * Visits the unexpired objects of a range whose Raft log is {@linkplain LogEnd#isWhole whole}.
+   * This call counts as a request for the strong data of the range; see {@link #replicas}.
+   */
   public void visitObjects(int range, SavedObjects.Visitor<IOException> visitor)
       throws IOException {
     SavedReplica replica = chain.replica(SavedPosition.part(range, true));
@@ -150,21 +161,33 @@ public final class IncrementShare implements NodeShare {
         });
   }
 
-  @Override
+  /**
+   * Visits the hints that the node stored for the keys of a range. Call this method before
+   * requesting the {@linkplain #replicas replicas} of the range.
+   */
   public void hints(int range, SavedHints.Visitor<IOException> visitor) throws IOException {
     if (isOneTime()) {
       SavedRows.visit(chain.hints(range), RowNames::keyOf, visitor::visit);
     }
   }
 
-  @Override
+  /**
+   * Reads all of this node's backed-up data to check its integrity.
+   *
+   * @throws BackupDamagedException if a file is damaged; the message names the file
+   */
   public void verify() throws IOException {
     for (Increment one : path) {
       IncrementReader.verify(folder.storage(), one);
     }
   }
 
-  @Override
+  /**
+   * Checks the integrity of the files that {@link #verify} skips: those needed only to restore
+   * other points in time within the {@link #span}.
+   *
+   * @throws BackupDamagedException if a file is damaged; the message names the file
+   */
   public void verifyOtherTimes() throws IOException {
     if (isOneTime()) {
       return;
@@ -183,7 +206,10 @@ public final class IncrementShare implements NodeShare {
     }
   }
 
-  @Override
+  /**
+   * Returns the most recent time span in which every point in time can be restored. Only file names
+   * and lengths are checked.
+   */
   public TimeSpan span() throws IOException {
     TimeSpan span = isOneTime() ? new TimeSpan(savedUntil(), savedUntil()) : folder.span();
     if (span == null) {

@@ -40,14 +40,12 @@ final class IncrementWriter implements AutoCloseable {
   private final BackupStorage.NewFile file;
   private final ZstdOutputStreamNoFinalizer packed;
   private final DataOutputStream out;
-  private final int maxRounds;
   private long length; // The number of compressed bytes in the file.
   private boolean isClosed;
 
   /** Creates the file that the header names, and writes the header. */
   IncrementWriter(BackupStorage folder, IncrementHeader header) throws IOException {
     NativeLibrary.ZSTD.load();
-    maxRounds = SavedRounds.maxAt(header.manifest().level());
     file = folder.create(header.fileName());
     try {
       packed = new ZstdOutputStreamNoFinalizer(new Compressed());
@@ -82,7 +80,7 @@ final class IncrementWriter implements AutoCloseable {
 
   /** Like {@link #begin(Section)}, but first writes the rounds before the replica's last one. */
   void begin(Section section, SavedRounds rounds) throws IOException {
-    for (long number = section.collections() - maxRounds + 1;
+    for (long number = section.collections() - SavedRounds.MAX + 1;
         number < section.collections();
         number++) {
       if (!rounds.keysOf(number).isEmpty()) {

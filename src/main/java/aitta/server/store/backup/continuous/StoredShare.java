@@ -1,6 +1,7 @@
 package aitta.server.store.backup.continuous;
 
 import aitta.server.store.backup.format.BackupDamagedException;
+import aitta.server.store.backup.format.BackupFormatException;
 import aitta.server.store.backup.format.Manifest;
 import aitta.server.store.backup.format.TimeSpan;
 import aitta.server.store.backup.storage.BackupStorage;
@@ -12,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One listing of a node's folder in a backup, which shows the kind of backup. Not thread-safe. */
 public final class StoredShare {
+  /** The file that identifies a one-time backup of release 1.0.0. */
+  static final String OLD_MANIFEST = "backup.json";
+
   /** What a node's folder holds. */
   public sealed interface Kind {}
 
@@ -35,15 +39,18 @@ public final class StoredShare {
    */
   public record Continuous(@Nullable TimeSpan span) implements Kind {}
 
+  /** The folder has a one-time backup in the format of release 1.0.0, which cannot be read. */
+  public record TooOld(String advice) implements Kind {}
+
   private final IncrementFolder folder;
   private final List<Increment> files;
-  private final boolean hasCheckpoints;
+  private final boolean isTooOld;
   private @Nullable Kind kind; // Null until it is first needed.
 
   private StoredShare(BackupStorage storage, List<String> names) {
     folder = new IncrementFolder(storage);
     files = IncrementFolder.parse(names);
-    hasCheckpoints = names.contains(Manifest.FILE);
+    isTooOld = names.contains(OLD_MANIFEST);
   }
 
   /** Lists the folder of one node. */
@@ -56,12 +63,20 @@ public final class StoredShare {
   }
 
   public boolean isEmpty() {
-    return files.isEmpty() && !hasCheckpoints;
+    return files.isEmpty() && !isTooOld;
   }
 
-  /** Returns whether the folder has a one-time backup in the format that release 1.0.0 wrote. */
-  public boolean hasCheckpoints() {
-    return hasCheckpoints;
+  /** Throws if the kind is {@link TooOld}, without reading any file. */
+  public void checkFormat() throws BackupFormatException {
+    if (isTooOld) {
+      throw new BackupFormatException(advice());
+    }
+  }
+
+  private String advice() {
+    return storage()
+        + " is a one-time backup in the format of release 1.0.0, which this version cannot read;"
+        + " restore it with release 1.1.0, and take a new backup";
   }
 
   /** Returns roughly when the folder was last written to, which orders the backups. */
@@ -86,9 +101,8 @@ public final class StoredShare {
   }
 
   private Kind readKind() throws IOException {
-    if (hasCheckpoints) {
-      Manifest manifest = Manifest.read(storage());
-      return new OneTime(manifest, manifest.bytes());
+    if (isTooOld) {
+      return new TooOld(advice());
     }
     if (files.isEmpty()) {
       return new Absent();

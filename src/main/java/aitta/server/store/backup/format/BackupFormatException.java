@@ -9,7 +9,7 @@ import java.io.IOException;
  */
 public final class BackupFormatException extends IOException implements ExplainedFailure {
 
-  BackupFormatException(String message) {
+  public BackupFormatException(String message) {
     super(message);
   }
 }

@@ -1,11 +1,7 @@
 package aitta.server.store.backup.format;
 
 import aitta.core.codec.Input;
-import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -27,7 +23,6 @@ import java.util.List;
  *     there are none
  */
 public record ClusterSecrets(List<byte[]> secrets, byte[] settings) {
-  public static final String FILE = "cluster";
   private static final int FORMAT = 1;
 
   public ClusterSecrets {
@@ -38,15 +33,6 @@ public record ClusterSecrets(List<byte[]> secrets, byte[] settings) {
     Output out = new Output(128 + settings.length).putByte(FORMAT).putVarint(secrets.size());
     secrets.forEach(out::putBytes);
     return ChecksummedBytes.seal(out.putBytes(settings));
-  }
-
-  static ClusterSecrets read(Path share) throws IOException {
-    Path file = share.resolve(FILE);
-    try {
-      return decode(Files.readAllBytes(file));
-    } catch (MalformedException e) {
-      throw new BackupDamagedException(file + " is damaged: " + e.getMessage());
-    }
   }
 
   public static ClusterSecrets decode(byte[] bytes) {

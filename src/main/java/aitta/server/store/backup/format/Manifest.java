@@ -4,15 +4,11 @@ import aitta.api.Json;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.codec.Hashes;
 import aitta.core.model.KeyRange;
-import aitta.server.store.backup.storage.BackupStorage;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -21,15 +17,12 @@ import java.util.stream.Stream;
 
 /**
  * Describes the files that one node contributes to a backup, which are called the node's
- * <em>share</em>. Each backup file starts with a manifest that lists only that file. A one-time
- * backup of release 1.0.0 instead has one manifest in a file of its own, without which it is
- * incomplete.
+ * <em>share</em>. Each backup file starts with a manifest that lists only that file.
  *
  * <p>The manifest has two lines. The first is the JSON document. The second is the word {@code
  * crc32c}, followed by the checksum of the first line.
  *
- * @param format the format version of the whole share, including the rows and siblings in its other
- *     files
+ * @param format the format version of the whole file, including its rows and siblings
  * @param cluster the name of the cluster
  * @param ring the id of the ring
  * @param node the node that wrote the share
@@ -37,7 +30,7 @@ import java.util.stream.Stream;
  * @param started the start time of the backup, in RFC 3339 format
  * @param members the members of the ring
  * @param missing the members that were known to have written no files when this node finished
- * @param files all files except the manifest
+ * @param files the file that starts with this manifest
  * @param level the feature level that a version of Aitta must support to read the share
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -54,14 +47,14 @@ public record Manifest(
     List<String> missing,
     List<SavedFile> files,
     FeatureLevel level) {
-  public static final String FILE = "backup.json";
   public static final int FORMAT = 2;
   private static final String CHECKSUM = "crc32c ";
 
   /**
-   * One file of a node's backup, with its size.
+   * One file of a node's backup.
    *
    * @param path relative to the folder of that node's backup
+   * @param bytes always 0, because the manifest is written first
    */
   public record SavedFile(String path, long bytes) {}
 
@@ -91,40 +84,12 @@ public record Manifest(
         members,
         missing,
         List.of(new SavedFile(file, 0)),
-        level);
-  }
-
-  public Manifest withFiles(List<SavedFile> all) {
-    return new Manifest(
-        format, name, cluster, ring, node, ranges, replicas, started, members, missing, all, level);
-  }
-
-  public long bytes() {
-    return files.stream().mapToLong(SavedFile::bytes).sum();
+        level.join(FeatureLevel.SECOND)); // A backup may have begun under release 1.0.0.
   }
 
   public byte[] encode() {
     String json = Json.text(this);
     return (json + "\n" + CHECKSUM + checksum(json) + "\n").getBytes(StandardCharsets.UTF_8);
-  }
-
-  /**
-   * Reads the manifest file of a one-time backup of release 1.0.0.
-   *
-   * @param share the folder that holds the node's files
-   * @throws BackupDamagedException if the manifest is missing or damaged
-   * @throws BackupFormatException if this version cannot read the backup
-   */
-  public static Manifest read(BackupStorage share) throws IOException {
-    try (InputStream file = share.read(FILE)) {
-      return decode(file.readAllBytes(), share.describe(FILE));
-    } catch (NoSuchFileException e) {
-      throw new BackupDamagedException(
-          share
-              + " is not a complete backup of a node: it has no "
-              + FILE
-              + ". Use the directory of a backup that has finished");
-    }
   }
 
   /**
@@ -181,23 +146,5 @@ public record Manifest(
 
   private static String checksum(String json) {
     return "%08x".formatted(Hashes.crc32c(json.getBytes(StandardCharsets.UTF_8)));
-  }
-
-  /**
-   * Checks that all listed files exist and have the recorded size.
-   *
-   * @throws BackupDamagedException naming the first file that is missing or has another size
-   */
-  void checkFiles(Path share) throws IOException {
-    for (SavedFile file : files) {
-      Path path = share.resolve(file.path());
-      if (!Files.isRegularFile(path)) {
-        throw new BackupDamagedException(path + " is missing");
-      }
-      if (Files.size(path) != file.bytes()) {
-        throw new BackupDamagedException(
-            path + " is damaged: it has " + Files.size(path) + " bytes instead of " + file.bytes());
-      }
-    }
   }
 }

@@ -1,6 +1,5 @@
 package aitta.server.store.backup.format;
 
-import aitta.core.codec.FeatureLevel;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import java.util.List;
 import java.util.NavigableMap;
@@ -20,11 +19,6 @@ public final class SavedRounds {
   /** Creates an empty set for the rounds up to number {@code last}. */
   public SavedRounds(long last) {
     this.last = last;
-  }
-
-  /** Returns the number of rounds that a backup file of this feature level can hold per range. */
-  public static int maxAt(FeatureLevel level) {
-    return level.number() < FeatureLevel.SECOND.number() ? 1 : MAX;
   }
 
   /** Adds a round, unless it is out of range, is already known or has no keys. */

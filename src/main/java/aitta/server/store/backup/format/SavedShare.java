@@ -15,31 +15,21 @@ import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
-import aitta.server.store.backup.storage.BackupStorage;
 import aitta.server.strong.table.SavedRaftLog;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /**
- * Reads the RocksDB checkpoints of one node. They are either those from which the node writes a
- * one-time backup, or the files of a one-time backup of release 1.0.0. Not thread-safe.
+ * Reads the RocksDB checkpoints from which a node writes its share of a one-time backup. Not
+ * thread-safe.
  */
-public final class SavedShare implements NodeShare {
-  /** The directories of the checkpoints in a backup of release 1.0.0, newest first. */
-  public static final List<String> CHECKPOINTS = List.of("state", "first");
-
-  /** The suffix of a folder in which such a backup has not been finished. */
-  public static final String UNFINISHED = ".unfinished";
-
+public final class SavedShare implements AutoCloseable {
   /** A read operation that may run into a damaged file. */
   private interface Reading<T> {
     T read() throws IOException;
@@ -90,28 +80,6 @@ public final class SavedShare implements NodeShare {
     this.folder = folder;
     this.manifest = manifest;
     this.secrets = secrets;
-  }
-
-  /**
-   * Opens the folder that holds one node's files of a one-time backup of release 1.0.0.
-   *
-   * @throws BackupDamagedException if a file is missing, has the wrong length or is unreadable; the
-   *     message names the file
-   * @throws BackupFormatException if the folder is in a bucket
-   */
-  public static SavedShare open(BackupStorage storage) throws IOException {
-    Manifest manifest = Manifest.read(storage);
-    if (storage.directory().isEmpty()) {
-      throw new BackupFormatException(
-          storage
-              + " is a one-time backup of release 1.0.0, which can be read only from a directory;"
-              + " download it first");
-    }
-    Path folder = storage.directory().get();
-    manifest.checkFiles(folder);
-    List<Path> checkpoints =
-        CHECKPOINTS.stream().map(folder::resolve).filter(Files::isDirectory).toList();
-    return open(folder, checkpoints, manifest, ClusterSecrets.read(folder));
   }
 
   /**
@@ -174,37 +142,22 @@ public final class SavedShare implements NodeShare {
     return new Replica(this, state, table, collections, rounds);
   }
 
-  @Override
   public Manifest manifest() {
     return manifest;
   }
 
-  @Override
   public ClusterSecrets secrets() {
     return secrets;
   }
 
-  @Override
-  public Instant savedUntil() {
-    return Instant.parse(manifest.started());
-  }
-
-  @Override
-  public TimeSpan span() {
-    return new TimeSpan(savedUntil(), savedUntil());
-  }
-
-  @Override
-  public void verifyOtherTimes() {} // A one-time backup covers only one point in time.
-
-  @Override
+  /** Returns the replicas of eventual buckets for a {@link SavedPosition#part(int, boolean)}. */
   public List<Replica> replicas(int part) {
     return replicas.stream()
         .filter(replica -> SavedPosition.part(replica.table().range(), false) == part)
         .toList();
   }
 
-  @Override
+  /** Returns the end of the most up-to-date Raft log of each range. */
   public List<LogEnd> logs() {
     return logs.values().stream().map(SavedShare::end).toList();
   }
@@ -214,17 +167,10 @@ public final class SavedShare implements NodeShare {
     return logs.containsKey(range) && logs.get(range).isWhole();
   }
 
-  @Override
-  public void visitObjects(int range, SavedObjects.Visitor<IOException> visitor)
-      throws IOException {
-    reading(
-        () -> {
-          logs.get(range).visit(System.currentTimeMillis(), visitor);
-          return null;
-        });
-  }
-
-  /** Like {@link #visitObjects}, but in the form of {@link SavedObjects#visitForJoin}. */
+  /**
+   * Visits the objects of a range that {@linkplain #hasObjects has them}, in the form of {@link
+   * SavedObjects#visitForJoin}.
+   */
   public void visitForJoin(int range, SavedObjects.Visitor<IOException> visitor)
       throws IOException {
     reading(
@@ -247,26 +193,7 @@ public final class SavedShare implements NodeShare {
         });
   }
 
-  @Override
-  public void verify() throws IOException {
-    reading(
-        () -> {
-          states.forEach(CheckpointReader::verify);
-          for (Replica replica : replicas) {
-            try (TableScan scan = replica.state().scan(replica.table(), RowNames.FIRST_KEY, null)) {
-              while (scan.next()) {
-                SiblingsFormat.decode(scan.value());
-              }
-            }
-          }
-          for (SavedRaftLog log : logs.values()) {
-            log.visit(0, (key, version) -> {});
-          }
-          return null;
-        });
-  }
-
-  @Override
+  /** Visits the hints that the node stores for the keys of a range. */
   public void hints(int range, SavedHints.Visitor<IOException> visitor) throws IOException {
     reading(
         () -> {
@@ -277,28 +204,17 @@ public final class SavedShare implements NodeShare {
 
   /**
    * Runs a read, and reports any storage failure as a {@link BackupDamagedException} that names the
-   * backup folder.
+   * folder.
    */
   private <T> T reading(Reading<T> reading) throws IOException {
     try {
       return reading.read();
     } catch (CorruptionException e) {
-      String file = e.file().orElse(("a blob file " + blobs()).strip());
+      String file = e.file().orElse("a blob file");
       throw new BackupDamagedException(folder + ": " + file + " is damaged: " + e.getMessage(), e);
     } catch (MalformedException | StorageException e) {
       throw new BackupDamagedException(folder + " cannot be read: " + e.getMessage());
     }
-  }
-
-  /**
-   * Lists all blob files for an error message, because RocksDB does not report which one is
-   * damaged.
-   */
-  private String blobs() {
-    return manifest.files().stream()
-        .map(Manifest.SavedFile::path)
-        .filter(path -> path.endsWith(".blob"))
-        .collect(Collectors.joining(" or "));
   }
 
   @Override

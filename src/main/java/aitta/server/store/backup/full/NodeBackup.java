@@ -3,7 +3,6 @@ package aitta.server.store.backup.full;
 import aitta.api.Alert;
 import aitta.api.BackupReport;
 import aitta.api.BackupReport.State;
-import aitta.core.codec.FeatureLevel;
 import aitta.core.model.BoundedMap;
 import aitta.core.model.ExplainedFailure;
 import aitta.server.persistence.state.TemporaryCheckpoints;
@@ -35,8 +34,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes this node's <em>share</em> of a one-time backup in three steps: prepare, first checkpoint
  * and second checkpoint. The last step also writes the data of the checkpoints to the storage, as
- * one {@link BaseFile} or, while the cluster can still be rolled back to release 1.0.0, as a {@link
- * CheckpointCopy}. Only one backup runs at a time. This class is thread-safe.
+ * one {@link BaseFile}. Only one backup runs at a time. This class is thread-safe.
  *
  * <p>The storage may hang forever. No thread therefore accesses it while holding this object's
  * monitor. A backup that hangs can be aborted; only the thread that runs it stays blocked.
@@ -263,7 +261,7 @@ public final class NodeBackup {
                   members,
                   missing,
                   BaseFile.name(mine.started),
-                  levelIn(mine.folder));
+                  source.level());
           long bytes = write(mine, manifest);
           deleteCheckpoints(mine, 0);
           if (missing.isEmpty()) {
@@ -272,13 +270,6 @@ public final class NodeBackup {
           finish(mine, done(mine.folder, manifest, bytes));
         });
     LOG.info("backup '{}': this node's share is in {}", name, mine.folder);
-  }
-
-  /** Release 1.0.0 has no backups in buckets, and checkpoints cannot be read from there. */
-  private FeatureLevel levelIn(BackupStorage folder) {
-    return folder.directory().isPresent()
-        ? source.level()
-        : source.level().join(FeatureLevel.SECOND);
   }
 
   private long write(Running mine, Manifest manifest) throws IOException {
@@ -294,10 +285,7 @@ public final class NodeBackup {
             extend(mine);
             checkDisk();
           };
-      return manifest.level().number() < FeatureLevel.SECOND.number()
-          ? CheckpointCopy.write(
-              data, mine.checkpoints, mine.folder.directory().orElseThrow(), progress)
-          : BaseFile.write(data, mine.folder, progress);
+      return BaseFile.write(data, mine.folder, progress);
     }
   }
 
@@ -356,6 +344,9 @@ public final class NodeBackup {
     }
     if (kind instanceof StoredShare.OneTime once) {
       return done(share.storage(), once.manifest(), once.bytes());
+    }
+    if (kind instanceof StoredShare.TooOld old) {
+      return new Status(node(State.FAILED, null, 0, share.storage(), old.advice()));
     }
     if (kind instanceof StoredShare.Continuous) {
       return new Status(node(State.DONE, null, 0, share.storage(), null));

@@ -7,7 +7,6 @@ import aitta.core.model.Key;
 import aitta.core.strong.RestoredFields;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
-import aitta.core.version.Version;
 import aitta.server.store.backup.format.ChecksummedBytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,26 +55,9 @@ public record RestoreBatch(List<byte[]> secrets, List<Entry> entries) {
     out.putVarint(entries.size());
     for (Entry entry : entries) {
       entry.key().writeTo(out);
-      out.putBytes(SiblingsFormat.encode(withOrdinaryTombstones(entry.siblings())));
+      out.putBytes(SiblingsFormat.encode(entry.siblings()));
     }
     return ChecksummedBytes.seal(out);
-  }
-
-  /**
-   * Removes the expiry time from the tombstones of expired values. Such tombstones belong to
-   * feature level 2, which the receiving cluster may not have reached. Release 1.0.0 would index
-   * them under another time, and the index rows would stay forever after an upgrade.
-   */
-  private static Siblings withOrdinaryTombstones(Siblings saved) {
-    List<Version> versions =
-        saved.versions().stream()
-            .map(
-                one ->
-                    one.deleted() && one.expiresAtMillis() != 0
-                        ? Version.tombstone(one.dot(), one.timestamp(), one.latest())
-                        : one)
-            .toList();
-    return new Siblings(saved.context(), versions, saved.newest());
   }
 
   /**

@@ -12,11 +12,9 @@ import aitta.server.store.backup.format.BackupDamagedException;
 import aitta.server.store.backup.format.LogEnd;
 import aitta.server.store.backup.format.Manifest;
 import aitta.server.store.backup.format.MemoryRows;
-import aitta.server.store.backup.format.NodeShare;
 import aitta.server.store.backup.format.SavedRange;
 import aitta.server.store.backup.format.SavedReplica;
 import aitta.server.store.backup.format.SavedRows;
-import aitta.server.store.backup.format.SavedShare;
 import aitta.server.store.backup.format.TimeSpan;
 import aitta.server.store.backup.storage.BackupStorage;
 import aitta.server.strong.table.StrongRowNames;
@@ -40,7 +38,7 @@ public final class SavedCluster implements AutoCloseable {
 
   private static final int MAX_NAMES_SHOWN = 20;
 
-  private final List<NodeShare> shares = new ArrayList<>();
+  private final List<IncrementShare> shares = new ArrayList<>();
 
   /**
    * The nodes that had joined the cluster but not yet written a backup at the restore time. Each
@@ -67,7 +65,7 @@ public final class SavedCluster implements AutoCloseable {
     try {
       for (BackupStorage folder : folders) {
         for (StoredShare share : sharesIn(folder)) {
-          NodeShare opened = open(share, at);
+          IncrementShare opened = open(share, at);
           if (opened != null) {
             cluster.shares.add(opened);
           } else {
@@ -88,7 +86,7 @@ public final class SavedCluster implements AutoCloseable {
       cluster.checkSameBackup();
       // Put the node with the newest backup first, because cluster-wide metadata is read from the
       // first entry.
-      cluster.shares.sort(Comparator.comparing(NodeShare::savedUntil).reversed());
+      cluster.shares.sort(Comparator.comparing(IncrementShare::savedUntil).reversed());
       return cluster;
     } catch (IOException | RuntimeException e) {
       cluster.close();
@@ -96,15 +94,14 @@ public final class SavedCluster implements AutoCloseable {
     }
   }
 
-  private static NodeShare open(StoredShare share, Instant at) throws IOException {
+  private static IncrementShare open(StoredShare share, Instant at) throws IOException {
     if (at != null && share.kind() instanceof StoredShare.OneTime once) {
       throw new BackupDamagedException(
           "%s is a full backup taken at %s and cannot be restored to %s; omit --at"
               .formatted(share.storage(), once.manifest().started(), at));
     }
-    return share.hasCheckpoints()
-        ? SavedShare.open(share.storage())
-        : IncrementShare.open(share.storage(), at == null ? Instant.MAX : at);
+    share.checkFormat();
+    return IncrementShare.open(share.storage(), at == null ? Instant.MAX : at);
   }
 
   /**
@@ -120,9 +117,6 @@ public final class SavedCluster implements AutoCloseable {
   }
 
   private static List<StoredShare> sharesIn(BackupStorage folder) throws IOException {
-    if (folder.toString().endsWith(SavedShare.UNFINISHED)) {
-      throw new BackupDamagedException(folder + " was never completed and cannot be used");
-    }
     if (folder.directory().filter(path -> !Files.isDirectory(path)).isPresent()) {
       throw new BackupDamagedException(folder + " is not a folder");
     }
@@ -134,16 +128,15 @@ public final class SavedCluster implements AutoCloseable {
     List<String> inside = folder.list().folders();
     for (String name : inside) {
       StoredShare share = StoredShare.list(folder.folder(name));
-      if (!share.isEmpty() && !name.endsWith(SavedShare.UNFINISHED)) {
+      if (!share.isEmpty()) {
         shares.add(share);
       }
     }
     if (shares.isEmpty()) {
       throw new BackupDamagedException(
-          "there is no complete share of a backup in %s: no backup file and no %s. Either the backup has failed, or you need to give the folder that is named after the backup%s"
+          "there is no complete share of a backup in %s. Either the backup has failed, or you need to give the folder that is named after the backup%s"
               .formatted(
                   folder,
-                  Manifest.FILE,
                   inside.isEmpty()
                       ? ""
                       : "; this one contains " + inside.stream().limit(MAX_NAMES_SHOWN).toList()));
@@ -154,7 +147,7 @@ public final class SavedCluster implements AutoCloseable {
   private void checkSameBackup() throws IOException {
     Manifest one = first();
     TreeSet<String> nodes = new TreeSet<>();
-    for (NodeShare share : shares) {
+    for (IncrementShare share : shares) {
       Manifest other = share.manifest();
       if (!other.ring().equals(one.ring()) || !other.name().equals(one.name())) {
         throw new BackupDamagedException(
@@ -208,7 +201,7 @@ public final class SavedCluster implements AutoCloseable {
   public Map<String, String> savedUntil() {
     Map<String, String> all = new TreeMap<>();
     newcomers.forEach((node, until) -> all.put(node, until.toString()));
-    for (NodeShare share : shares) {
+    for (IncrementShare share : shares) {
       all.put(share.manifest().node(), share.savedUntil().toString());
     }
     all.keySet().removeIf(this::hasLeft);
@@ -218,7 +211,7 @@ public final class SavedCluster implements AutoCloseable {
   /** Returns, for each node, the most recent span in which every point in time can be restored. */
   public Map<String, TimeSpan> spans() throws IOException {
     Map<String, TimeSpan> spans = new TreeMap<>();
-    for (NodeShare share : shares) {
+    for (IncrementShare share : shares) {
       spans.put(share.manifest().node(), share.span());
     }
     return spans;
@@ -282,7 +275,7 @@ public final class SavedCluster implements AutoCloseable {
    */
   public void visit(int range, Consumer<String> warnings, Visitor visitor) throws IOException {
     MemoryRows hints = new MemoryRows();
-    for (NodeShare share : shares) {
+    for (IncrementShare share : shares) {
       share.hints(range, hints::add);
     }
     SavedRows.visit(
@@ -304,7 +297,7 @@ public final class SavedCluster implements AutoCloseable {
 
   private List<SavedReplica> replicas(int part) throws IOException {
     List<SavedReplica> replicas = new ArrayList<>();
-    for (NodeShare share : shares) {
+    for (IncrementShare share : shares) {
       replicas.addAll(share.replicas(part));
     }
     return replicas;
@@ -312,8 +305,8 @@ public final class SavedCluster implements AutoCloseable {
 
   private void visitLog(int range, Consumer<String> warnings, Visitor visitor) throws IOException {
     LogEnd best = null;
-    NodeShare in = null;
-    for (NodeShare share : shares) {
+    IncrementShare in = null;
+    for (IncrementShare share : shares) {
       for (LogEnd log : share.logs()) {
         if (log.range() == range && (best == null || log.isBetterThan(best))) {
           best = log;
@@ -338,7 +331,7 @@ public final class SavedCluster implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    for (NodeShare share : shares) {
+    for (IncrementShare share : shares) {
       share.close();
     }
   }

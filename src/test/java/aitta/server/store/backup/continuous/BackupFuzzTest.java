@@ -4,8 +4,6 @@ import aitta.core.codec.Hashes;
 import aitta.core.codec.Output;
 import aitta.fuzz.FuzzTest;
 import aitta.server.store.backup.format.ChecksummedBytes;
-import aitta.server.store.backup.format.ClusterSecrets;
-import aitta.server.store.backup.format.Manifest;
 import aitta.server.store.backup.restore.RestoreBatch;
 import aitta.server.store.backup.restore.SavedCluster;
 import aitta.server.store.backup.storage.Directories;
@@ -26,9 +24,8 @@ import java.util.stream.Stream;
 
 /**
  * Reads backups as {@code aitta restore} does. An input is a list of blocks: the manifest, the
- * secrets with the settings, and the other blocks of a continuous backup's file. An input with only
- * two blocks is a full backup, whose tables RocksDB parses. The test adds all lengths and
- * checksums.
+ * secrets with the settings, and the other blocks of a continuous backup's file. The test adds all
+ * lengths and checksums.
  */
 class BackupFuzzTest extends FuzzTest {
   private static final Path SAMPLES =
@@ -59,13 +56,7 @@ class BackupFuzzTest extends FuzzTest {
         blocks.add(text(in.readNBytes(ByteBuffer.wrap(length).getInt())));
       }
     }
-    Path full = home.resolve("full/n1");
-    return List.of(
-        withoutChecksums(blocks),
-        withoutChecksums(
-            List.of(
-                text(Files.readAllBytes(full.resolve(Manifest.FILE))),
-                text(Files.readAllBytes(full.resolve(ClusterSecrets.FILE))))));
+    return List.of(withoutChecksums(blocks));
   }
 
   private static String withoutChecksums(List<String> sealed) {
@@ -88,7 +79,7 @@ class BackupFuzzTest extends FuzzTest {
     }
     blocks[0] += "\ncrc32c %08x\n".formatted(Hashes.crc32c(bytes(blocks[0])));
     blocks[1] = text(ChecksummedBytes.seal(new Output(64).putRaw(bytes(blocks[1]))));
-    Path backup = blocks.length == 2 ? writeFull(blocks) : writeContinuous(blocks);
+    Path backup = writeContinuous(blocks);
     try (SavedCluster saved = SavedCluster.open(Directories.of(backup), null)) {
       saved.missing();
       saved.incompleteRanges();
@@ -106,13 +97,6 @@ class BackupFuzzTest extends FuzzTest {
     } catch (IOException e) {
       return false;
     }
-  }
-
-  private Path writeFull(String[] blocks) throws IOException {
-    Path share = home.resolve("full/n1");
-    Files.write(share.resolve(Manifest.FILE), bytes(blocks[0]));
-    Files.write(share.resolve(ClusterSecrets.FILE), bytes(blocks[1]));
-    return share;
   }
 
   private Path writeContinuous(String[] blocks) throws IOException {

@@ -7,7 +7,6 @@ import aitta.api.Alert;
 import aitta.api.BackupReport;
 import aitta.api.BackupReport.State;
 import aitta.api.BackupSchedule;
-import aitta.core.codec.FeatureLevel;
 import aitta.core.feed.FeedPosition;
 import aitta.core.model.Key;
 import aitta.core.version.Dot;
@@ -470,20 +469,19 @@ class ContinuousBackupTest {
 
   @Test
   void tombstoneGcIsDelayedForAtMostADayWhileTheBackupLagsBehind() {
-    node.level = FeatureLevel.FIRST;
     TableId table = SavedNode.table(KEY);
     assertThat(backup.mayCollect(table.range(), 2)).isTrue();
     schedule = BackupSchedule.parse("shop every 1m keep 7d");
     assertThat(backup.mayCollect(table.range(), 1)).isFalse();
     node.collected(table, 1, List.of());
     passes(Duration.ZERO);
-    assertThat(backup.mayCollect(table.range(), 2)).isTrue();
-    assertThat(backup.mayCollect(table.range(), 3)).isFalse();
+    assertThat(backup.mayCollect(table.range(), SavedRounds.MAX + 1)).isTrue();
+    assertThat(backup.mayCollect(table.range(), SavedRounds.MAX + 2)).isFalse();
     node.diskFull = true;
     passes(Duration.ofHours(24));
-    assertThat(backup.mayCollect(table.range(), 3)).isFalse();
+    assertThat(backup.mayCollect(table.range(), SavedRounds.MAX + 2)).isFalse();
     passes(Duration.ofMinutes(1));
-    assertThat(backup.mayCollect(table.range(), 3)).isTrue();
+    assertThat(backup.mayCollect(table.range(), SavedRounds.MAX + 2)).isTrue();
   }
 
   @Test

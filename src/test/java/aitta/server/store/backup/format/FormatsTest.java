@@ -12,17 +12,13 @@ import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import aitta.server.store.backup.restore.RestoreBatch;
-import aitta.server.store.backup.storage.DirectoryStorage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -34,7 +30,7 @@ class FormatsTest {
           Context.EMPTY,
           new Version(new Dot(-5, 1), 1L << 40, false, false, 0, "a/b", "", new byte[] {1}));
 
-  @TempDir Path folder;
+  private static final String FILE = "base.zst";
 
   private static void assertEveryDamageIsNoticed(byte[] bytes, Function<byte[], Object> decode) {
     for (int i = 0; i < bytes.length; i++) {
@@ -56,19 +52,6 @@ class FormatsTest {
     assertEveryDamageIsNoticed(bytes, RestoreBatch::decode);
     assertThatThrownBy(() -> RestoreBatch.decode(new RestoreBatch(List.of(), List.of()).encode()))
         .hasMessageContaining("secrets");
-  }
-
-  @Test
-  void restoreBatchCarriesTheTombstoneOfAnExpiredValueAsAnOrdinaryOne() {
-    Version expired = new Version(new Dot(1, 1), 7, false, false, 5000, "a/b", "", new byte[] {1});
-    Version live = new Version(new Dot(2, 1), 8, false, false, 6000, "a/b", "", new byte[] {2});
-    Siblings saved = Siblings.of(expired).join(Siblings.of(live)).withoutValuesExpiredBy(5000);
-    RestoreBatch batch =
-        new RestoreBatch(
-            List.of(SECRET), List.of(new RestoreBatch.Entry(Key.of("barn", "rye"), saved)));
-    Siblings sent = RestoreBatch.decode(batch.encode()).entries().get(0).siblings();
-    assertThat(sent.versions()).containsExactly(Version.tombstone(expired.dot(), 7, false), live);
-    assertThat(sent.digest()).isEqualTo(saved.digest());
   }
 
   @Test
@@ -101,20 +84,17 @@ class FormatsTest {
             "2026-11-27T10:00:00Z",
             List.of("n1", "n2"),
             List.of("n2"),
-            List.of(new Manifest.SavedFile("state/CURRENT", 16)),
-            FeatureLevel.FIRST);
+            List.of(new Manifest.SavedFile(FILE, 0)),
+            FeatureLevel.SECOND);
     byte[] bytes = manifest.encode();
-    Path file = folder.resolve(Manifest.FILE);
-    Files.write(file, bytes);
-    assertThat(Manifest.read(new DirectoryStorage(folder))).isEqualTo(manifest);
+    assertThat(Manifest.decode(bytes, FILE)).isEqualTo(manifest);
     for (int i = 0; i < bytes.length; i++) {
       byte[] flipped = bytes.clone();
       flipped[i] ^= 4;
       for (byte[] damaged : List.of(flipped, Arrays.copyOf(bytes, i))) {
-        Files.write(file, damaged);
-        assertThatThrownBy(() -> Manifest.read(new DirectoryStorage(folder)))
+        assertThatThrownBy(() -> Manifest.decode(damaged, FILE))
             .isInstanceOf(BackupDamagedException.class)
-            .hasMessageContaining(file.toString());
+            .hasMessageContaining(FILE);
       }
     }
   }
@@ -136,8 +116,7 @@ class FormatsTest {
             List.of(),
             List.of(),
             later);
-    Files.write(folder.resolve(Manifest.FILE), manifest.encode());
-    assertThatThrownBy(() -> Manifest.read(new DirectoryStorage(folder)))
+    assertThatThrownBy(() -> Manifest.decode(manifest.encode(), FILE))
         .isInstanceOf(BackupFormatException.class)
         .hasMessageContainingAll("objects with songs", "9.1.0");
   }

@@ -122,7 +122,7 @@ class BackupCoordinatorTest {
 
     @Override
     public FeatureLevel level() {
-      return FeatureLevel.FIRST;
+      return FeatureLevel.SECOND;
     }
 
     @Override
@@ -168,7 +168,7 @@ class BackupCoordinatorTest {
         new NodeBackup(new DirectoryStorage(backups), identity, source, clock, TimeFactor.ONE));
   }
 
-  /** Extends the node's deadline, as a node of release 1.0.0 does while it copies a checkpoint. */
+  /** Extends the node's deadline, as a node does while it writes its file. */
   private void reportProgress(NodeId node) {
     try {
       running.get(node).keepWaiting("monday");
