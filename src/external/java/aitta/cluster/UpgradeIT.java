@@ -10,6 +10,7 @@ import aitta.core.codec.FeatureLevel;
 import aitta.testing.Packaged;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -46,6 +47,10 @@ class UpgradeIT {
             .config("aitta.request.timeout = 30s")
             .start()) {
       cluster.awaitHealthy();
+      for (TestNode node : cluster.nodes()) { // Release 1.1.0 creates a cluster at level 1.
+        Path level = node.dataDir().resolve("level");
+        await().until(() -> Files.readString(level, StandardCharsets.ISO_8859_1).contains("1.1.0"));
+      }
       TestNode first = cluster.node(0);
       TestNode moved = cluster.node(1);
       moveToFallbackPort(cluster, moved, cluster.node(2));

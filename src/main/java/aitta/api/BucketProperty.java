@@ -1,6 +1,5 @@
 package aitta.api;
 
-import aitta.core.codec.FeatureLevel;
 import aitta.core.quorum.ConsistencyLevel;
 import java.time.Duration;
 import java.util.Arrays;
@@ -81,23 +80,10 @@ public enum BucketProperty {
 
   private final Object defaultValue;
   private final Form form;
-  private final int level;
 
   BucketProperty(Object initial, Form form) {
-    this(initial, form, FeatureLevel.FIRST.number());
-  }
-
-  /**
-   * Defines a property that was introduced at a given {@link FeatureLevel}, the version number that
-   * gates new features during a rolling upgrade.
-   *
-   * @param level the first feature level that has the property. Older nodes would ignore the
-   *     property, so it can be set only once all nodes support that level.
-   */
-  BucketProperty(Object initial, Form form, int level) {
     this.defaultValue = initial;
     this.form = form;
-    this.level = level;
   }
 
   /** Returns the property's name in JSON, on disk and on the command line. */
@@ -116,10 +102,6 @@ public enum BucketProperty {
   /** Returns the default value, which applies until the property is set. */
   public Object defaultValue() {
     return defaultValue;
-  }
-
-  public int level() {
-    return level;
   }
 
   /** Describes the valid values for an error message, given the replication factor. */

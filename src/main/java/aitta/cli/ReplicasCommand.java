@@ -3,7 +3,6 @@ package aitta.cli;
 import static aitta.cli.output.Report.row;
 
 import aitta.api.HeldUpBy;
-import aitta.api.ProblemType;
 import aitta.api.ReplicationReport;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.option.ProgressOptions;
@@ -13,7 +12,6 @@ import aitta.cli.output.OutputFormat;
 import aitta.cli.output.ProgressBar;
 import aitta.client.AittaClient;
 import aitta.client.error.AittaException;
-import aitta.client.error.RefusedException;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -62,21 +60,13 @@ final class ReplicasCommand extends ClientSubcommand {
   }
 
   private ReplicationReport send(AittaClient client) {
-    try {
-      if (dryRun) {
-        return client.cluster().planReplicas(plan);
-      }
-      ReplicationReport before = client.cluster().replicas();
-      ReplicationReport after = plan == null ? before : client.cluster().setReplicas(plan);
-      printChange("plan", before.plan(), after.plan());
-      return after;
-    } catch (RefusedException e) {
-      if (e.type().filter(ProblemType.NOT_FOUND::equals).isPresent()) {
-        printNotice(
-            "The node does not know replication plans. Upgrade all nodes to release 1.1.0.");
-      }
-      throw e;
+    if (dryRun) {
+      return client.cluster().planReplicas(plan);
     }
+    ReplicationReport before = client.cluster().replicas();
+    ReplicationReport after = plan == null ? before : client.cluster().setReplicas(plan);
+    printChange("plan", before.plan(), after.plan());
+    return after;
   }
 
   private int await(AittaClient client) throws InterruptedException {

@@ -2,7 +2,6 @@ package aitta.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.core.codec.FeatureLevel;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,6 +43,5 @@ class BucketPropertyTest {
     if (first != null) {
       assertThat(property.parse(first.toString(), REPLICAS).get()).isEqualTo(first);
     }
-    assertThat(property.level()).isBetween(1, FeatureLevel.NEWEST.number());
   }
 }

@@ -160,7 +160,7 @@ class BugHooks {
     return true;
   }
 
-  /** Whether tombstones are garbage-collected only after the continuous backup has saved them. */
+  /** Whether replicas remember deletions until the continuous backup has saved them. */
   boolean savesDeletesFirst() {
     return true;
   }

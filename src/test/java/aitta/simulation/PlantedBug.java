@@ -390,9 +390,9 @@ enum PlantedBug implements Supplier<BugHooks> {
       TombstoneBugs::oldHintsDelivered,
       Check.REPLACED_STAYS_GONE,
       "deletes:1300,-stopped-clocks,-impatient-clients,-abbreviated-contexts"),
-  /** A tombstone is garbage-collected before the continuous backup has saved it. */
+  /** A tombstone is garbage-collected, and its round dropped, before the backup has saved them. */
   COLLECTED_BEFORE_BACKUP(
-      TombstoneBugs::collectedBeforeBackup, Check.BACKUP_RESTORES, "backup-of-deletes:9176"),
+      TombstoneBugs::collectedBeforeBackup, Check.BACKUP_RESTORES, "backup-of-deletes:51009925"),
   /**
    * Replicas exchange data without checking that both have applied the same rounds of tombstone
    * garbage collection.

@@ -73,7 +73,7 @@ final class ScaledLimits {
    */
   static EngineLimits.Raft raft(long logBytes, int divisor, BooleanSupplier isDiskFull) {
     return new EngineLimits.Raft(
-        new RaftDiskBudget(() -> logBytes, 128, isDiskFull),
+        new RaftDiskBudget(logBytes, 128, isDiskFull),
         EngineLimits.Raft.MIN_BATCH_BYTES / divisor,
         SnapshotChunk.DEFAULT_BYTES / divisor,
         RequestExecutor.MAX_RUN_TIME);

@@ -80,6 +80,6 @@ final class SimulatedMetadata implements ClusterMetadata {
 
   @Override
   public long backedUpRound(int range) {
-    return cluster.backedUpRound(node, range);
+    return cluster.bug().savesDeletesFirst() ? cluster.backedUpRound(node, range) : Long.MAX_VALUE;
   }
 }

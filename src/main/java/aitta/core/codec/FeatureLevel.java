@@ -1,7 +1,5 @@
 package aitta.core.codec;
 
-import java.util.List;
-
 /**
  * A numbered set of data formats that every node of a cluster can read.
  *
@@ -15,31 +13,27 @@ import java.util.List;
  * @param what a human-readable description of the formats that earlier versions cannot read
  */
 public record FeatureLevel(int number, String build, String what) {
+  /** The oldest level at which this build runs. */
+  public static final FeatureLevel SECOND =
+      new FeatureLevel(2, "1.1.0", "the formats for large data, diagnosis and replication plans");
+
   /**
-   * The levels that this build supports. Append a level for each format change that older builds
-   * cannot read.
+   * The newest level that this build supports. Raise it for formats that older builds cannot read.
    */
-  public static final List<FeatureLevel> KNOWN =
-      List.of(
-          new FeatureLevel(1, "1.0.0", "the formats of the first release"),
-          new FeatureLevel(
-              2, "1.1.0", "the formats for large data, diagnosis and replication plans"),
-          new FeatureLevel(3, "2.0.0", "the formats of release 2.0.0"));
+  public static final FeatureLevel NEWEST =
+      new FeatureLevel(3, "2.0.0", "the formats of release 2.0.0");
 
-  public static final FeatureLevel FIRST = KNOWN.get(0);
-
-  /** The level of all formats that release 1.1.0 added. */
-  public static final FeatureLevel SECOND = KNOWN.get(1);
-
-  /** The newest feature level that this build supports. */
-  public static final FeatureLevel NEWEST = KNOWN.get(KNOWN.size() - 1);
+  /** The part of an error message that names the level before {@link #SECOND}, and the remedy. */
+  public static final String TOO_OLD =
+      "feature level 1 (release 1.0.0), which this version no longer supports; first run release"
+          + " 1.1.0 on all nodes, until each has logged 'All nodes know feature level 2'";
 
   /** Returns the higher of the two levels. */
   public FeatureLevel join(FeatureLevel other) {
     return other.number > number ? other : this;
   }
 
-  /** Returns whether this build supports the level. */
+  /** Returns whether the level is not newer than this build. */
   public boolean isKnown() {
     return number <= NEWEST.number;
   }

@@ -89,7 +89,7 @@ public record Message(int epoch, long term, Body body) {
    * no acknowledgement.
    *
    * @param minMatchIndex as in {@link Append}, so that followers compact their logs without further
-   *     writes. Release 1.0.0 does not send it, and it then reads as 0
+   *     writes
    */
   public record Committed(Position last, long minMatchIndex) implements Body {}
 

@@ -356,7 +356,7 @@ public final class Ring {
 
   /**
    * Returns a ring with the given plan, or this ring if it has that plan already. Replica sets stay
-   * unchanged. Nodes below feature level 2 would drop the plan, so the caller must check the level.
+   * unchanged.
    */
   public Ring withPlan(ReplicationPlan wanted) {
     if (wanted.equals(plan())) {

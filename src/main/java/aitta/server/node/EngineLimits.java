@@ -1,6 +1,5 @@
 package aitta.server.node;
 
-import aitta.core.codec.FeatureLevel;
 import aitta.core.strong.request.RequestExecutor;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.peer.message.RangeMessage;
@@ -18,7 +17,6 @@ import aitta.server.support.memory.Accounts;
 import aitta.server.support.throttle.Rate;
 import java.time.Duration;
 import java.util.function.IntSupplier;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -87,13 +85,8 @@ public record EngineLimits(
     public static final int MAX_BATCH_BYTES = 4 << 20;
 
     static Raft of(NodeContext node, NodeStorage storage) {
-      long onDisk =
+      long logBytes =
           node.settings().storage().raftLogBytesOn(storage.store().diskSpace().totalBytes());
-      // Release 1.0.0 loads its whole log, so the log must fit the heap while a rollback is
-      // possible.
-      long inHeap = Math.min(onDisk, node.settings().memory().resources().heapBytes() / 8);
-      LongSupplier logBytes =
-          () -> node.view().get().level().number() < FeatureLevel.SECOND.number() ? inHeap : onDisk;
       int ranges = node.view().get().knownRing().ranges();
       // The four snapshot chunks that a node can hold may take a quarter of the account.
       long inMemory = node.accounts().storing().capacity() / 16;

@@ -1,6 +1,5 @@
 package aitta.server.node;
 
-import aitta.core.codec.FeatureLevel;
 import aitta.core.strong.request.RequestExecutor;
 import aitta.server.cluster.engine.Retention;
 import aitta.server.cluster.peer.SharedContext;
@@ -52,7 +51,6 @@ public record EngineSetup(
     return new Retention(
         limits.replicas().tombstones().grace(),
         () -> metadata.backupInterval().filter(every -> !disk.isFull()),
-        metadata::backedUpRound,
-        () -> metadata.view().level().number() >= FeatureLevel.SECOND.number());
+        metadata::backedUpRound);
   }
 }

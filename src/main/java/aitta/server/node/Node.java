@@ -139,7 +139,7 @@ public final class Node extends AbstractBehavior<Node.Command> {
                 List.of(),
                 Map.of(),
                 directory.isNew(),
-                FeatureLevel.FIRST,
+                FeatureLevel.SECOND,
                 MemberDirectory.EMPTY));
     ActorRef<Object> replicator =
         context.spawn(

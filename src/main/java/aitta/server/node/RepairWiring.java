@@ -2,7 +2,6 @@ package aitta.server.node;
 
 import static aitta.server.support.concurrent.Supervision.STORAGE;
 
-import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
@@ -28,9 +27,7 @@ import aitta.server.support.throttle.Rate;
 import aitta.server.support.throttle.RateLimiter;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -90,25 +87,16 @@ public final class RepairWiring {
     ownerAnswers = startHandoff(setup, local, logs);
   }
 
-  /**
-   * Starts the actors that remove deleted and expired data. Until all nodes support feature level
-   * 2, they work as release 1.0.0 does. That release would collect the tombstone of an expired
-   * value too early, and can take rounds in quick succession for rounds that a replica has missed.
-   */
+  /** Starts the actors that remove deleted and expired data. */
   private ActorRef<TombstoneCollector.Command> startCollection(EngineSetup setup) {
     TombstoneSettings settings = setup.limits().replicas().tombstones();
-    BooleanSupplier isSupported =
-        () -> setup.metadata().view().level().number() >= FeatureLevel.SECOND.number();
     EngineLimits.Repair limits = setup.limits().repair();
     int pages = (int) (limits.backlogBytes() / TombstoneCollector.Backlog.PAGE_BYTES);
     setup.spawn(
         ExpirySweeper.create(
             replicas,
             settings.grace(),
-            () ->
-                isSupported.getAsBoolean()
-                    ? shared.clock().earliestMillis(shared.owners().members().size())
-                    : OptionalLong.empty(),
+            () -> shared.clock().earliestMillis(shared.owners().members().size()),
             limits.cleanupsAtOnce()),
         "expiry-sweeper",
         Props.empty());
@@ -117,8 +105,7 @@ public final class RepairWiring {
             setup.shared(RandomUse.TOMBSTONES),
             replicas,
             settings,
-            new TombstoneCollector.Backlog(
-                () -> isSupported.getAsBoolean() ? pages : 0, limits.cleanupsAtOnce())),
+            new TombstoneCollector.Backlog(pages, limits.cleanupsAtOnce())),
         "tombstone-collector",
         Props.empty());
   }

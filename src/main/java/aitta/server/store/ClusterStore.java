@@ -1,6 +1,5 @@
 package aitta.server.store;
 
-import aitta.api.BucketProperty;
 import aitta.api.ClientName;
 import aitta.api.DeletionReport;
 import aitta.api.ExplainReport;
@@ -180,14 +179,6 @@ public final class ClusterStore implements Store {
   @Override
   public CompletionStage<NodeReply<BucketProperties>> changeProperties(
       String bucket, BucketUpdate change) {
-    BucketProperty unknown = change.unknownAt(node.view().get().level());
-    if (unknown != null) {
-      return CompletableFuture.completedFuture(
-          new NodeReply.NotReady<>(
-              "some nodes do not support the bucket property '"
-                  + unknown.label()
-                  + "' yet; upgrade them"));
-    }
     ConsistencyChange consistency = services.get().consistency();
     return consistency.isRequiredFor(bucket, change)
         ? consistency.run(bucket, change)

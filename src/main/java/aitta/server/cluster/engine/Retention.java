@@ -2,7 +2,6 @@ package aitta.server.cluster.engine;
 
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntToLongFunction;
 import java.util.function.Supplier;
 
@@ -14,14 +13,9 @@ import java.util.function.Supplier;
  *     disk is not full
  * @param backedUpRound returns, for a range, the round of tombstone garbage collection after which
  *     this node's continuous backup still needs all rounds
- * @param keepsRounds whether the feature level lets a replica keep more than its last round of
- *     tombstone garbage collection
  */
 public record Retention(
-    Duration grace,
-    Supplier<Optional<Duration>> backupInterval,
-    IntToLongFunction backedUpRound,
-    BooleanSupplier keepsRounds) {
+    Duration grace, Supplier<Optional<Duration>> backupInterval, IntToLongFunction backedUpRound) {
   /** Allows for a slow backup or a restart, even if the interval is short. */
   private static final Duration MIN_FOR_BACKUP = Duration.ofMinutes(10);
 

@@ -109,7 +109,7 @@ final class PeerDirectory {
     ring.ifPresent(
         its -> its.members().values().forEach(member -> peers.put(member.id(), absent(member))));
     directory.current().forEach((id, member) -> peers.put(id, present(member)));
-    FeatureLevel level = state.map(RingState::level).orElse(FeatureLevel.FIRST);
+    FeatureLevel level = state.map(RingState::level).orElse(FeatureLevel.SECOND);
     return new ClusterView(
         self, here.roles().start(), ring, secrets, peers, data.isNew(), level, directory);
   }

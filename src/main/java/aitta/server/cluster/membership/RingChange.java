@@ -23,7 +23,7 @@ public sealed interface RingChange {
     }
   }
 
-  /** Sets the replication plan. The sender must check that the cluster has feature level 2. */
+  /** Sets the replication plan. */
   record SetPlan(ReplicationPlan plan) implements RingChange {
     @Override
     public Ring applyTo(Ring ring) {

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>A peer sends a reading of its clock in the handshake, which precedes its first Raft message,
  * and in each status report. In between, the reading advances with this node's monotonic clock.
- * Nodes of release 1.0.0 send no readings. This class is thread-safe.
+ * This class is thread-safe.
  */
 public final class ClusterClock {
   /** The longest time for which a clock that has jumped waits for newer readings of the others. */

@@ -1,6 +1,5 @@
 package aitta.server.cluster.peer;
 
-import aitta.core.codec.FeatureLevel;
 import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
@@ -19,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Encodes and decodes {@link Envelope}s. Messages that read and write objects have a compact
@@ -46,19 +44,7 @@ public final class PeerFormat {
   private static final int FIRST_REPLY = 64;
   private static final int COLD_REPLY = FIRST_REPLY;
 
-  /**
-   * Maps each message type that was added after the first feature level to the level that
-   * introduced it.
-   */
-  private static final Map<Class<?>, Integer> NEWER =
-      Map.of(RangeMessage.FetchPiece.class, FeatureLevel.SECOND.number());
-
   private PeerFormat() {}
-
-  /** Returns the lowest feature level at which nodes understand this type of message. */
-  static int levelOf(PeerMessage message) {
-    return NEWER.getOrDefault(message.getClass(), FeatureLevel.FIRST.number());
-  }
 
   /** Returns the encoded size of a message in bytes, excluding its envelope. */
   public static int sizeOf(PeerMessage message) {

@@ -16,7 +16,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 import java.util.function.LongFunction;
-import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.slf4j.Logger;
@@ -72,9 +71,6 @@ public final class Peers {
   // The requests that wait for room, by node and id. A repeated request replaces the earlier one.
   private final Map<NodeId, Map<Long, Envelope>> waiting = new ConcurrentHashMap<>();
   private final Map<NodeId, MessageDelayEstimate> delay = new ConcurrentHashMap<>();
-  private final ToIntFunction<PeerMessage> levelOf;
-  // The feature level of each peer, as reported in the handshake.
-  private final Map<NodeId, Integer> levels = new ConcurrentHashMap<>();
 
   public Peers(
       NodeId self,
@@ -98,23 +94,6 @@ public final class Peers {
       PeerTransport transport,
       Responders responders,
       RandomGenerator random) {
-    this(self, clock, local, transport, responders, random, PeerFormat::levelOf);
-  }
-
-  /**
-   * Creates an instance with custom feature levels for messages, for tests.
-   *
-   * @param levelOf returns the lowest feature level at which nodes understand a message
-   */
-  Peers(
-      NodeId self,
-      NodeClock clock,
-      LocalHandlers local,
-      PeerTransport transport,
-      Responders responders,
-      RandomGenerator random,
-      ToIntFunction<PeerMessage> levelOf) {
-    this.levelOf = levelOf;
     this.lastId = new AtomicLong(random.nextLong(MAX_FIRST_ID));
     this.self = self;
     this.clock = clock;
@@ -166,10 +145,10 @@ public final class Peers {
   }
 
   /**
-   * Sends a request. No response arrives if the node is unreachable. If the node's version does not
-   * support the request, it is not sent and is refused immediately with {@link
-   * PeerMessage.Reason#NOT_UNDERSTOOD}. A request for a leader that the transport does not take is
-   * refused too, because only a refusal allows its sender to repeat a write.
+   * Sends a request. No response arrives if the node is unreachable. A node whose version does not
+   * know the request refuses it with {@link PeerMessage.Reason#NOT_UNDERSTOOD}. A request for a
+   * leader that the transport does not take is refused too, because only a refusal allows its
+   * sender to repeat a write.
    *
    * @param budgetMillis how long the caller waits for the response; 0 if it expects none
    */
@@ -194,12 +173,6 @@ public final class Peers {
       NodeId to, PeerMessage.PeerRequest peerRequest, int budgetMillis, long nowNanos) {
     if (to.equals(self)) {
       askSelfUntil(peerRequest, deadline(budgetMillis, 0, nowNanos), responderFor(self));
-    } else if (!knows(to, peerRequest)) {
-      deliver(
-          to,
-          notUnderstood(
-              peerRequest.id(),
-              "node " + to + " runs an older version that does not support this request"));
     } else {
       Envelope envelope =
           new Envelope(self, startMillis, upMillis(nowNanos), budgetMillis, peerRequest);
@@ -260,38 +233,18 @@ public final class Peers {
         .whenComplete((reply, failure) -> close(id));
   }
 
-  /**
-   * Sends a response to the handler that is registered for its id on node {@code to}. If that
-   * node's version does not support the response, a refusal is sent instead.
-   */
+  /** Sends a response to the handler that is registered for its id on node {@code to}. */
   public void tell(NodeId to, PeerMessage.PeerResponse reply) {
     if (to.equals(self)) {
       deliver(self, reply);
       return;
     }
-    PeerMessage.PeerResponse known =
-        knows(to, reply)
-            ? reply
-            : notUnderstood(
-                reply.id(), "the response needs a newer version of Aitta on the requesting node");
     long now = upMillis(clock.nanos());
     // A page of a snapshot is requested again anyway, and a refusal would restart the transfer.
-    if (!send(to, new Envelope(self, startMillis, now, 0, known))
-        && !(known instanceof PeerMessage.ObjectsPage)) {
-      send(to, new Envelope(self, startMillis, now, 0, DroppedResponse.noticeFor(known)));
+    if (!send(to, new Envelope(self, startMillis, now, 0, reply))
+        && !(reply instanceof PeerMessage.ObjectsPage)) {
+      send(to, new Envelope(self, startMillis, now, 0, DroppedResponse.noticeFor(reply)));
     }
-  }
-
-  /** Returns whether a node is known to support a feature level, as its handshake has reported. */
-  public boolean supports(NodeId node, FeatureLevel level) {
-    return node.equals(self)
-        || levels.getOrDefault(node, FeatureLevel.FIRST.number()) >= level.number();
-  }
-
-  private boolean knows(NodeId peer, PeerMessage message) {
-    int needed = levelOf.applyAsInt(message);
-    return needed <= FeatureLevel.FIRST.number()
-        || needed <= levels.getOrDefault(peer, FeatureLevel.FIRST.number());
   }
 
   private static PeerMessage.Refused notUnderstood(long id, String why) {
@@ -343,7 +296,6 @@ public final class Peers {
   private void take(Envelope envelope, long lateMillis, long deadlineNanos) {
     NodeId from = envelope.from();
     if (envelope.message() instanceof PeerMessage.Greeted greeted) {
-      levels.put(from, greeted.level());
       clusterClock.received(from, greeted.wallMillis(), lateMillis);
       return;
     }
@@ -356,7 +308,6 @@ public final class Peers {
     }
     PeerMessage.PeerRequest peerRequest = (PeerMessage.PeerRequest) envelope.message();
     if (peerRequest instanceof PeerMessage.Greet greet) {
-      levels.put(from, greet.level());
       int level = FeatureLevel.NEWEST.number();
       tell(from, new PeerMessage.Greeted(greet.id(), level, clusterClock.ownMillis()));
       return;

@@ -1,9 +1,7 @@
 package aitta.server.cluster.settings;
 
 import aitta.api.BucketProperty;
-import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -65,18 +63,6 @@ public record BucketUpdate(Map<String, String> changes) {
               return wanted != null && !wanted.equals(one.getKey().text(one.getValue()));
             })
         .map(Map.Entry::getKey)
-        .findFirst()
-        .orElse(null);
-  }
-
-  /**
-   * Returns a property that this update sets but the given feature level does not support, or null
-   * if there is no such property.
-   */
-  public BucketProperty unknownAt(FeatureLevel level) {
-    return Arrays.stream(BucketProperty.values())
-        .filter(one -> one.level() > level.number())
-        .filter(one -> !changes.getOrDefault(one.label(), "").isEmpty())
         .findFirst()
         .orElse(null);
   }

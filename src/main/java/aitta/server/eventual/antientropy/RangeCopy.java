@@ -1,7 +1,6 @@
 package aitta.server.eventual.antientropy;
 
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.ReplicaStatus;
 import aitta.server.eventual.replica.table.RowNames;
@@ -57,7 +56,7 @@ final class RangeCopy {
     isFetching = false;
     if (reply instanceof RangeMessage.Piece piece && piece.collections() == own.collections()) {
       store(piece);
-    } else if (reply instanceof RangeMessage.Piece || isFromOlderRelease(reply)) {
+    } else if (reply instanceof RangeMessage.Piece) {
       // A piece from another round of tombstone garbage collection could resurrect deleted keys.
       nextBytes = 0;
     } else {
@@ -65,11 +64,6 @@ final class RangeCopy {
       return;
     }
     resume();
-  }
-
-  private static boolean isFromOlderRelease(PeerMessage.PeerResponse reply) {
-    return reply instanceof PeerMessage.Refused refused
-        && refused.reason() == Reason.NOT_UNDERSTOOD;
   }
 
   private void store(RangeMessage.Piece piece) {

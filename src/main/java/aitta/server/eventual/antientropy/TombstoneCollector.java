@@ -21,7 +21,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -51,11 +50,11 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
   /**
    * How much of a backlog of tombstones the node takes on at once.
    *
-   * @param pages supplies the number of pages that all passes together may remember in addition to
-   *     their first ones; each takes {@link #PAGE_BYTES} of the heap
+   * @param pages the number of pages that all passes together may remember in addition to their
+   *     first ones; each takes {@link #PAGE_BYTES} of the heap
    * @param concurrency the number of ranges that may work on such pages at once
    */
-  public record Backlog(IntSupplier pages, int concurrency) {
+  public record Backlog(int pages, int concurrency) {
     public static final int PAGE_BYTES = MAX_KEYS * Long.BYTES;
   }
 
@@ -271,7 +270,7 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
 
   private boolean mayAddPage() {
     int remembered = running.values().stream().mapToInt(one -> one.pass.rememberedPages()).sum();
-    return remembered < backlog.pages().getAsInt();
+    return remembered < backlog.pages();
   }
 
   private void follow(int range, CollectionRound.Step step) {

@@ -31,7 +31,7 @@ final class KeptRounds {
   }
 
   void applied(long number) {
-    if (oldest == 0 && retention.keepsRounds().getAsBoolean()) {
+    if (oldest == 0) {
       oldest = number;
     }
   }

@@ -151,9 +151,9 @@ public record RangeReads(TableId table, RowStore store, MerkleTree tree) {
   /**
    * Adds the keys of a Merkle leaf to the page, beginning after the row {@code after}.
    *
-   * <p>Release 1.0.0 neither stores the hashes of keys nor updates them, and it may have written to
-   * this table before an upgrade or after a rollback. The stored hashes are therefore used only if
-   * they add up to the hash of the leaf. Otherwise they are computed from the keys' rows.
+   * <p>A table may have inherited index rows from release 1.0.0, which neither stored the hashes of
+   * keys nor updated them. The stored hashes are therefore used only if they add up to the hash of
+   * the leaf. Otherwise they are computed from the keys' rows.
    */
   private void listLeaf(RowScan scan, int leaf, byte[] after, Page page) {
     List<Listed> listed = new ArrayList<>();

@@ -392,7 +392,7 @@ public final class RangeReplica
 
   /**
    * The replica keeps the rounds of tombstone garbage collection from number {@code from} on, and
-   * has dropped the earlier ones. This event needs feature level 2.
+   * has dropped the earlier ones.
    */
   public record CollectionsKept(long from) implements Event {}
 

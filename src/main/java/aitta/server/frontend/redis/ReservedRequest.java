@@ -68,12 +68,6 @@ final class ReservedRequest {
                   && outcome instanceof Outcome.TooLarge large
                   && large.detail().isEmpty()) {
                 return sendWith(nextSize(large.maxBytes()));
-              } else if (!isLast
-                  && sent.isRead()
-                  && outcome instanceof Outcome.CommandsDone done
-                  && done.reply().length > bytes) {
-                // A leader of release 1.0.0 ignores the reservation.
-                refuseIfUnaffordable(account, outcome);
               }
               return CompletableFuture.completedFuture(outcome);
             });

@@ -1,7 +1,6 @@
 package aitta.server.store.admin;
 
 import aitta.api.ReplicationReport;
-import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.core.ring.NextReplicaSet;
 import aitta.core.ring.ReplicaSet;
@@ -35,7 +34,7 @@ record ReplicationAdmin(
 
   CompletionStage<PlanOutcome> set(ReplicationPlan plan, boolean dryRun) {
     Ring ring = view.knownRing();
-    Optional<String> refusal = missingUpgrade().or(() -> ring.refusalOf(plan));
+    Optional<String> refusal = ring.refusalOf(plan);
     if (refusal.isPresent()) {
       return CompletableFuture.completedFuture(new PlanOutcome.Refused(refusal.get()));
     } else if (dryRun) {
@@ -54,15 +53,6 @@ record ReplicationAdmin(
             + after.plan()
             + " at the same time; repeat this request to replace that plan";
     return new PlanOutcome.Refused(after.refusalOf(plan).orElse(overruled));
-  }
-
-  /** Returns a refusal if the cluster may have a node that cannot read a ring with a plan. */
-  private Optional<String> missingUpgrade() {
-    return view.level().number() >= FeatureLevel.SECOND.number()
-        ? Optional.empty()
-        : Optional.of(
-            "a replication plan needs feature level 2; upgrade all nodes, and then run"
-                + " 'aitta finalize'");
   }
 
   /** Compares the owners in {@code ring} with those that its plan assigns. */

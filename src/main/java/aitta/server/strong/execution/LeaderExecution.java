@@ -120,11 +120,6 @@ public final class LeaderExecution {
     long openConfirmation();
 
     void closeConfirmation(long id);
-
-    /**
-     * Returns whether a node keeps the deadline of an HTTP write when it is notified of progress.
-     */
-    boolean keepsDeadlines(NodeId node);
   }
 
   private final NodeId self;
@@ -570,7 +565,7 @@ public final class LeaderExecution {
     replicatingUntilNanos = clock.nanos() + allowedNanos;
     if (entry.bytes() >= LeaderRequest.LARGE_BYTES) {
       // Storing the entry may keep this actor from reporting.
-      answers.forEach(answer -> reports.announceTransfer(answer.request()));
+      answers.forEach(answer -> answer.request().announceTransfer());
     }
     return new ProposeEntry(position, entry.effects());
   }

@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>For example, the leader B reports progress to node A at time 10 on B's clock. A sees that the
  * command has not expired, restarts its timeout, and confirms. That happened at time 10 or later,
  * so B may execute the command until 10 plus the timeout. No delay or pause can stretch that
- * deadline, which keeps the guarantee that there are no late writes. A node of release 1.0.0 never
- * confirms, so its requests keep their first deadlines.
+ * deadline, which keeps the guarantee that there are no late writes.
  */
 final class ProgressReports {
   /** The time between reports. It is half the time after which a sender suspects the leader. */
@@ -43,27 +42,9 @@ final class ProgressReports {
 
   /** Reports progress if the request's sender has heard nothing for a while. */
   void reportIfDue(LeaderRequest request, long nowNanos) {
-    if (request.silentNanos(nowNanos) >= INTERVAL_NANOS && mayNotify(request)) {
+    if (request.silentNanos(nowNanos) >= INTERVAL_NANOS && request.from() != null) {
       report(request, nowNanos, false);
     }
-  }
-
-  /** See {@link LeaderRequest#announceTransfer}. */
-  void announceTransfer(LeaderRequest request) {
-    if (mayNotify(request)) {
-      request.announceTransfer();
-    }
-  }
-
-  /**
-   * A node of release 1.0.0 extends the timeout of any request at a report. After a redirect, it
-   * would therefore resend an HTTP write whose client has already received a timeout error.
-   */
-  private boolean mayNotify(LeaderRequest request) {
-    return request.from() != null
-        && (request.request() instanceof Request.RunCommands
-            || request.request().isRead()
-            || host.keepsDeadlines(request.from()));
   }
 
   /**

@@ -1,6 +1,5 @@
 package aitta.server.strong.replica;
 
-import aitta.core.codec.FeatureLevel;
 import aitta.core.model.Invariant;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
@@ -731,11 +730,6 @@ final class ActiveRaftReplica {
     @Override
     public void closeConfirmation(long id) {
       setup.peers().close(id);
-    }
-
-    @Override
-    public boolean keepsDeadlines(NodeId node) {
-      return setup.peers().supports(node, FeatureLevel.SECOND);
     }
   }
 }

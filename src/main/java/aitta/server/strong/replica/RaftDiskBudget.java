@@ -3,7 +3,6 @@ package aitta.server.strong.replica;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 
 /**
  * Divides the disk space for Raft logs among the replicas of a node. This class is thread-safe.
@@ -12,20 +11,20 @@ import java.util.function.LongSupplier;
  * the other replicas leave free. A follower that needs dropped entries gets a snapshot instead.
  */
 public final class RaftDiskBudget {
-  private final LongSupplier maxBytes;
+  private final long maxBytes;
   private final int ranges;
   private final BooleanSupplier isDiskFull;
   private final AtomicLongArray used; // by range
   private final AtomicLong allUsed = new AtomicLong();
 
   /**
-   * Creates the budget. The suppliers must not block.
+   * Creates the budget. The supplier must not block.
    *
    * @param maxBytes the limit for the logs of all replicas together
    * @param ranges the number of ranges. A quarter of the limit is divided equally among them, and a
    *     replica may keep that part regardless of the other replicas
    */
-  public RaftDiskBudget(LongSupplier maxBytes, int ranges, BooleanSupplier isDiskFull) {
+  public RaftDiskBudget(long maxBytes, int ranges, BooleanSupplier isDiskFull) {
     this.maxBytes = maxBytes;
     this.ranges = ranges;
     this.used = new AtomicLongArray(ranges);
@@ -43,9 +42,8 @@ public final class RaftDiskBudget {
    */
   long allow(int range, long bytes, boolean isOwnerAway) {
     long ofOthers = allUsed.addAndGet(bytes - used.getAndSet(range, bytes)) - bytes;
-    long max = maxBytes.getAsLong();
-    long shared = isDiskFull() ? 0 : isOwnerAway ? max / 2 : max;
-    return Math.max(max / 4 / ranges, shared - ofOthers);
+    long shared = isDiskFull() ? 0 : isOwnerAway ? maxBytes / 2 : maxBytes;
+    return Math.max(maxBytes / 4 / ranges, shared - ofOthers);
   }
 
   /** Stops counting the log of a replica that has stopped. */

@@ -64,10 +64,7 @@ final class LeaderCoordinator implements Coordinator {
   /** Interval between checks of whether the leader is still reachable. */
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
 
-  /**
-   * The wait for a Redis reply after the leader has announced a large transfer. A leader of release
-   * 1.0.0 announces a slow script in the same way.
-   */
+  /** The wait for a Redis reply after the leader has announced a large transfer. */
   private static final Duration MAX_TRANSFER = Duration.ofSeconds(30);
 
   /** The slowest transfer of a large Redis command that is waited for. */

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
@@ -68,6 +69,20 @@ class GoldenDirectoryTest {
     assertThat(Files.getPosixFilePermissions(home)).isEqualTo(mode);
   }
 
+  @Test
+  void dataDirectoryAtTheFirstLevelIsRejectedWithoutBeingModified() throws IOException {
+    for (String name : FILES) {
+      copy(name);
+    }
+    Set<PosixFilePermission> mode = PosixFilePermissions.fromString("rwxr-xr-x");
+    Files.setPosixFilePermissions(home, mode);
+    assertThatThrownBy(() -> DataDirectory.open(home, id(1), "test"))
+        .isInstanceOf(DataDirectoryException.class)
+        .hasMessageContainingAll(home.toString(), "feature level 1", "first run release 1.1.0");
+    assertThat(home.toFile().list()).containsExactlyInAnyOrderElementsOf(FILES);
+    assertThat(Files.getPosixFilePermissions(home)).isEqualTo(mode);
+  }
+
   /** Copies a sample, and changes its format byte and checksum as a later version would. */
   private void copyInFormat3(String name) throws IOException {
     copy(name);
@@ -89,6 +104,9 @@ class GoldenDirectoryTest {
     for (String name : FILES) {
       copy(name);
     }
+    // Release 1.1.0 changes only this file when it raises the level.
+    copy("level-2");
+    Files.move(home.resolve("level-2"), home.resolve("level"), StandardCopyOption.REPLACE_EXISTING);
     try (DataDirectory directory = DataDirectory.open(home, id(1), "test")) {
       assertThat(directory.hasMadeRanges()).isTrue();
       // The directory counts as a copy, because this test copied the sample files.
@@ -102,7 +120,7 @@ class GoldenDirectoryTest {
       assertThat(directory.damagedTables()).contains(List.of("r-1-1"));
       assertThat(directory.peerPositions()).hasValue(new byte[] {4});
       assertThat(directory.settings()).hasValue(new byte[] {5});
-      assertThat(directory.level()).isEqualTo(FeatureLevel.FIRST);
+      assertThat(directory.level()).isEqualTo(FeatureLevel.SECOND);
       assertThat(RunMark.begin(home, true, "boot-1", true).isSuspect()).isFalse();
     }
   }
@@ -120,7 +138,7 @@ class GoldenDirectoryTest {
       directory.keepDamagedTables(List.of("r-1-1"));
       directory.keepPeerPositions(new byte[] {4});
       directory.keepSettings(new byte[] {5});
-      directory.keepLevel(FeatureLevel.FIRST);
+      directory.keepLevel(FeatureLevel.SECOND);
       RunMark.begin(target, false, "boot-1", true);
       directory.markRangesMade();
     }

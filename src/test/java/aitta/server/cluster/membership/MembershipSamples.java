@@ -20,6 +20,10 @@ import java.util.stream.Stream;
  * 7602, and so on.
  */
 public final class MembershipSamples {
+  /** The level in the sample files. Release 1.1.0 also reports it until it has a ring. */
+  public static final FeatureLevel FIRST_LEVEL =
+      new FeatureLevel(1, "1.0.0", "the formats of the first release");
+
   public static final ConfigCompatibility COMPAT = ConfigCompatibility.of("test", 128, 3);
 
   private MembershipSamples() {}
@@ -90,7 +94,7 @@ public final class MembershipSamples {
         new TreeMap<>(Map.of(id(9), 4)),
         DirectoryClaims.NONE.claimedBy(id(1), "dir1", 0),
         List.of(members),
-        FeatureLevel.FIRST,
+        FIRST_LEVEL,
         false,
         List.of(),
         List.of());

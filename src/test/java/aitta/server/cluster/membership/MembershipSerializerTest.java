@@ -9,7 +9,6 @@ import static aitta.server.cluster.membership.MembershipSamples.up;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import aitta.core.codec.FeatureLevel;
 import aitta.core.codec.MalformedException;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
@@ -41,7 +40,7 @@ class MembershipSerializerTest {
       new RingState(
           RING,
           DirectoryClaims.NONE.claimedBy(id(1), "dir1", 0).claimedBy(id(2), "dir2", 0),
-          FeatureLevel.FIRST);
+          MembershipSamples.FIRST_LEVEL);
 
   private final MembershipSerializer serializer = new MembershipSerializer();
 

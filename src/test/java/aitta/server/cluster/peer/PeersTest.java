@@ -17,7 +17,6 @@ import aitta.testing.DirectRef;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import org.junit.jupiter.api.Test;
@@ -197,61 +196,6 @@ class PeersTest {
     peers.received(new Envelope(B, 0, 1, 100, request(2)));
     assertThat(deadlines.get(0)).isGreaterThan(5_000);
     assertThat(deadlines.get(1)).isLessThan(nanos);
-  }
-
-  /**
-   * Returns an instance for which {@link PeerMessage.Fetch} and its response require feature level
-   * 2.
-   */
-  private Peers withNewerKinds() {
-    return new Peers(
-        A,
-        clock,
-        (from, request, deadline, reply) ->
-            reply.tell(new PeerMessage.DataReply(request.id(), Siblings.EMPTY, true)),
-        (to, envelope) -> sent.add(envelope),
-        DirectRef::of,
-        new Random(1),
-        message ->
-            message instanceof PeerMessage.Fetch || message instanceof PeerMessage.DataReply
-                ? 2
-                : 1);
-  }
-
-  @Test
-  void requestFailsWithoutBeingSentIfThePeerIsTooOldToDecodeIt() {
-    Peers newer = withNewerKinds();
-    List<PeerMessage.PeerResponse> replies = new ArrayList<>();
-    long id = newer.open((from, reply) -> replies.add(reply));
-    newer.ask(B, request(id), 100);
-    assertThat(sent).isEmpty();
-    assertThat(replies).singleElement().satisfies(PeersTest::assertNotUnderstood);
-
-    newer.received(new Envelope(B, 0, 0, 100, new PeerMessage.Greet(5, 2)));
-    sent.clear();
-    newer.ask(B, request(id), 100);
-    assertThat(sent).singleElement().matches(one -> one.message() instanceof PeerMessage.Fetch);
-
-    // B restarts with an older version.
-    newer.received(new Envelope(B, 1, 0, 100, new PeerMessage.Greet(6, 1)));
-    sent.clear();
-    newer.ask(B, request(id), 100);
-    assertThat(sent).isEmpty();
-    assertThat(replies).hasSize(2);
-  }
-
-  @Test
-  void nodeRepliesWithAnErrorIfThePeerIsTooOldToDecodeTheResponse() {
-    Peers newer = withNewerKinds();
-    newer.received(new Envelope(B, 0, 0, 0, new PeerMessage.Proceed(0)));
-    long asked = sent.get(0).message().id();
-    newer.received(new Envelope(B, 0, 0, 0, new PeerMessage.Greeted(asked, 1, 0)));
-    sent.clear();
-    newer.received(new Envelope(B, 0, 0, 100, request(9)));
-    assertThat(sent).singleElement().satisfies(one -> assertNotUnderstood(one.message()));
-    newer.received(new Envelope(B, 0, 0, 0, new PeerMessage.Greeted(asked, 2, 0)));
-    newer.received(new Envelope(B, 0, 0, 100, request(10)));
-    assertThat(sent.get(1).message()).isInstanceOf(PeerMessage.DataReply.class);
   }
 
   @Test

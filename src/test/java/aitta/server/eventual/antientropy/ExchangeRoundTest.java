@@ -78,17 +78,15 @@ class ExchangeRoundTest {
     assertThat(round.keysCompared()).isEqualTo(KEYS);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void emptyReplicaIsFilledWithoutComparingKeysUnlessThePeerRunsAnOlderRelease(boolean isOlder) {
+  @Test
+  void emptyReplicaIsFilledWithoutComparingKeys() {
     fillPeer();
-    peer.servesPieces = !isOlder;
     ExchangeRound round = new ExchangeRound(SimulatedReplica.RANGE, true);
     assertThat(new ExchangeDriver(round, own, peer, random).run())
         .isInstanceOfSatisfying(ExchangeStep.Completed.class, this::isInSync);
     assertThat(own.contents).isEqualTo(peer.contents);
     assertThat(round.keysRepaired()).isEqualTo(KEYS);
-    assertThat(round.keysCompared()).isEqualTo(isOlder ? KEYS : 0);
+    assertThat(round.keysCompared()).isZero();
   }
 
   @Test

@@ -41,7 +41,6 @@ final class SimulatedReplica {
   long collections;
   long keptFrom;
   boolean caughtUp = true;
-  boolean servesPieces = true;
   int keysPerPiece = KEYS_PER_PAGE;
   AcceptorState state = AcceptorState.NONE;
   final List<AcceptorState> heard = new ArrayList<>();
@@ -113,9 +112,7 @@ final class SimulatedReplica {
               .toList());
     }
     if (request instanceof RangeMessage.FetchPiece fetch) {
-      return servesPieces
-          ? piece(fetch)
-          : new PeerMessage.Refused(id, Reason.NOT_UNDERSTOOD, "1.0.0");
+      return piece(fetch);
     }
     if (request instanceof RangeMessage.StoreSiblings store) {
       if (store.mine().collections() != collections) {

@@ -26,7 +26,7 @@ class TombstoneCollectorTest {
   private static final Key KEY = Key.of("b", "dead");
   private final ExchangingCluster cluster = new ExchangingCluster(3);
   private final ExchangingNode first = cluster.node("n1");
-  private volatile int backlogPages = 100;
+  private int backlogPages = 100;
 
   @AfterEach
   void close() {
@@ -171,13 +171,17 @@ class TombstoneCollectorTest {
     await().until(() -> asked(RangeMessage.FindHints.class) == 3);
     cluster.settle();
     cluster.node("n3").silent = false;
-    backlogPages = 0; // A new pass would collect only one page.
     pass(10);
     cluster.settle();
 
     pass(5);
 
     awaitKeysLeft(0);
+    // Each page is approved once before the settle time, and once in its own round.
+    assertThat(first.asked)
+        .filteredOn(RangeMessage.ApproveCollection.class::isInstance)
+        .extracting(request -> ((RangeMessage.ApproveCollection) request).number())
+        .startsWith(1L, 1L, 1L, 1L, 1L, 1L, 2L, 3L, 4L, 5L);
   }
 
   @Test
@@ -288,6 +292,6 @@ class TombstoneCollectorTest {
             node.shared(),
             node.replicas(),
             new TombstoneSettings(Duration.ofSeconds(1), Duration.ofSeconds(3)),
-            new TombstoneCollector.Backlog(() -> backlogPages, 1)));
+            new TombstoneCollector.Backlog(backlogPages, 1)));
   }
 }

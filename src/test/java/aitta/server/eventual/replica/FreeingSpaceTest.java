@@ -228,12 +228,4 @@ class FreeingSpaceTest extends ReplicaFixture {
     assertThat(fetchRound(4)).isEqualTo(5);
     assertThat(compare().theirs().hasRoundsAfter(3)).isFalse();
   }
-
-  @Test
-  void onlyTheLastRoundIsKeptAtTheFirstFeatureLevel() {
-    replica.keepsRounds = false;
-    applyRounds(1, 3);
-    assertThat(compare().theirs().keptFrom()).isZero();
-    assertThat(fetchRound(2)).isEqualTo(3);
-  }
 }

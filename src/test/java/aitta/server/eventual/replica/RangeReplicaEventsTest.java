@@ -89,7 +89,7 @@ class RangeReplicaEventsTest {
             clock,
             new SecureRandom(),
             SiblingLimits.NONE,
-            new Retention(Duration.ZERO, Optional::empty, range -> Long.MAX_VALUE, () -> false),
+            new Retention(Duration.ZERO, Optional::empty, range -> Long.MAX_VALUE),
             new ReplicaSetup.Ownership(
                 SELF,
                 128,
@@ -212,7 +212,11 @@ class RangeReplicaEventsTest {
     put(RYE, Writes.set(WRITER + 1, 1, "newer"));
 
     assertThat(flush().stream().<Class<?>>map(Event::getClass))
-        .containsExactly(VersionsStored.class, TombstonesCollected.class, VersionsStored.class);
+        .containsExactly(
+            RangeReplica.CollectionsKept.class,
+            VersionsStored.class,
+            TombstonesCollected.class,
+            VersionsStored.class);
     assertThat(replica.getState().statistics()).isEqualTo(new RangeStatistics(1, 5));
     assertThat(replica.getState().collections()).isEqualTo(1);
   }

@@ -56,7 +56,6 @@ public final class ReplicaUnderTest {
   // The ranges for which the replica has requested anti-entropy.
   final Queue<Integer> compared = new ConcurrentLinkedQueue<>();
   final Permit budget;
-  volatile boolean keepsRounds = true;
   volatile long backedUpRound = Long.MAX_VALUE;
   public final CountedRows rows;
   public final ActorRef<ReplicaGuardian.Command> actor;
@@ -103,8 +102,7 @@ public final class ReplicaUnderTest {
             clock,
             new SecureRandom(),
             limits,
-            new Retention(
-                Duration.ZERO, Optional::empty, range -> backedUpRound, () -> keepsRounds),
+            new Retention(Duration.ZERO, Optional::empty, range -> backedUpRound),
             new ReplicaSetup.Ownership(
                 SELF,
                 128,

@@ -62,7 +62,7 @@ class ClusterReportTest {
         List.of(),
         peers,
         false,
-        FeatureLevel.FIRST,
+        FeatureLevel.SECOND,
         MemberDirectory.EMPTY);
   }
 

@@ -94,7 +94,7 @@ class MemberAdminTest {
         List.of(),
         peers,
         false,
-        FeatureLevel.FIRST,
+        FeatureLevel.SECOND,
         MemberDirectory.EMPTY);
   }
 

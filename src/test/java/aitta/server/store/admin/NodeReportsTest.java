@@ -39,7 +39,7 @@ class NodeReportsTest {
         List.of(),
         peers,
         false,
-        FeatureLevel.FIRST,
+        FeatureLevel.SECOND,
         MemberDirectory.EMPTY);
   }
 

@@ -36,7 +36,6 @@ class ReplicationAdminTest {
           16,
           3);
   private Ring ring = initial;
-  private FeatureLevel level = FeatureLevel.SECOND;
   private Set<String> down = Set.of();
   private UnaryOperator<Ring> concurrently = UnaryOperator.identity();
 
@@ -60,7 +59,7 @@ class ReplicationAdminTest {
             List.of(),
             peers,
             false,
-            level,
+            FeatureLevel.SECOND,
             MemberDirectory.EMPTY),
         reports,
         change -> {
@@ -145,13 +144,6 @@ class ReplicationAdminTest {
     assertThat(refusal("eu=4,us=1")).contains("eu", "4");
     assertThat(refusal("eu=3,asia=1")).contains("asia");
     assertThat(set("7", true)).isInstanceOf(PlanOutcome.Refused.class);
-    assertThat(ring).isSameAs(initial);
-  }
-
-  @Test
-  void planIsRefusedAtTheFirstFeatureLevel() {
-    level = FeatureLevel.FIRST;
-    assertThat(refusal("5")).contains("aitta finalize");
     assertThat(ring).isSameAs(initial);
   }
 

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
-import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.server.cluster.peer.message.PeerMessage;
@@ -194,7 +193,6 @@ class LongRequestTest {
     assertThat(text(nextFinal())).isEqualTo(":200001\r\n");
   }
 
-  /** A node of release 1.0.0 never confirms either. */
   @Test
   void writeWhoseClientHasLeftIsNotExecutedAfterItsDeadline() throws InterruptedException {
     Permit all = exhaustMemory();
@@ -206,23 +204,16 @@ class LongRequestTest {
     assertThat(run("STRLEN", "large")).isEqualTo(":200000\r\n");
   }
 
-  /** That release would move the write's deadline, and resend it late after a redirect. */
   @Test
-  void httpWriteFromANodeOfTheFirstReleaseGetsNoProgressReport() throws InterruptedException {
+  void delayedHttpWriteGetsAProgressReport() throws InterruptedException {
     Permit all = exhaustMemory();
     Request write =
         RaftReplicaUnderTest.write(
             Key.of("barn", "k"), new Request.Content(new byte[1 << 20], "text/plain", "", 0));
-    CompletableFuture<PeerMessage.PeerResponse> first = new CompletableFuture<>();
-    long deadline = replica.nowNanos() + TestLimits.REQUEST.toNanos();
-    replica.tell(
-        new RaftReplica.Execute(
-            new LeaderRequest(
-                2, new NodeId("old"), write, deadline, DirectRef.of(first::complete))));
     send(write, TestLimits.REQUEST);
     assertThat(next()).isInstanceOf(PeerMessage.InProgress.class);
     all.release();
-    assertThat(system.get(first)).isInstanceOf(PeerMessage.Forwarded.class);
+    assertThat(nextFinal()).isInstanceOf(PeerMessage.Forwarded.class);
   }
 
   @Test

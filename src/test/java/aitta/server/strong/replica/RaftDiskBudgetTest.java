@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class RaftDiskBudgetTest {
   private boolean isDiskFull;
-  private final RaftDiskBudget budget = new RaftDiskBudget(() -> 1_000, 25, () -> isDiskFull);
+  private final RaftDiskBudget budget = new RaftDiskBudget(1_000, 25, () -> isDiskFull);
 
   /** Grows a replica's log to its limit and returns that size. */
   private long fill(int range, boolean isOwnerAway) {

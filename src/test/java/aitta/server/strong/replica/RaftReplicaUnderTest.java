@@ -67,7 +67,7 @@ public final class RaftReplicaUnderTest {
   public final RaftStatistics statistics = new RaftStatistics();
   public final RaftStates states = new RaftStates();
   public final AtomicBoolean isDiskFull = new AtomicBoolean();
-  public final RaftDiskBudget room = new RaftDiskBudget(() -> MAX_BYTES, 128, isDiskFull::get);
+  public final RaftDiskBudget room = new RaftDiskBudget(MAX_BYTES, 128, isDiskFull::get);
   public final Account storing = new Account("storing", 64 << 20);
   public final AtomicLong aheadMillis = new AtomicLong();
   public final AtomicLong aheadNanos = new AtomicLong();
@@ -218,7 +218,7 @@ public final class RaftReplicaUnderTest {
             states,
             room,
             new RaftTransfers(storing, 16 << 10, 1 << 20),
-            new Retention(Duration.ofDays(1), Optional::empty, range -> Long.MAX_VALUE, () -> true),
+            new Retention(Duration.ofDays(1), Optional::empty, range -> Long.MAX_VALUE),
             new LogStarts(SELF, Dot.drawWriter(new Random())),
             statistics,
             new ChangeSignals());

@@ -110,9 +110,13 @@ public final class DataDirectory implements Closeable {
   public static DataDirectory open(Path folder, NodeId node, String cluster, RandomGenerator random)
       throws IOException {
     Path path = folder.toAbsolutePath().normalize();
-    // Read the identity file first, so that a directory in an unsupported format is rejected before
+    // Read these two files first, so that a directory in an unsupported format is rejected before
     // its permissions or lock file are changed.
     new AtomicFile(path, IDENTITY).read();
+    if (levelOf(path).number() < FeatureLevel.SECOND.number()) {
+      throw new DataDirectoryException(
+          "the data directory " + path + " has " + FeatureLevel.TOO_OLD);
+    }
     Folders.create(path);
     if (!Folders.restrictToOwner(path)) {
       LOG.warn(
@@ -144,9 +148,9 @@ public final class DataDirectory implements Closeable {
    * @throws DataDirectoryException if it has no ring, or was written by a newer version
    */
   public static Ring readRing(Path path) throws IOException {
-    Optional<FeatureLevel> level = new AtomicFile(path, "level").read(FeatureLevel.class);
-    if (level.isPresent() && !level.get().isKnown()) {
-      throw new DataDirectoryException(path + " needs " + level.get().describeRequirement());
+    FeatureLevel level = levelOf(path);
+    if (!level.isKnown()) {
+      throw new DataDirectoryException(path + " needs " + level.describeRequirement());
     }
     return new AtomicFile(path, "ring")
         .read(Ring.class)
@@ -461,7 +465,12 @@ public final class DataDirectory implements Closeable {
    * level to be read.
    */
   public FeatureLevel level() throws IOException {
-    return levelFile.read(FeatureLevel.class).orElse(FeatureLevel.FIRST);
+    return levelOf(path);
+  }
+
+  /** Every release stores the level before the ring, so a directory without one has no data. */
+  private static FeatureLevel levelOf(Path path) throws IOException {
+    return new AtomicFile(path, "level").read(FeatureLevel.class).orElse(FeatureLevel.SECOND);
   }
 
   public void keepLevel(FeatureLevel level) throws IOException {

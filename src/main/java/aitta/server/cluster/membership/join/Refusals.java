@@ -1,5 +1,6 @@
 package aitta.server.cluster.membership.join;
 
+import aitta.core.codec.FeatureLevel;
 import aitta.server.cluster.membership.directory.DirectoryClaims;
 import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.cluster.membership.view.NodeStatus;
@@ -36,6 +37,13 @@ public final class Refusals {
       return String.format(
           "node %s cannot join the cluster of node %s at %s, which needs %s",
           joining.node(), peer.node(), peer.at(), peer.level().describeRequirement());
+    }
+    // A node without a ring has no level yet. A member of the same ring learns the level by gossip.
+    int peerLevel = peer.hasRing() ? peer.level().number() : peer.roles().level();
+    if (!joining.hasRing() && peerLevel < FeatureLevel.SECOND.number()) {
+      return String.format(
+          "node %s cannot join the cluster of node %s at %s, which has %s",
+          joining.node(), peer.node(), peer.at(), FeatureLevel.TOO_OLD);
     }
     if (joining.hasRing() && peer.hasRing() && !joining.ring().equals(peer.ring())) {
       return String.format(

@@ -74,7 +74,7 @@ public record NodeStatus(
         RingState.removedFrom(state),
         state.map(RingState::claims).orElse(DirectoryClaims.NONE),
         members,
-        state.map(RingState::level).orElse(FeatureLevel.FIRST),
+        state.map(RingState::level).orElse(FeatureLevel.SECOND),
         serving,
         outsiders,
         peers);

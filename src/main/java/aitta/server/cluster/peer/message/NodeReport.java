@@ -20,8 +20,8 @@ import java.util.Map;
  * @param logs the number of ranges for which the node has a Raft log
  * @param version the release of Aitta that the node runs
  * @param commit the Git commit from which that release was built
- * @param wallMillis the node's wall clock in epoch milliseconds; 0 from release 1.0.0
- * @param usedBytes the size of the node's RocksDB files and event journal; 0 from release 1.0.0
+ * @param wallMillis the node's wall clock in epoch milliseconds
+ * @param usedBytes the size of the node's RocksDB files and event journal; 0 if it is unknown
  * @param freeBytes the free space on the node's disk; valid only if {@code usedBytes} is not 0
  * @param alerts the conditions that only the node itself can detect; empty before release 2.0.0
  */

@@ -189,7 +189,7 @@ public sealed interface PeerMessage {
 
   /**
    * The request of the {@link aitta.server.cluster.peer.Handshake}, in which two nodes exchange
-   * their feature levels.
+   * their feature levels, from which release 1.1.0 learns what it may send.
    *
    * @param level the number of the newest {@link aitta.core.codec.FeatureLevel} that the sender
    *     supports
@@ -279,13 +279,13 @@ public sealed interface PeerMessage {
   /**
    * The response to {@link Greet}, with the feature level of the responding node.
    *
-   * @param wallMillis that node's wall clock in epoch milliseconds; 0 from release 1.0.0
+   * @param wallMillis that node's wall clock in epoch milliseconds
    */
   record Greeted(long id, int level, long wallMillis) implements PeerResponse {}
 
   /**
    * The outcome of a request that was forwarded to an owner or a leader. The durations are 0 from
-   * an owner of an eventual bucket, and from release 1.0.0.
+   * an owner of an eventual bucket.
    *
    * @param executingMicros for how long the leader executed the request
    * @param replicatingMicros for how long the leader then waited for a majority
@@ -326,7 +326,7 @@ public sealed interface PeerMessage {
    * Requests one page of a range's objects from its Raft leader.
    *
    * @param from the first row of the page; empty for the first page
-   * @param maxBytes the preferred size of the page, or 0 for the default. Release 1.0.0 ignores it
+   * @param maxBytes the preferred size of the page, or 0 for the default
    */
   record FetchObjects(long id, int range, byte[] from, int maxBytes) implements PeerRequest {}
 

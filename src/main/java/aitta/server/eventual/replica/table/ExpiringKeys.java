@@ -19,7 +19,7 @@ final class ExpiringKeys {
   private static final int MAX_KEYS = 512;
   private static final long MAX_BYTES = 4L << 20;
 
-  // The values of index rows. Release 1.0.0 writes the first for all keys, and reads neither.
+  // The values of index rows. All rows that were inherited from release 1.0.0 have the first.
   private static final byte[] MAY_HOLD_VALUES = {};
   private static final byte[] HOLDS_NO_VALUES = {1};
 

@@ -358,7 +358,7 @@ class DataDirectoryTest {
   @Test
   void directoryWithAnUnsupportedFeatureLevelIsRejected() throws IOException {
     try (DataDirectory directory = open()) {
-      assertThat(directory.level()).isEqualTo(FeatureLevel.FIRST);
+      assertThat(directory.level()).isEqualTo(FeatureLevel.SECOND);
       directory.keepLevel(new FeatureLevel(99, "9.1.0", "objects with songs"));
     }
     assertThatThrownBy(this::open)

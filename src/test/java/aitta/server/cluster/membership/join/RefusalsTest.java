@@ -1,11 +1,13 @@
 package aitta.server.cluster.membership.join;
 
+import static aitta.server.cluster.membership.MembershipSamples.FIRST_LEVEL;
 import static aitta.server.cluster.membership.MembershipSamples.addresses;
 import static aitta.server.cluster.membership.MembershipSamples.at;
 import static aitta.server.cluster.membership.MembershipSamples.current;
 import static aitta.server.cluster.membership.MembershipSamples.node;
 import static aitta.server.cluster.membership.MembershipSamples.onDirectory;
 import static aitta.server.cluster.membership.MembershipSamples.outsider;
+import static aitta.server.cluster.membership.MembershipSamples.roles;
 import static aitta.server.cluster.membership.MembershipSamples.up;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -92,6 +94,32 @@ class RefusalsTest {
     assertThat(
             byPeer(node(3), node(1).atLevel(new FeatureLevel(99, "9.1.0", "objects with songs"))))
         .contains("objects with songs", "9.1.0");
+  }
+
+  @Test
+  void newNodeRefusesAClusterAtTheFirstLevelAndNamesTheReleaseInBetween() {
+    StatusBuilder fresh = node(3).inRing("");
+    StatusBuilder notRaised = node(1).atLevel(FIRST_LEVEL).serving(outsider(1));
+    StatusBuilder oldFounder = node(1).inRing("").atLevel(FIRST_LEVEL).as(roles(1, 1, ""));
+    for (StatusBuilder peer : List.of(notRaised, oldFounder)) {
+      assertThat(Refusals.accepts(fresh.build(), peer.build())).isFalse();
+      assertThat(bySeeds(fresh, peer)).contains("feature level 1", "first run release 1.1.0");
+    }
+  }
+
+  @Test
+  void memberRefusesANodeOfTheFirstReleaseAndKeepsRunning() {
+    StatusBuilder old = node(1).atLevel(FIRST_LEVEL).as(roles(1, 1, "r")).serving(outsider(1));
+    assertThat(Refusals.mismatch(old.build(), node(3).build())).contains("start version 1.1.0");
+    assertThat(byPeer(node(3), old) + bySeeds(node(3), old)).isEmpty();
+  }
+
+  @Test
+  void peerThatHasYetToLearnTheSecondLevelIsAccepted() {
+    NodeStatus withoutRing = node(1).inRing("").atLevel(FIRST_LEVEL).build();
+    assertThat(Refusals.accepts(node(3).inRing("").build(), withoutRing)).isTrue();
+    assertThat(Refusals.accepts(node(3).build(), withoutRing)).isTrue();
+    assertThat(Refusals.accepts(node(3).build(), node(1).atLevel(FIRST_LEVEL).build())).isTrue();
   }
 
   @Test

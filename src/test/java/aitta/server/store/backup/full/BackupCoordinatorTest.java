@@ -61,7 +61,6 @@ class BackupCoordinatorTest {
   private final Map<NodeId, NodeBackup> running = new TreeMap<>();
   private final Map<NodeId, Consumer<Runnable>> duringCheckpoint = new HashMap<>();
   private final Set<NodeId> cutOff = new HashSet<>();
-  private final Set<NodeId> older = new HashSet<>();
   private final Set<String> lostResponsesOfN3 = new HashSet<>();
   private final BackupCoordinator coordinator =
       new BackupCoordinator(new Network(), this::onCoordinator);
@@ -92,7 +91,7 @@ class BackupCoordinatorTest {
           Duration.ofMillis(1),
           () -> {
             NodeBackup asked = running.get(node);
-            if (asked == null || older.contains(node) && topic.equals(BackupSteps.STILL_RUNNING)) {
+            if (asked == null) {
               return;
             }
             String responseJson = BackupSteps.execute(asked, asked::status, topic, document);
@@ -352,15 +351,6 @@ class BackupCoordinatorTest {
     coordinator.begin("monday");
     after(Duration.ofSeconds(50), () -> cutOff.add(N2));
     after(Duration.ofSeconds(70), () -> cutOff.remove(N2));
-    passMinutes(15);
-    assertThat(report().state()).isEqualTo(State.DONE);
-  }
-
-  @Test
-  void backupSucceedsEvenIfANodeOnAnOlderReleaseIgnoresKeepAliveMessages() {
-    older.add(N3);
-    duringCheckpoint.put(N2, copy(5));
-    coordinator.begin("monday");
     passMinutes(15);
     assertThat(report().state()).isEqualTo(State.DONE);
   }
