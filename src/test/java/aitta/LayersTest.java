@@ -189,6 +189,8 @@ class LayersTest {
                     PeerMessage.LeaderHint.class,
                     PeerMessage.RaftPayload.class,
                     PeerMessage.FetchObjects.class,
+                    PeerMessage.FetchRows.class,
+                    PeerMessage.RowsPage.class,
                     PeerMessage.ObjectsPage.class)));
   }
 

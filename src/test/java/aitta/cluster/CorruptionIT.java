@@ -100,7 +100,7 @@ class CorruptionIT {
                     .allSatisfy(copy -> assertThat(copy.versions()).hasSize(1));
               }
             });
-    assertThat(node.logSinceStart()).contains("this node's log, table");
+    assertThat(node.logSinceStart()).contains("the Raft log is damaged");
   }
 
   private void damageAndRestart(String damageAndKind, Faults faults) {

@@ -92,7 +92,8 @@ class GrowingFormatsTest {
               "server.cluster.membership.directory.AtomicFile",
               "has a checksum: GoldenDirectoryTest"),
           Map.entry("server.strong.replica.RaftReplica", "reads the beginning of a note"),
-          Map.entry("server.strong.replica.RaftSalvage", "reads what RaftFormat writes"),
+          Map.entry("server.strong.replica.LogRepair", "reads what RaftFormat writes"),
+          Map.entry("server.strong.replica.ActiveRaftReplica", "reads what RaftFormat writes"),
           Map.entry("server.strong.table.RaftTable", "reads what RaftFormat writes"),
           Map.entry(
               "server.cluster.membership.directory.DirectoryFingerprint", "reads the beginning"),

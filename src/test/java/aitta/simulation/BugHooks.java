@@ -138,10 +138,7 @@ class BugHooks {
     return true;
   }
 
-  /**
-   * Whether a node that finds a damaged Raft log first records the loss on disk, and only then
-   * deletes the log's rows.
-   */
+  /** Whether the rows that a Raft table has lost are recorded as a hole. */
   boolean recordsDamage() {
     return true;
   }

@@ -369,10 +369,7 @@ enum PlantedBug implements Supplier<BugHooks> {
       StrongBugs::refusalBeforeCommit, Check.ONE_WRITE_ORDER, "strong:5000007940"),
   /** Objects expire by the leader's wall clock instead of by the timestamps in the Raft log. */
   EXPIRY_BY_LEADER_CLOCK(StrongBugs::expiryByLeaderClock, Check.LOG_TIME, "strong:795"),
-  /**
-   * A Raft replica deletes its damaged data without recording the loss, and trusts that data when
-   * it reappears after a crash.
-   */
+  /** The store deletes the damaged rows of a Raft table without recording a hole. */
   DAMAGE_NOT_RECORDED(
       StrongBugs::damageNotRecorded,
       Check.NO_ACTOR_FAILURE,

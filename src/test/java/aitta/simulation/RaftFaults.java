@@ -1,11 +1,18 @@
 package aitta.simulation;
 
+import aitta.core.raft.Position;
 import aitta.core.ring.ReplicaSet;
+import aitta.server.persistence.state.table.Holes.Span;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.persistence.state.table.TableMark;
 import aitta.server.strong.table.RaftTables;
+import aitta.server.strong.table.SnapshotChunk;
 import aitta.server.strong.table.StoredRaftLogs;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 
@@ -17,20 +24,22 @@ final class RaftFaults {
    * The row ranges of a Raft replica's table that can be damaged, in this order: the whole table,
    * the log entries, the Raft state, all objects, and two subsets of the objects' rows.
    */
-  private static final List<RaftDisk.Block> BLOCKS =
+  private static final List<Span> BLOCKS =
       List.of(
-          new RaftDisk.Block(new byte[] {0}, new byte[] {1}),
-          new RaftDisk.Block(new byte[] {0, 'e'}, new byte[] {0, 'f'}),
-          new RaftDisk.Block(new byte[] {0, 'f'}, new byte[] {1}),
-          new RaftDisk.Block(new byte[] {0, 'S'}, new byte[] {0, 'T'}),
-          new RaftDisk.Block(new byte[] {0, 'S', 'b'}, new byte[] {0, 'S', 'o'}),
-          new RaftDisk.Block(new byte[] {0, 'S', 'o'}, new byte[] {0, 'S', 'p'}));
+          new Span(new byte[] {0}, new byte[] {1}),
+          new Span(new byte[] {0, 'e'}, new byte[] {0, 'f'}),
+          new Span(new byte[] {0, 'f'}, new byte[] {1}),
+          new Span(new byte[] {0, 'S'}, new byte[] {0, 'T'}),
+          new Span(new byte[] {0, 'S', 'b'}, new byte[] {0, 'S', 'o'}),
+          new Span(new byte[] {0, 'S', 'o'}, new byte[] {0, 'S', 'p'}));
 
   /**
-   * Upper bounds, in ms, of the delay before a crash that interrupts the replacement of a damaged
-   * table. One bound is chosen at random for each crash.
+   * Upper bounds, in ms, of the delay before a crash that interrupts the repair of a damaged table.
+   * One bound is chosen at random for each crash.
    */
   private static final int[] UNTIL_CRASH = {1, 1, 5, 30, 300, 1_500};
+
+  private static final Span INDEXES = new Span(new byte[] {0, 'S', 'k'}, new byte[] {0, 'S', 'o'});
 
   private final SimulatedCluster cluster;
   private final BiConsumer<SimulatedNode, Long> crash;
@@ -46,45 +55,103 @@ final class RaftFaults {
     this.crash = crash;
   }
 
-  /**
-   * Whether a Raft replica has yet to replace its damaged table and fetch the data from its peers.
-   */
+  /** Whether a Raft replica has yet to repair its damaged table with the data of its peers. */
   boolean isRepairing() {
     return damagedRange >= 0 && !canTolerateLoss(damagedRange);
   }
 
   /**
-   * Damages a block in the table that stores a Raft log, and often crashes the node while the node
-   * replaces that table.
+   * Destroys a block of one replica's table, or different object rows on every owner. A range's
+   * only copy loses just index rows, because the checks allow no lost objects.
    *
-   * @param isScripted whether the plan schedules the crash itself; if so, the damaged block is one
-   *     that is not read at startup
+   * @param isScripted whether the plan schedules the crashes itself
    */
   void damage(SimulatedNode node, int range, boolean isScripted, SplittableRandom random) {
     if (!node.isUp() || !canTolerateLoss(range)) {
       return;
     }
-    OpenDisk disk = node.process().state().disk();
-    TableId table = RaftStorage.tableOf(disk, range);
-    if (disk.mark(table).isEmpty()) {
+    List<SimulatedNode> owners = cluster.ownersOf(range);
+    if (hasOnlyCopy(node, range)) {
+      destroy(node, range, INDEXES, isScripted, random);
+    } else if (isScripted || owners.size() < 3 || random.nextBoolean()) {
+      int block = isScripted ? BLOCKS.size() - 1 : random.nextInt(BLOCKS.size());
+      destroy(node, range, BLOCKS.get(block), isScripted, random);
+    } else {
+      List<byte[]> bounds = new ArrayList<>(List.of(SnapshotChunk.FIRST, SnapshotChunk.END));
+      objectsOf(node, range).rows().forEach(row -> bounds.add(row.name()));
+      bounds.sort(Arrays::compareUnsigned);
+      int[] cuts = random.ints(owners.size() + 1, 0, bounds.size()).sorted().toArray();
+      for (int i = 0; i < owners.size(); i++) {
+        destroy(
+            owners.get(i),
+            range,
+            new Span(bounds.get(cuts[i]), bounds.get(cuts[i + 1])),
+            false,
+            random);
+      }
+    }
+  }
+
+  /** Makes a hole, and often crashes the node during the repair. */
+  private void destroy(
+      SimulatedNode node, int range, Span span, boolean isScripted, SplittableRandom random) {
+    TableId table = TableId.log(range);
+    if (!node.isUp() || diskOf(node).mark(table).isEmpty()) {
       return;
     }
-    disk.flush(); // only flushed rows can be damaged
-    int block = isScripted ? BLOCKS.size() - 1 : random.nextInt(BLOCKS.size());
-    cluster.log(() -> "block " + block + " of " + table + " is damaged at " + node.id);
+    cluster.log(() -> "the rows " + span + " of " + table + " are damaged at " + node.id);
     damagedRange = range;
-    RaftDisk.Faults faults = node.disk().logFaults;
-    faults.damaged.put(table, BLOCKS.get(block));
+    diskOf(node).damage(table, span);
+    if (!cluster.bug().recordsDamage()) {
+      diskOf(node).fill(table, span, List.of());
+    }
     int[] crashes = {isScripted ? 0 : random.nextInt(4)};
-    faults.atStep =
+    node.disk().logFaults.atStep =
         () -> {
           if (crashes[0]-- > 0 && random.nextInt(4) > 0) {
             crashSoon(node, random);
           }
         };
     if (!isScripted && random.nextInt(3) == 0) {
-      crashSoon(node, random); // a restart reads rows that are otherwise never read
+      crash.accept(node, 20 * MILLI); // The log cannot be restored from memory.
+    } else {
+      node.process().damageFound(range);
     }
+  }
+
+  private static OpenDisk diskOf(SimulatedNode node) {
+    return node.isUp() ? node.process().state().disk() : new OpenDisk(node.disk());
+  }
+
+  private static SnapshotChunk objectsOf(SimulatedNode node, int range) {
+    return SnapshotChunk.read(
+        SnapshotChunk.scan(diskOf(node), TableId.log(range)),
+        Position.START,
+        new byte[0],
+        Integer.MAX_VALUE);
+  }
+
+  /**
+   * Returns why a repair is incomplete, or null. Accepts the loss of an only copy's index rows, as
+   * an operator would.
+   */
+  String whatIsUnrepaired() {
+    for (int range : damagedRange < 0 ? new int[0] : cluster.ranges()) {
+      Set<String> copies = new HashSet<>();
+      for (SimulatedNode node : cluster.ownersOf(range)) {
+        if (!diskOf(node).holes(TableId.log(range)).isEmpty()) {
+          if (node.isUp() && hasOnlyCopy(node, range)) {
+            node.process().acceptLostLogs(other -> other == range);
+          }
+          return node.id + " has holes in the Raft table of range " + range;
+        }
+        copies.add(HexFormat.of().formatHex(objectsOf(node, range).encode()));
+      }
+      if (copies.size() > 1) {
+        return "the owners of range " + range + " have different strong objects";
+      }
+    }
+    return null;
   }
 
   private void crashSoon(SimulatedNode node, SplittableRandom random) {
@@ -114,12 +181,15 @@ final class RaftFaults {
         continue;
       }
       SimulatedDisk directory = node.disk();
-      OpenDisk disk = node.isUp() ? node.process().state().disk() : new OpenDisk(directory);
+      OpenDisk disk = diskOf(node);
       boolean isLost =
           directory.lostLogs == null
               || directory.lostLogs.contains(range)
-              || directory.flushed.keySet().stream()
-                  .anyMatch(directory.logFaults.damaged::containsKey);
+              || directory.flushed.entrySet().stream()
+                  .anyMatch(
+                      table ->
+                          table.getKey().kind() == TableId.RAFT_LOG
+                              && !table.getValue().holes().isEmpty());
       if (isLost || cluster.ownersOf(range).contains(node) && !isWhole(disk, range)) {
         return false;
       }
@@ -149,42 +219,16 @@ final class RaftFaults {
     }
   }
 
-  /**
-   * Frees all disk space. Damaged blocks stay damaged until a replica detects them. The exception
-   * is a range's only replica, whose damage is undone, because the checks allow no lost objects. If
-   * that replica is waiting for an operator, this method accepts the loss, and the replica must
-   * then salvage all its data.
-   */
+  /** Frees all disk space, and stops the crashes during repairs. */
   void heal() {
     for (SimulatedNode node : cluster.nodes()) {
       leave(node, RaftDisk.FreeSpace.ENOUGH);
-      RaftDisk.Faults faults = node.disk().logFaults;
-      faults.atStep = () -> {};
-      List<TableId> onlyCopies =
-          faults.damaged.keySet().stream()
-              .filter(table -> hasOnlyCopy(node, table.range()))
-              .toList();
-      onlyCopies.forEach(faults.damaged::remove);
-      if (!node.isUp() || onlyCopies.isEmpty()) {
-        continue;
-      }
-      if (onlyCopies.stream().anyMatch(table -> lacksEvents(node, table))) {
-        crash.accept(node, 0L); // restart first: salvaging would discard unreplayed events
-      } else {
-        node.process()
-            .acceptLostLogs(range -> onlyCopies.stream().anyMatch(table -> table.range() == range));
-      }
+      node.disk().logFaults.atStep = () -> {};
     }
   }
 
   private boolean hasOnlyCopy(SimulatedNode node, int range) {
     ReplicaSet newest = cluster.decidedSets().newest(range);
     return (newest.hasGrownFromOne() ? newest.before() : newest.owners()).equals(List.of(node.id));
-  }
-
-  private static boolean lacksEvents(SimulatedNode node, TableId table) {
-    SimulatedDisk.Events events = node.disk().journal.get(table.persistenceId());
-    TableMark mark = node.process().state().disk().mark(table).orElse(TableMark.NONE);
-    return events != null && events.last() > mark.seqNr();
   }
 }

@@ -30,20 +30,15 @@ final class RaftStorage {
   private final SimulatedCluster cluster;
   private final OpenDisk disk;
   private final SimulatedDisk directory;
-  private final TableDropper dropped;
   private final boolean hasFaults;
   private final Map<Integer, TableId> tables = new HashMap<>();
 
-  RaftStorage(SimulatedNode node, SimulatedCluster cluster, OpenDisk disk, TableDropper dropped) {
+  RaftStorage(SimulatedNode node, SimulatedCluster cluster, OpenDisk disk) {
     this.node = node;
     this.cluster = cluster;
     this.disk = disk;
     this.directory = disk.disk();
-    this.dropped = dropped;
     this.hasFaults = cluster.has(Option.RAFT_STORAGE_FAULTS);
-    // Damage disappears when the damaged table is deleted; a new table with the same name is
-    // intact.
-    directory.logFaults.damaged.keySet().retainAll(directory.flushed.keySet());
   }
 
   /**
@@ -113,10 +108,7 @@ final class RaftStorage {
     }
 
     LostRaftLogs lost =
-        cluster
-            .bug()
-            .lostLogs(
-                new LostRaftLogs(directory.lostLogs, directory.loss, this::store, this::replace));
+        cluster.bug().lostLogs(new LostRaftLogs(directory.lostLogs, directory.loss, this::store));
     if (hasFaults) {
       keepLater(lost);
     }
@@ -163,17 +155,7 @@ final class RaftStorage {
       throw new UncheckedIOException(new IOException("no room"));
     }
     disk.flush();
-    if (cluster.bug().recordsDamage() || directory.lostLogs.containsAll(ranges)) {
-      directory.lostLogs = ranges;
-      directory.loss = loss;
-    }
-    directory.logFaults.atStep.run();
-  }
-
-  private TableId replace(TableId damaged) {
-    cluster.log(() -> node.id + " replaces " + damaged);
-    tables.put(damaged.range(), damaged.next());
-    dropped.drop(damaged);
-    return damaged.next();
+    directory.lostLogs = ranges;
+    directory.loss = loss;
   }
 }

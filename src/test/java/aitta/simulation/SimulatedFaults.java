@@ -373,4 +373,9 @@ final class SimulatedFaults {
     }
     cluster.detect();
   }
+
+  /** See {@link RaftFaults#whatIsUnrepaired}. */
+  String whatIsUnrepaired() {
+    return logs.whatIsUnrepaired();
+  }
 }

@@ -40,7 +40,7 @@ public final class SimulatedJournal extends AsyncWriteJournal {
   public Future<Void> doAsyncReplayMessages(
       String id, long from, long to, long max, Consumer<PersistentRepr> replay) {
     for (PersistentRepr event : List.copyOf(machine.writes().eventsOf(id).kept)) {
-      if (event.sequenceNr() >= from && event.sequenceNr() <= to) {
+      if (event.sequenceNr() >= from && event.sequenceNr() <= to && max-- > 0) {
         replay.accept(event);
       }
     }

@@ -444,6 +444,10 @@ final class SimulatedProcess {
     }
   }
 
+  void damageFound(int range) {
+    parts.logs().damageFound(range);
+  }
+
   boolean isLogBlocked(int range) {
     return IntStream.of(parts.logs().waiting()).anyMatch(waiting -> waiting == range);
   }

@@ -18,7 +18,7 @@ final class SimulatedStorage extends MemoryStorage {
     super(disk, dropped);
     this.bug = cluster.bug();
     this.directory = disk.disk();
-    this.raft = new RaftStorage(node, cluster, disk, dropped);
+    this.raft = new RaftStorage(node, cluster, disk);
   }
 
   RaftStorage raft() {
@@ -32,7 +32,7 @@ final class SimulatedStorage extends MemoryStorage {
 
   @Override
   public RowStore raftStore() {
-    return new RaftDisk(disk, bug.recordsDamage());
+    return new RaftDisk(disk);
   }
 
   @Override

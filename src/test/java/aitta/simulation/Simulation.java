@@ -250,6 +250,12 @@ final class Simulation {
    * converged and is idle.
    */
   private String whatIsUnsettled() {
+    String unrepaired = faults.whatIsUnrepaired();
+    String other = whatElseIsUnsettled();
+    return unrepaired != null ? unrepaired : other;
+  }
+
+  private String whatElseIsUnsettled() {
     for (SimulatedNode node : present()) {
       String unsettled =
           node.isUp() ? node.process().state().whatIsUnsettled() : node.id + " is down";

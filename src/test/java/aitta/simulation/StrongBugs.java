@@ -11,7 +11,6 @@ import aitta.core.strong.request.RequestExecutor;
 import aitta.core.strong.row.OtherTime;
 import aitta.core.strong.row.Rows.Row;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.table.LostRaftLogs;
 import aitta.server.strong.table.RaftMessages;
 import java.nio.charset.StandardCharsets;
@@ -126,7 +125,7 @@ final class StrongBugs {
     return new ForgottenPromises() {
       @Override
       LostRaftLogs lostLogs(LostRaftLogs lost) {
-        return new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next);
+        return new LostRaftLogs(List.of(), 1, (ranges, loss) -> {});
       }
     };
   }

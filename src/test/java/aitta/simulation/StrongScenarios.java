@@ -231,8 +231,8 @@ final class StrongScenarios {
   }
 
   /**
-   * Adds a sequence for owners A, B and C. The leader A replaces its damaged table, commits entries
-   * that C misses, and crashes before the new table is flushed. Then B, the only other owner with
+   * Adds a sequence for owners A, B and C. The leader A repairs its damaged table, commits entries
+   * that C misses, and crashes before the repair is flushed. Then B, the only other owner with
    * those entries, becomes unreachable.
    */
   private static void replaced(Script script, SplittableRandom random) {

@@ -297,7 +297,7 @@ final class WholeNodeData implements Part {
                     owners,
                     range -> directory.isNew() || rangesOf(TableId.RAFT_LOG).contains(range));
       }
-      return new LostRaftLogs(kept.lostLogs, kept.loss, (ranges, loss) -> {}, TableId::next);
+      return new LostRaftLogs(kept.lostLogs, kept.loss, (ranges, loss) -> {});
     }
 
     @Override

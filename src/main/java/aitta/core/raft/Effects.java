@@ -69,6 +69,14 @@ public record Effects(
   public record FetchSnapshot(NodeId leader) implements Notification {}
 
   /**
+   * An operator has accepted that no replica has a complete state machine. The caller must turn its
+   * incomplete one into a snapshot, and then report {@link Fact.SnapshotInstalled}.
+   *
+   * @param at the position of that snapshot; the caller may raise the index
+   */
+  public record RebuildTable(Position at) implements Notification {}
+
+  /**
    * The range has moved to other owners, which no longer need this replica. The caller may delete
    * the replica's data.
    */

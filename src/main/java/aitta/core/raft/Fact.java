@@ -37,6 +37,9 @@ public sealed interface Fact {
    */
   record Reconfigured(Members members) implements Fact {}
 
+  /** Another replica has applied the entry {@code at}, which is therefore committed. */
+  record CommitLearned(Position at) implements Fact {}
+
   /** A peer has become unreachable. */
   record PeerGone(NodeId peer) implements Fact {}
 

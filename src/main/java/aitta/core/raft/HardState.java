@@ -46,6 +46,22 @@ public record HardState(
     return new HardState(epoch, term, vote, floor, table, false);
   }
 
+  /**
+   * Returns a copy for a replica that has lost a part of its log, so that it neither knows its
+   * promises nor which entries its state machine reflects.
+   *
+   * @param known the newest entry that the replica is known to have had
+   */
+  public HardState damaged(Position known) {
+    return new HardState(
+        Math.max(epoch, known.epoch()),
+        Math.max(term, known.term()),
+        vote,
+        floor,
+        Table.COPYING,
+        true);
+  }
+
   HardState vote(long in, @Nullable NodeId candidate) {
     return new HardState(epoch, in, candidate, floor, table, isLost);
   }

@@ -121,36 +121,6 @@ record Leader(
     return transferTarget == null && isReady(raft) && raft.lastApplied == raft.entries.lastIndex();
   }
 
-  /** Returns whether a follower or a former owner is known to have all committed data. */
-  boolean isReplicated(RaftProtocol raft) {
-    return peers.values().stream()
-            .anyMatch(peer -> !peer.isInstallingSnapshot() && peer.matchIndex() >= raft.commitIndex)
-        || isWithFormerOwner(raft);
-  }
-
-  /**
-   * Returns whether a reachable former owner still holds all committed data.
-   *
-   * <p>For example, the owners {A,B,C} became {A,B} while B was lagging. Nothing more is committed
-   * until B has installed a snapshot from A. Until then C keeps its data, so A does not hold the
-   * only copy.
-   *
-   * <p>C is not required to have A's uncommitted entries. Those entries can be committed only with
-   * B, and B can never catch up if A's state machine is unreadable.
-   */
-  private static boolean isWithFormerOwner(RaftProtocol raft) {
-    return raft.members.owners().size() > 1
-        && raft.entries.at(raft.commitIndex).epoch() < raft.state.epoch()
-        && raft.formerOwnerHas.entrySet().stream()
-            .filter(
-                has ->
-                    !raft.isUnreachable(has.getKey())
-                        && raft.members.remaining().contains(has.getKey()))
-            .anyMatch(
-                has ->
-                    has.getValue().compareTo(raft.entries.lastWithContent(raft.commitIndex)) >= 0);
-  }
-
   private boolean isReady(RaftProtocol raft) {
     return raft.lastApplied >= first;
   }

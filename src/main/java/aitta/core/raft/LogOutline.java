@@ -114,18 +114,6 @@ public final class LogOutline {
     return index >= base.index() && index <= lastIndex() && at(index).equals(position);
   }
 
-  /**
-   * Returns the position of the last entry at or before index {@code upTo} that is not a no-op, or
-   * {@link #base} if there is no such entry.
-   */
-  Position lastWithContent(long upTo) {
-    long index = upTo;
-    while (index > base.index() && spans[spanOf(index)].bytes() == 0) {
-      index = startOf(spanOf(index));
-    }
-    return at(index);
-  }
-
   LogOutline with(Entry entry) {
     if (entry.at().index() != lastIndex() + 1) {
       throw new IllegalArgumentException(

@@ -60,7 +60,7 @@ public record Members(
   }
 
   /** Returns the voters that have not left the cluster. */
-  Set<NodeId> remaining() {
+  public Set<NodeId> remaining() {
     Set<NodeId> remaining = all();
     remaining.removeAll(departed);
     return remaining;

@@ -6,7 +6,6 @@ import aitta.core.raft.Message.RecoveryRequest;
 import aitta.core.raft.Message.RecoveryResponse;
 import aitta.core.raft.Message.RequestVote;
 import aitta.core.raft.Message.Signal;
-import java.util.Map;
 
 /**
  * Handles the parts of an incoming message that do not depend on the replica's role: it compares
@@ -28,11 +27,6 @@ final class MessageDispatch {
         && raft.role instanceof Follower follower
         && from.equals(follower.leader())) {
       Election.begin(raft); // A leader that sends such a message has restarted and no longer leads.
-    }
-    if (body instanceof RecoveryResponse report && !raft.members.owners().contains(from)) {
-      raft.formerOwnerHas = report.isLost() ? Map.of() : Map.of(from, report.has());
-    } else if (body instanceof RecoveryRequest && raft.formerOwnerHas.containsKey(from)) {
-      raft.formerOwnerHas = Map.of(); // The former owner has restarted and may have lost its data.
     }
     if (body instanceof RecoveryRequest recoveryRequest) {
       Recovering.respond(raft, from, message.term(), recoveryRequest);

@@ -69,8 +69,6 @@ public final class RaftProtocol {
   long lastApplied; // highest index emitted to be applied
   long minMatchIndex; // highest index that no owner needs from the log anymore
   Map<NodeId, Promise> promises; // votes and acknowledgements received from each peer
-  // The last entry of the former owner, as reported in this epoch. Cleared if either node restarts.
-  Map<NodeId, Position> formerOwnerHas = Map.of();
   // The epoch in which an operator accepted data loss, or 0 if that has not happened since startup.
   int lossAcceptedIn;
   long wakeAt = Long.MIN_VALUE / 2; // the first tick is due immediately
@@ -202,11 +200,6 @@ public final class RaftProtocol {
     return members.hasMajority(remaining) && !Election.canWin(this, remaining);
   }
 
-  /** Returns whether another node is known to have all committed data. */
-  public boolean isReplicated() {
-    return role instanceof Leader leader ? leader.isReplicated(this) : leader().isPresent();
-  }
-
   /**
    * Returns the outline of the log. The caller may delete the stored entries up to its base once it
    * has applied them, without waiting for a {@link Write}.
@@ -282,6 +275,10 @@ public final class RaftProtocol {
       read(read.number());
     } else if (fact instanceof Fact.SnapshotInstalled copied) {
       SnapshotTransfer.end(this, copied.at());
+    } else if (fact instanceof Fact.CommitLearned learned) {
+      if (isWhole() && entries.has(learned.at())) {
+        commitIndex = Math.max(commitIndex, learned.at().index());
+      }
     } else if (fact instanceof Fact.Reconfigured reconfigured) {
       Reconfiguration.learn(this, reconfigured.members());
     } else if (fact instanceof Fact.PeerGone peer) {

@@ -16,7 +16,6 @@ final class Reconfiguration {
     if (next.epoch() > raft.state.epoch()) {
       raft.promises = next.epoch() == raft.state.epoch() + 1 ? ofVoters(raft, next) : Map.of();
       raft.members = next;
-      raft.formerOwnerHas = Map.of();
       raft.forgetNonVoters();
       raft.state = raft.state.epoch(next.epoch());
       if (raft.role instanceof Recovering) {

@@ -74,7 +74,7 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
   static void respond(RaftProtocol raft, NodeId from, long peerTerm, RecoveryRequest recall) {
     Promise promise = raft.promises.getOrDefault(from, Promise.NONE);
     boolean isKept = promise.isKept(peerTerm, recall.hasVoted(), recall.newest());
-    Position has = raft.isWhole() ? raft.entries.last() : Position.START;
+    Position has = held(raft);
     raft.sendAfterPersist(
         from, new RecoveryResponse(recall.id(), raft.newest(), has, !isKept, raft.state.isLost()));
   }
@@ -89,6 +89,18 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
       raft.become(begin(raft, true));
       raft.role.onTimeout(raft);
     }
+  }
+
+  /**
+   * Returns a position that ranks this replica's data after an accepted loss. An owner's incomplete
+   * state machine has epoch 0, so it ranks above an empty one and below every other.
+   */
+  private static Position held(RaftProtocol raft) {
+    if (raft.isWhole()) {
+      return raft.entries.last();
+    }
+    boolean isOwner = raft.members.owners().contains(raft.self);
+    return isOwner ? new Position(0, 0, raft.entries.lastIndex() + 1) : Position.START;
   }
 
   /** Returns whether an operator accepted a data loss between the two terms. */
@@ -153,7 +165,11 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
             || rounds > 0
                 && awaited(raft).stream()
                     .allMatch(peer -> responses.containsKey(peer) || raft.isUnreachable(peer));
-    if (isAlone) {
+    if (isAlone && !raft.isWhole()) {
+      if (isAccepted) {
+        accept(raft);
+      }
+    } else if (isAlone) {
       boolean hasLostAll = raft.state.isLost() && raft.newest().equals(Position.START);
       if (isAccepted || !hasLostAll) {
         end(
@@ -225,6 +241,9 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
       return false;
     }
     boolean isEmpty = raft.newest().equals(Position.START);
+    if (!isEmpty && !raft.isWhole()) {
+      return false; // The log may be damaged.
+    }
     return responses.values().stream()
         .map(PeerReport::body)
         .allMatch(
@@ -260,22 +279,26 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
    * Completes recovery after an operator has accepted data loss, based on the newest reachable log.
    */
   private void accept(RaftProtocol raft) {
-    Position own = raft.isWhole() ? raft.entries.last() : Position.START;
+    Position own = held(raft);
     Position newest = own;
     for (PeerReport report : responses.values()) {
       newest = Position.newer(newest, report.body().has());
     }
-    boolean isFirst =
-        raft.members.all().stream()
-            .filter(owner -> owner.equals(raft.self) || responses.containsKey(owner))
-            .findFirst()
-            .filter(raft.self::equals)
-            .isPresent();
-    // If no replica has a complete state machine, the first owner continues with the data that it
-    // has.
-    boolean isSource = own.equals(newest) && (isFirst || !own.equals(Position.START));
-    Table table = isSource ? Table.WHOLE : own.equals(Position.START) ? Table.COPYING : Table.WHOLE;
+    boolean needsSnapshot = own.equals(Position.START) && newest.epoch() > 0;
     long term = newestTerm(raft) + (1L << TERM_BITS);
+    List<NodeId> before = raft.members.owners().stream().takeWhile(raft::isOther).toList();
+    boolean isFirst =
+        before.stream()
+            .map(responses::get)
+            .noneMatch(peer -> peer != null && peer.body().has().equals(own));
+    if (!raft.isWhole() && own.equals(newest) && isFirst) {
+      // No log has this term, which precedes the loss. If a partition makes two owners rebuild
+      // their
+      // tables, the one that follows the other therefore sees a conflict and fetches a snapshot.
+      long unused = (term >> TERM_BITS << TERM_BITS) - 1 - before.size();
+      raft.notifyShell(new Effects.RebuildTable(new Position(raft.epoch(), unused, own.index())));
+    }
+    Table table = needsSnapshot ? Table.COPYING : raft.state.table();
     end(raft, raft.state.recovered(term, raft.self, newest, table));
   }
 

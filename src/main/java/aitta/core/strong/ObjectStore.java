@@ -479,6 +479,14 @@ public final class ObjectStore {
    * index.
    */
   private void put(StoredObject before, StoredObject after) {
+    byte[] row = index(before, after);
+    lastRow = after == null ? null : after.encode();
+    last = after;
+    rows.put(row, lastRow);
+  }
+
+  /** Updates the rows that are derived from an object, and returns the name of its own row. */
+  byte[] index(StoredObject before, StoredObject after) {
     Key key = before == null ? after.key() : before.key();
     if (!key.isStorable()) {
       throw new UnstorableKeyException(key);
@@ -513,8 +521,6 @@ public final class ObjectStore {
       deletedStreams.add(key);
     }
     ChangeIndex.note(rows, key, before, after);
-    lastRow = after == null ? null : after.encode();
-    last = after;
-    rows.put(row, lastRow);
+    return row;
   }
 }

@@ -556,6 +556,8 @@ final class DataWiring {
   void damageFound(TableId table) {
     if (table.kind() == TableId.RANGE) {
       local.router().damageFound(table.range());
+    } else if (table.kind() == TableId.RAFT_LOG) {
+      logs.damageFound(table.range());
     }
   }
 }

@@ -285,7 +285,7 @@ final class NodeStorage implements EngineDisk {
       if (isNewLoss) {
         directory.keepLostLogs(lost, loss);
       }
-      return new LostRaftLogs(lost, loss, this::keepLostLogs, this::replaceLog);
+      return new LostRaftLogs(lost, loss, this::keepLostLogs);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -300,12 +300,6 @@ final class NodeStorage implements EngineDisk {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot record which Raft logs were lost", e);
     }
-  }
-
-  private TableId replaceLog(TableId damaged) {
-    logTables.put(damaged.range(), damaged.next());
-    dropped.drop(damaged);
-    return damaged.next();
   }
 
   // Checks that run before the node serves requests.

@@ -28,8 +28,7 @@ final class Clones {
                           "termsWithoutCommit",
                           "disk",
                           "held",
-                          "reaction",
-                          "formerOwnerHas")
+                          "reaction")
                       .contains(f.getName()))
           .toList();
 

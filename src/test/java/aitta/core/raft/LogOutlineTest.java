@@ -46,11 +46,9 @@ class LogOutlineTest {
     assertThat(log.lastIndex()).isEqualTo(all.size());
     List<Position> expected = new ArrayList<>();
     List<Position> actual = new ArrayList<>();
-    Position withContent = log.base();
     for (Entry entry : all.subList((int) log.base().index(), all.size())) {
-      withContent = entry.content() == Entry.Content.NONE ? withContent : entry.at();
-      expected.addAll(List.of(entry.at(), withContent));
-      actual.addAll(List.of(log.at(entry.at().index()), log.lastWithContent(entry.at().index())));
+      expected.add(entry.at());
+      actual.add(log.at(entry.at().index()));
     }
     assertThat(actual).isEqualTo(expected);
   }

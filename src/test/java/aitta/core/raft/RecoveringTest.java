@@ -63,6 +63,28 @@ class RecoveringTest {
     assertThat(receive(raft, C, new RequestVote(seven, true)).messages()).hasSize(1);
   }
 
+  @Test
+  void incompleteTableIsRebuiltOnlyAfterAnAcceptedLossAndOutranksAnEmptyOne() {
+    Position six = new Position(1, 1, 6);
+    PersistentState saved =
+        new PersistentState(HardState.fresh().damaged(six), LogOutline.after(six), 6, Map.of());
+    for (List<NodeId> owners : List.of(List.of(B), List.of(A, B))) {
+      RaftProtocol raft = LoadsAll.start(B, new Members(1, owners, List.of()), saved, () -> 7);
+      assertThat(raft.on(Fact.Signal.TICK, 0).notifications()).isEmpty();
+      assertThat(raft.isBlockedByDataLoss()).isTrue();
+
+      Effects effects = raft.on(Fact.Signal.LOSS_ACCEPTED, 0);
+      if (owners.contains(A)) {
+        RecoveryResponse empty =
+            new RecoveryResponse(7, Position.START, Position.START, false, true);
+        effects = raft.on(new Fact.Received(A, new Message(1, 0, empty)), 0);
+      }
+
+      assertThat(effects.notifications()).singleElement().isInstanceOf(Effects.RebuildTable.class);
+      assertThat(raft.isWhole()).isFalse();
+    }
+  }
+
   /** The empty logs of B and D do not prove that the range never had entries. */
   @Test
   void wipedReplicaStaysBlockedIfTheOnlyNodeThatMayHaveDataLeavesTheCluster() {

@@ -7,7 +7,6 @@ import aitta.core.strong.GroupRecord.Consumer;
 import aitta.core.strong.GroupRecord.Group;
 import aitta.core.strong.GroupRecord.Pending;
 import aitta.core.strong.request.Cleaner;
-import aitta.core.strong.row.EntryEffects;
 import aitta.core.strong.row.Rows.Row;
 import aitta.core.strong.row.Transaction;
 import java.nio.charset.StandardCharsets;
@@ -203,13 +202,10 @@ class ConsumerGroupTest {
   }
 
   @Test
-  void consumerGroupsSurviveCopyingByTheStorageSalvageProcedure() {
+  void consumerGroupsSurviveARebuildOfTheIndexes() {
     fill(9);
-    DecidedRows copy = new DecidedRows();
-    Salvage salvage = new Salvage(rows, failure -> false);
-    while (!salvage.isDone()) {
-      copy.apply(new EntryEffects(0, salvage.next(copy)));
-    }
-    assertThat(describe(copy, KEY)).isEqualTo(describe(rows, KEY)).isNotEmpty();
+    var before = describe(rows, KEY);
+    assertThat(rows.rebuild()).isEmpty();
+    assertThat(describe(rows, KEY)).isEqualTo(before).isNotEmpty();
   }
 }

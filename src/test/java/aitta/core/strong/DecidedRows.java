@@ -2,11 +2,13 @@ package aitta.core.strong;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.core.model.Key;
 import aitta.core.strong.row.EntryEffects;
 import aitta.core.strong.row.Meter;
 import aitta.core.strong.row.Rows;
 import aitta.core.strong.row.Transaction;
 import aitta.core.version.Dot;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +62,17 @@ public final class DecidedRows implements Rows {
           work.accept(store);
           return null;
         });
+  }
+
+  /** Runs an {@link IndexRebuild}, and returns the keys that it reports as lost. */
+  List<Key> rebuild() {
+    List<Key> lost = new ArrayList<>();
+    IndexRebuild rebuild = new IndexRebuild(lost::add);
+    boolean isDone = false;
+    while (!isDone) {
+      isDone = decide(objects -> rebuild.next(objects.rows()));
+    }
+    return lost;
   }
 
   void apply(EntryEffects effects) {

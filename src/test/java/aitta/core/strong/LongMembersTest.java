@@ -9,7 +9,6 @@ import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.quorum.StoredFieldPage;
 import aitta.core.strong.request.ObjectRequestExecutor;
-import aitta.core.strong.row.EntryEffects;
 import aitta.core.version.Dot;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,18 +77,14 @@ class LongMembersTest {
   }
 
   @Test
-  void sortedSetKeepsItsOrderAfterAKeyCopyOrAStorageSalvage() {
+  void sortedSetKeepsItsOrderAfterAKeyCopyOrARebuildOfTheIndexes() {
     add(50);
     Key copy = Key.of("b", "copy");
     decided.run(objects -> objects.copy(KEY, copy));
     decided.run(objects -> assertInOrder(objects.sortedSet(copy), 50));
 
-    DecidedRows salvaged = new DecidedRows();
-    salvaged.entry = decided.entry;
-    for (Salvage salvage = new Salvage(decided, failure -> false); !salvage.isDone(); ) {
-      salvaged.apply(new EntryEffects(0, salvage.next(salvaged)));
-    }
-    salvaged.run(objects -> assertInOrder(objects.sortedSet(KEY), 50));
+    assertThat(decided.rebuild()).isEmpty();
+    decided.run(objects -> assertInOrder(objects.sortedSet(KEY), 50));
   }
 
   @Test

@@ -38,6 +38,8 @@ import java.util.List;
  *   <li>{@code p nodeId(8) block} holds the replies to the node's last writes, for one block of
  *       request slots; see {@link aitta.core.strong.RetryReplies}.
  *   <li>{@code q requestId key} holds the response to an idempotent write.
+ *   <li>{@code r} exists from an accepted loss of rows until the end of the {@link
+ *       aitta.core.strong.IndexRebuild}.
  *   <li>{@code s} holds the offset of the {@link LogTime}, unless that offset is 0.
  *   <li>{@code t time(8) rowName} records that the named row expires at this time.
  *   <li>{@code w clientId(8)} holds the reply to the client's last blocking command; see {@link
@@ -60,6 +62,7 @@ public final class Layout {
   public static final byte[] ORPHANED = {0, 'S', 'g'};
   public static final byte[] RECENT = {0, 'S', 'p'};
   static final byte[] REQUESTS = {0, 'S', 'q'};
+  public static final byte[] REBUILD = {0, 'S', 'r'};
   public static final byte[] LOG_TIME = {0, 'S', 's'};
   public static final byte[] TIMES = {0, 'S', 't'};
   public static final byte[] CHANGES = {0, 'S', 'k'};

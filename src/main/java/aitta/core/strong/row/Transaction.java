@@ -76,6 +76,11 @@ public final class Transaction implements Rows {
     this.maxChange = lastChange + (1 << CHANGES_BITS) - 1;
   }
 
+  /** Returns the number of the entry that made a change. */
+  public static long entryOf(long change) {
+    return change >> CHANGES_BITS;
+  }
+
   public Meter meter() {
     return meter;
   }

@@ -26,7 +26,9 @@ public record BulkShedder(HeapPressure heap, BiConsumer<NodeId, PeerMessage.Peer
     boolean isWrite =
         message instanceof PeerMessage.Store || message instanceof PeerMessage.StoreHint;
     boolean isResent =
-        message instanceof PeerMessage.RaftPayload || message instanceof PeerMessage.ObjectsPage;
+        message instanceof PeerMessage.RaftPayload
+            || message instanceof PeerMessage.ObjectsPage
+            || message instanceof PeerMessage.RowsPage;
     if (!(isWrite || isResent) || !heap.isHigh()) {
       return false;
     }

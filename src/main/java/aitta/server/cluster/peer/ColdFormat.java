@@ -42,6 +42,8 @@ public final class ColdFormat {
           entry("leader-is", PeerMessage.LeaderHint.class),
           entry("fetch-objects", PeerMessage.FetchObjects.class),
           entry("objects", PeerMessage.ObjectsPage.class),
+          entry("fetch-strong-rows", PeerMessage.FetchRows.class),
+          entry("strong-rows", PeerMessage.RowsPage.class),
           entry("greet", PeerMessage.Greet.class),
           entry("greeted", PeerMessage.Greeted.class),
           entry("relay-probe", RelayMessage.Probe.class),

@@ -13,7 +13,6 @@ import aitta.core.strong.row.Transaction;
 import aitta.server.persistence.RequestGuard;
 import aitta.server.persistence.state.table.CorruptionException;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
@@ -24,10 +23,8 @@ import java.util.function.Supplier;
  * through this class, including blocking and long-running ones. This class is thread-safe.
  *
  * @param n returns the current number of owners of the range
- * @param damage notified of corrupt rows
  */
-record AllOrNothing(
-    IntSupplier n, BooleanSupplier isDiskFull, Consumer<CorruptionException> damage) {
+record AllOrNothing(IntSupplier n, BooleanSupplier isDiskFull) {
   private static final Outcome TOO_LARGE =
       new Outcome.TooLarge(
           Transaction.MAX_BYTES,
@@ -57,7 +54,6 @@ record AllOrNothing(
     } catch (GrowsException e) {
       return refusal("the disk of the leader of this key's range is full");
     } catch (CorruptionException e) {
-      damage.accept(e);
       return refusal("the data on the leader of this key's range is damaged");
     } catch (RefusedError e) {
       return new Outcome.TooLarge(meter.maxBytes(), e.getMessage());

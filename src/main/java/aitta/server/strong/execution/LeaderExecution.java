@@ -1,14 +1,17 @@
 package aitta.server.strong.execution;
 
+import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.raft.Position;
 import aitta.core.strong.ChangeIndex;
+import aitta.core.strong.IndexRebuild;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.request.RequestExecutor;
 import aitta.core.strong.row.EntryEffects;
 import aitta.core.strong.row.EntryFullException;
+import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.LogTime;
 import aitta.core.strong.row.RerunError;
 import aitta.core.strong.row.Transaction;
@@ -104,14 +107,14 @@ public final class LeaderExecution {
 
     void executed(int requests);
 
+    /** Reports an object that is gone after an operator has accepted a loss. */
+    void lost(Key key);
+
     /**
      * Schedules a call of {@link LeaderExecution#onLivenessTimeout} after a delay, replacing any
      * earlier timer.
      */
     void startLivenessTimer(long millis);
-
-    /** Reports rows that cannot be read. May be called on any thread. */
-    void damageFound(CorruptionException cause);
 
     /** Makes the replica look for work. May be called on any thread. */
     void wake();
@@ -148,6 +151,8 @@ public final class LeaderExecution {
   private long replicatingUntilNanos; // until when the proposed entry counts as progress
   private long termOfChanges; // the last term in which this node proposed a change
   private long sweptAtNanos; // when late requests were last removed
+  private long termOfRebuild = -1; // the term in which the need for a rebuild was last checked
+  private IndexRebuild rebuild; // null unless one is running
   private long termOfWriter = -1;
   private long writer; // writer id for the versions that this node creates in termOfWriter
 
@@ -177,7 +182,7 @@ public final class LeaderExecution {
     this.sweptAtNanos = clock.nanos();
     this.reviewedAtNanos = sweptAtNanos;
     this.replicatingUntilNanos = sweptAtNanos;
-    this.allOrNothing = new AllOrNothing(n, host::isDiskFull, host::damageFound);
+    this.allOrNothing = new AllOrNothing(n, host::isDiskFull);
     this.once = new AtMostOnce(executor, n, allOrNothing);
     this.blockedClients =
         new BlockedClientQueue(
@@ -466,6 +471,33 @@ public final class LeaderExecution {
     }
   }
 
+  /** Returns whether {@link #rebuild} must be called in place of {@link #run}. */
+  public boolean needsRebuild(Position position, CommittedRows rows) {
+    if (position.term() != termOfRebuild) {
+      rebuild = rows.get(Layout.REBUILD) == null ? null : new IndexRebuild(host::lost);
+      termOfRebuild = position.term();
+    }
+    return rebuild != null;
+  }
+
+  /** Returns the next entry of the {@link IndexRebuild}. */
+  public Step rebuild(Position position, CommittedRows rows, LogTime now) {
+    Transaction entry = new Transaction(rows, position.index(), now.millis());
+    if (rebuild.next(entry)) {
+      rebuild = null;
+      termOfChanges = 0;
+    }
+    entry.setOffset(now.offsetMillis());
+    entry.confirmOffset();
+    return new ProposeEntry(position, entry.effects());
+  }
+
+  /** Resumes the work that unreadable rows have held up, after some of them were replaced. */
+  public void onRowsFilled() {
+    termOfRebuild = -1;
+    cleaning.wake();
+  }
+
   private void beginLongRun(Position position, CommittedRows rows, LogTime now) {
     Request request = slow.peek().request().request();
     Request.RunCommands blocking = asBlocking(request);
@@ -544,7 +576,15 @@ public final class LeaderExecution {
     memory.shrinkTo(Math.max(0, objects.meter().results()));
     host.executed(answers.size());
     if (cleaning.isDue() && (answers.isEmpty() || !entry.isEmpty())) {
-      cleaning.run(objects);
+      try {
+        objects.atomically(
+            () -> {
+              cleaning.run(objects);
+              return null;
+            });
+      } catch (CorruptionException e) {
+        // The store has noted the damage, and the cleanup resumes in onRowsFilled.
+      }
     }
     if (entry.isEmpty()) {
       List<PendingResponse> unconfirmed = pending.sendIf(host::isConfirmed, answers);

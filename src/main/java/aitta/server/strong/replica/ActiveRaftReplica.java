@@ -1,5 +1,6 @@
 package aitta.server.strong.replica;
 
+import aitta.core.codec.Input;
 import aitta.core.model.Invariant;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
@@ -18,10 +19,11 @@ import aitta.core.raft.RaftProtocol;
 import aitta.core.raft.ReplicaProgress;
 import aitta.core.strong.ChangeIndex;
 import aitta.core.strong.row.EntryEffects;
+import aitta.core.strong.row.Layout;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.persistence.RequestGuard;
-import aitta.server.persistence.state.table.CorruptionException;
+import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.execution.CleanupScheduler;
 import aitta.server.strong.execution.EntryClock;
@@ -33,7 +35,6 @@ import aitta.server.strong.replica.RaftReplica.Applied;
 import aitta.server.strong.replica.RaftReplica.AwaitApplied;
 import aitta.server.strong.replica.RaftReplica.AwaitResponse;
 import aitta.server.strong.replica.RaftReplica.Command;
-import aitta.server.strong.replica.RaftReplica.DamageFound;
 import aitta.server.strong.replica.RaftReplica.EventBatch;
 import aitta.server.strong.replica.RaftReplica.Execute;
 import aitta.server.strong.replica.RaftReplica.FetchChanges;
@@ -94,6 +95,13 @@ final class ActiveRaftReplica {
    */
   private static final long TICK_SLACK_MILLIS = 20;
 
+  /** The indexes that a rebuilt table skips, because lost entries may have used them. */
+  private static final long ENTRIES_SKIPPED = 1 << 20;
+
+  /** The rows without which the leader can execute no request. */
+  private static final List<byte[]> SHARED_ROWS =
+      List.of(RaftTable.MILLIS, Layout.REBUILD, Layout.LOG_TIME, Layout.PLACES, Layout.NEXT_CHANGE);
+
   /** A dummy read that only serves to have a majority confirm the leadership. */
   private static final Request ANY_READ =
       new Request.Read(Key.of("any", "any"), ConsistencyLevel.ONE, false, Duration.ZERO);
@@ -117,6 +125,7 @@ final class ActiveRaftReplica {
   private final LeaderExecution execution;
   private final SnapshotReceiver snapshotReceiver;
   private final SnapshotSender snapshotSender;
+  private final HoleFiller filler;
   private final EntryLoader loader;
   private final Permit receivedEntries;
   // keyed by the id of the leadership check
@@ -124,6 +133,8 @@ final class ActiveRaftReplica {
   private final Deque<Barrier> barriers = new ArrayDeque<>(); // ordered by index
 
   private State state;
+  private Position tableAt; // the last entry that has been applied to the table
+  private Position batchAt; // the same after the batch in flight
   private volatile int owners; // in the newest epoch; also read by long-running requests
   private Set<NodeId> voters; // in the newest epoch; their clocks determine the log time
   private CommittedRows committed;
@@ -175,8 +186,7 @@ final class ActiveRaftReplica {
             setup.peers(),
             setup.clock(),
             () -> committed.commitIndex(),
-            wake,
-            cause -> self.tell(new DamageFound(cause)));
+            wake);
     raft =
         new RaftProtocol(
             setup.self(), members, isLost ? stored.lost() : stored, loader, setup.random());
@@ -198,6 +208,11 @@ final class ActiveRaftReplica {
             pending,
             cleaning,
             new Host());
+    tableAt = raft.applied();
+    batchAt = tableAt;
+    filler =
+        new HoleFiller(
+            table, setup, raft, self.narrow(), millis -> startTimer(Timeout.FILL_HOLES, millis));
     snapshotSender = new SnapshotSender(table, setup, wake);
     snapshotReceiver =
         new SnapshotReceiver(
@@ -223,7 +238,16 @@ final class ActiveRaftReplica {
   /** Handles a command. Client requests are only queued here; {@link #advance} executes them. */
   void handle(Command command) {
     if (command instanceof Execute execute) {
-      execution.add(execute.request());
+      boolean isDamagedOnlyCopy = !raft.isWhole() && voters.equals(Set.of(setup.self()));
+      if (isDamagedOnlyCopy || filler.isStuck() && isLeader() && lacksSharedRows()) {
+        String detail =
+            "range "
+                + range
+                + " is damaged on all reachable owners; start any absent owner, restore a backup, or repair with accept-loss=true";
+        execute.request().respond(new Outcome.QuorumNotMet(owners / 2 + 1, 0, detail));
+      } else {
+        execution.add(execute.request());
+      }
     } else if (command instanceof RaftMessage received) {
       receive(received.from(), received.message());
     } else if (command == Resume.INSTANCE) {
@@ -255,7 +279,13 @@ final class ActiveRaftReplica {
     } else if (command == TransferLeadership.INSTANCE) {
       step(Fact.Signal.HAND_OVER);
     } else if (command == AcceptLoss.INSTANCE) {
+      filler.acceptLoss();
       step(Fact.Signal.LOSS_ACCEPTED);
+    } else if (command instanceof RaftReplica.FetchRows fetch) {
+      learnCommit(RaftFormat.readPosition(new Input(fetch.request().applied())));
+      fetch.replyTo().tell(filler.read(fetch.request(), tableAt));
+    } else if (command instanceof RaftReplica.RowsReceived received) {
+      learnCommit(filler.take(received.from(), received.response()));
     } else if (command instanceof FetchSnapshotChunk fetch) {
       snapshotSender.add(fetch, nowMillis());
       limitLog();
@@ -267,6 +297,25 @@ final class ActiveRaftReplica {
     } else {
       throw new IllegalArgumentException("an active replica does not handle " + command);
     }
+  }
+
+  /**
+   * Lets two replicas reach the same entry even while the damage keeps their range from committing.
+   */
+  private void learnCommit(@Nullable Position at) {
+    if (at != null) {
+      step(new Fact.CommitLearned(at));
+      events.applyCommitted();
+    }
+  }
+
+  /** Returns whether holes keep the leader from executing any request, or from rebuilding. */
+  private boolean lacksSharedRows() {
+    Holes holes = setup.store().holes(table);
+    return !holes.isEmpty()
+        && (SHARED_ROWS.stream()
+                .anyMatch(row -> holes.contains(row) && rows.unlessLost(row) == null)
+            || committed.get(Layout.REBUILD) != null);
   }
 
   private void receive(NodeId from, Message message) {
@@ -293,6 +342,10 @@ final class ActiveRaftReplica {
         snapshotSender.endIdle(nowMillis());
         limitLog();
         step(Fact.Signal.TICK);
+      }
+      case FILL_HOLES -> {
+        step(Fact.Signal.TICK); // The log can be compacted between two pages.
+        filler.onTimeout();
       }
       case CLEANUP -> execution.clean();
       case RESUME_EXECUTION -> {} // Every command is followed by a call of advance.
@@ -380,7 +433,6 @@ final class ActiveRaftReplica {
    * messages, commits and timers.
    */
   private void step(Fact fact) {
-    boolean wasWhole = raft.isWhole();
     Effects effects = raft.on(fact, nowMillis());
     // An outdated confirmation must be withdrawn before any node can learn of a newer term.
     Confirmation confirmation = raft.confirmation().orElse(null);
@@ -388,14 +440,10 @@ final class ActiveRaftReplica {
       publishedConfirmation = confirmation;
       setup.states().noteConfirmation(range, confirmation);
     }
-    if (!wasWhole && raft.isWhole()) {
-      // The table is complete again, possibly because an operator accepted data loss. Cancel the
-      // transfer, so that no late snapshot chunk overwrites the table.
-      snapshotReceiver.end();
-      events.discardObjects(false);
-    }
     limitLog();
-    events.keepOnly(raft.log());
+    if (!filler.isFetching()) {
+      events.keepOnly(raft.log());
+    }
     if (effects.write() != null) {
       events.add(effects.write());
     }
@@ -478,6 +526,11 @@ final class ActiveRaftReplica {
       pending.fail();
       snapshotReceiver.end();
       events.discardObjects(true);
+    } else if (answer instanceof Effects.RebuildTable rebuild) {
+      Position at = rebuild.at();
+      long index = Math.max(at.index(), rows.lastChangingEntry()) + ENTRIES_SKIPPED;
+      events.discardObjects(false);
+      snapshotReceiver.keepOwnRows(new Position(at.epoch(), at.term(), index));
     } else {
       pending.fail();
       events.discardObjects(false);
@@ -500,8 +553,19 @@ final class ActiveRaftReplica {
    */
   @Nullable EventBatch advance() {
     yieldWhileDiskIsFull();
+    if (filler.advance(state.applied())) {
+      committed.releaseScan();
+      clock.committed(rows.lastMillis());
+      execution.onRowsFilled();
+    }
     Optional<Position> nextPosition = raft.nextProposalPosition();
     execution.cancelIfPositionLost(isLeader(), nextPosition.orElse(null));
+    if (nextPosition.isPresent() && lacksSharedRows()) {
+      nextPosition = Optional.empty();
+    } else if (nextPosition.isPresent() && execution.needsRebuild(nextPosition.get(), committed)) {
+      submit(execution.rebuild(nextPosition.get(), committed, clock.now(voters, committed)));
+      nextPosition = Optional.empty();
+    }
     while (execution.hasWork() && nextPosition.isPresent()) {
       execution.redirectExpired(setup.clock().nanos());
       if (execution.hasWork()) {
@@ -539,8 +603,18 @@ final class ActiveRaftReplica {
     } else if (leader != null) {
       setup.statistics().stoppedLeading(range);
     }
-    int settledEpoch = raft.canReconfigure() ? raft.epoch() : 0;
-    setup.states().note(range, settledEpoch, raft.isBlockedByDataLoss(), !raft.isWhole());
+    // Holes hold up a change of owners, because the leaving owner may have the last intact copy. An
+    // unreachable owner must remain removable.
+    boolean hasHoles = !setup.store().holes(table).isEmpty();
+    int settledEpoch =
+        raft.canReconfigure() && (!hasHoles || raft.isOwnerAway()) ? raft.epoch() : 0;
+    setup
+        .states()
+        .note(
+            range,
+            settledEpoch,
+            raft.isBlockedByDataLoss() || filler.isStuck(),
+            !raft.isWhole() || hasHoles);
     return batch;
   }
 
@@ -590,6 +664,7 @@ final class ActiveRaftReplica {
     EventBatch batch =
         events.next(state, committed.commitIndex(), snapshotReceiver.part(), raft.promises());
     if (batch != null) {
+      batchAt = raft.applied();
       loader.batchStarted();
       timers.cancel(Timeout.APPLY_COMMITTED);
     } else if ((committed.commitIndex() > state.applied() || events.isCompactionDue(state))
@@ -607,11 +682,11 @@ final class ActiveRaftReplica {
    * rows for the whole range.
    */
   private void serveSnapshots() {
-    if (!raft.hasIntactStateMachine()) {
+    if (!raft.hasIntactStateMachine() || !setup.store().holes(table).isEmpty()) {
       snapshotSender.refuseAll();
     } else if (snapshotSender.isAsked()) {
-      Position tableAt = events.isInFlight() ? null : raft.snapshotAt(state.applied()).orElse(null);
-      snapshotSender.answer(tableAt, nowMillis());
+      Position at = events.isInFlight() ? null : raft.snapshotAt(state.applied()).orElse(null);
+      snapshotSender.answer(at, nowMillis());
       limitLog();
     }
     if (snapshotSender.hasTransfers() && !timers.isTimerActive(Timeout.SNAPSHOT_IDLE)) {
@@ -619,9 +694,17 @@ final class ActiveRaftReplica {
     }
   }
 
-  /** See {@link RaftProtocol#isReplicated}. */
-  boolean isReplicated() {
-    return raft.isReplicated();
+  /**
+   * Rewrites the rows of a damaged log that are also in memory, so that they are not lost.
+   *
+   * @return false if a batch is in flight, and nothing was written
+   */
+  boolean saveLog(LogRepair repair) {
+    if (!events.isInFlight()) {
+      repair.write(events.recordedRows());
+      repair.write(List.of(RaftTable.putBase(tableAt)));
+    }
+    return !events.isInFlight();
   }
 
   /**
@@ -641,6 +724,7 @@ final class ActiveRaftReplica {
    */
   boolean written(State next) {
     state = next;
+    tableAt = batchAt;
     PendingEvents.InFlight written = events.written();
     if (snapshotReceiver.hasGivenUpLast(written.part())) {
       return false;
@@ -650,6 +734,7 @@ final class ActiveRaftReplica {
     releaseBarriers();
     if (written.part() != null && snapshotReceiver.isCompleteWith(written.part())) {
       Position at = written.part().at();
+      tableAt = at;
       clock.committed(rows.lastMillis());
       committed = new CommittedRows(new StoredRows(table, setup.store()), at.index());
       step(new Fact.SnapshotInstalled(at));
@@ -674,6 +759,7 @@ final class ActiveRaftReplica {
     setup.statistics().stoppedLeading(range);
     setup.diskBudget().release(range);
     loader.close();
+    filler.close();
     receivedEntries.release();
     committed.releaseScan();
     snapshotSender.close();
@@ -713,8 +799,8 @@ final class ActiveRaftReplica {
     }
 
     @Override
-    public void damageFound(CorruptionException cause) {
-      self.tell(new DamageFound(cause));
+    public void lost(Key key) {
+      LOG.warn("range {}: the key {} is lost", range, key);
     }
 
     @Override

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -72,7 +71,6 @@ final class EntryLoader implements StoredEntries {
   private final NodeClock clock;
   private final LongSupplier applied;
   private final Runnable wake;
-  private final Consumer<CorruptionException> damageFound;
   private final LoadPermit applying;
   private final LoadPermit sending;
   private final Map<NodeId, Follower> followers = new TreeMap<>();
@@ -91,15 +89,13 @@ final class EntryLoader implements StoredEntries {
       Peers peers,
       NodeClock clock,
       LongSupplier applied,
-      Runnable wake,
-      Consumer<CorruptionException> damageFound) {
+      Runnable wake) {
     this.rows = rows;
     this.transfers = transfers;
     this.peers = peers;
     this.clock = clock;
     this.applied = applied;
     this.wake = wake;
-    this.damageFound = damageFound;
     applying = new LoadPermit(transfers.memory(), wake);
     sending = new LoadPermit(transfers.memory(), wake);
   }
@@ -157,7 +153,6 @@ final class EntryLoader implements StoredEntries {
       }
       sending.loaded(0);
       damagedIndex = applied.getAsLong();
-      damageFound.accept(e);
       wake.run();
       return List.of();
     }

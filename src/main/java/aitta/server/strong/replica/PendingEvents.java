@@ -8,6 +8,8 @@ import aitta.core.raft.PersistentState;
 import aitta.core.raft.Position;
 import aitta.core.raft.Promise;
 import aitta.core.raft.Write;
+import aitta.server.persistence.state.table.Holes.Span;
+import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
@@ -132,6 +134,11 @@ final class PendingEvents {
     isApplyDue |= hasLeftRange;
   }
 
+  /** Returns the rows for the persisted hard state and promises. No batch may be in flight. */
+  List<RowChange> recordedRows() {
+    return List.of(RaftTable.putHardState(recordedState), RaftTable.putPromises(recordedPromises));
+  }
+
   boolean isInFlight() {
     return inFlight != null;
   }
@@ -148,11 +155,28 @@ final class PendingEvents {
       SnapshotReceiver.@Nullable ReceivedChunk chunk,
       Map<NodeId, Promise> promises) {
     boolean isLogLong = removableEntries(state) > MAX_COMPACTED_ENTRIES;
+    if ((chunk != null || isDiscarding) && !store.holes(table).isEmpty()) {
+      if (recordedState.table() == HardState.Table.WHOLE) {
+        chunk = null; // A hole may be closed only once the table is recorded as incomplete.
+      } else {
+        byte[] from =
+            chunk == null || chunk.from().length == 0 ? SnapshotChunk.FIRST : chunk.from();
+        store.fill(
+            table,
+            new Span(from, chunk == null ? SnapshotChunk.END : chunk.rows().end()),
+            List.of());
+      }
+    }
     // Entries that were applied after a chunk would overwrite its rows. The last chunk removes the
     // whole log in one batch, so a long log must be compacted first.
     SnapshotReceiver.ReceivedChunk part = committed > state.applied() || isLogLong ? null : chunk;
     List<byte[]> discarded =
-        isDiscarding && chunk == null && committed == state.applied() ? nextToDiscard() : List.of();
+        isDiscarding
+                && chunk == null
+                && store.holes(table).isEmpty()
+                && committed == state.applied()
+            ? nextToDiscard()
+            : List.of();
     boolean isNeeded = write != null || chunk != null || !discarded.isEmpty() || isLogLong;
     if (!isNeeded && !(isApplyDue && (committed > state.applied() || isCompactionDue(state)))) {
       return null;

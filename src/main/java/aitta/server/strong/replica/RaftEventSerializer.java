@@ -13,10 +13,7 @@ import aitta.server.strong.replica.RaftReplica.EventBatch;
 import aitta.server.strong.replica.RaftReplica.LogCompacted;
 import aitta.server.strong.replica.RaftReplica.LossRecorded;
 import aitta.server.strong.replica.RaftReplica.ObjectsDiscarded;
-import aitta.server.strong.replica.RaftReplica.ObjectsSalvaged;
 import aitta.server.strong.replica.RaftReplica.PromisesRecorded;
-import aitta.server.strong.replica.RaftReplica.SalvageCompleted;
-import aitta.server.strong.replica.RaftReplica.SalvageStarted;
 import aitta.server.strong.replica.RaftReplica.SnapshotChunkInstalled;
 import aitta.server.strong.replica.RaftReplica.SnapshotCompleted;
 import aitta.server.strong.replica.RaftReplica.TermAndVoteRecorded;
@@ -52,7 +49,7 @@ public final class RaftEventSerializer extends ManifestSerializer implements Rop
   private static final int SNAPSHOT_CHUNK_INSTALLED = 8;
   private static final int SNAPSHOT_COMPLETED = 9;
   private static final int OBJECTS_DISCARDED = 10;
-  private static final int SALVAGE_STARTED = 11;
+  // Only releases up to 1.1.0 write the types 11 to 13. Type 11 was flushed and is never replayed.
   private static final int OBJECTS_SALVAGED = 12;
   private static final int SALVAGE_COMPLETED = 13;
 
@@ -99,17 +96,9 @@ public final class RaftEventSerializer extends ManifestSerializer implements Rop
       writeList(chunk.differences(), row -> write(row, out), out);
     } else if (event instanceof SnapshotCompleted snapshot) {
       out.putByte(SNAPSHOT_COMPLETED).putRaw(RaftFormat.encode(snapshot.at()));
-    } else if (event instanceof ObjectsDiscarded discarded) {
-      out.putByte(OBJECTS_DISCARDED);
-      writeList(discarded.rows(), out::putBytes, out);
-    } else if (event instanceof SalvageStarted salvage) {
-      out.putByte(SALVAGE_STARTED).putRaw(RaftFormat.encode(salvage.base()));
-      out.putVarint(salvage.logMillis());
-    } else if (event instanceof ObjectsSalvaged salvaged) {
-      out.putByte(OBJECTS_SALVAGED);
-      writeList(salvaged.rows(), row -> write(row, out), out);
     } else {
-      out.putByte(SALVAGE_COMPLETED).putRaw(RaftFormat.encode(((SalvageCompleted) event).state()));
+      out.putByte(OBJECTS_DISCARDED);
+      writeList(((ObjectsDiscarded) event).rows(), out::putBytes, out);
     }
     out.endRecord();
   }
@@ -135,20 +124,18 @@ public final class RaftEventSerializer extends ManifestSerializer implements Rop
     int type = in.getByte();
     Event event =
         switch (type) {
-          case TERM_AND_VOTE_RECORDED -> new TermAndVoteRecorded(RaftFormat.readState(in));
+          case TERM_AND_VOTE_RECORDED, SALVAGE_COMPLETED ->
+              new TermAndVoteRecorded(RaftFormat.readState(in));
           case ENTRIES_APPENDED -> new EntriesAppended(readList(in, RaftFormat::readEntry));
           case ENTRIES_TRUNCATED -> new EntriesTruncated(in.getVarint());
           case ENTRIES_APPLIED -> new EntriesApplied(in.getVarint());
           case LOG_COMPACTED -> new LogCompacted(RaftFormat.readPosition(in));
           case PROMISES_RECORDED -> new PromisesRecorded(RaftFormat.readPromises(in));
           case LOSS_RECORDED -> new LossRecorded(in.getLong());
-          case SNAPSHOT_CHUNK_INSTALLED ->
+          case SNAPSHOT_CHUNK_INSTALLED, OBJECTS_SALVAGED ->
               new SnapshotChunkInstalled(readList(in, RaftEventSerializer::readRow));
           case SNAPSHOT_COMPLETED -> new SnapshotCompleted(RaftFormat.readPosition(in));
           case OBJECTS_DISCARDED -> new ObjectsDiscarded(readList(in, Input::getBytes));
-          case SALVAGE_STARTED -> new SalvageStarted(RaftFormat.readPosition(in), in.getVarint());
-          case OBJECTS_SALVAGED -> new ObjectsSalvaged(readList(in, RaftEventSerializer::readRow));
-          case SALVAGE_COMPLETED -> new SalvageCompleted(RaftFormat.readState(in));
           default ->
               throw new MalformedException(
                   "unknown Raft event type " + type + "; was it written by a newer version?");

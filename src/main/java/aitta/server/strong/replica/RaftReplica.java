@@ -21,12 +21,14 @@ import aitta.server.persistence.journal.OfflineJournal;
 import aitta.server.persistence.journal.segment.JournalCorruptException;
 import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.DiskFullException;
+import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.strong.execution.LeaderRequest;
+import aitta.server.strong.table.LostRaftLogs;
 import aitta.server.strong.table.RaftFormat;
 import aitta.server.strong.table.RaftTable;
 import java.time.Duration;
@@ -39,8 +41,10 @@ import java.util.function.LongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.persistence.AbstractPersistentActorWithTimers;
+import org.apache.pekko.persistence.Recovery;
 import org.apache.pekko.persistence.RecoveryCompleted;
 import org.apache.pekko.persistence.SnapshotOffer;
+import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -132,13 +136,20 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   /** The sender of a request has confirmed a progress report, so it is still waiting. */
   record StillWaiting(long confirmationId) implements Command {}
 
-  /** Memory or a transfer slot for which the replica has waited is available. */
+  /**
+   * Memory or a transfer slot for which the replica has waited is available, or its table has
+   * holes.
+   */
   enum Resume implements Command {
     INSTANCE
   }
 
-  /** A request has encountered corrupt rows in storage. */
-  record DamageFound(CorruptionException cause) implements Command {}
+  /** Reads rows that another replica has lost. A replica that is not ready does not respond. */
+  record FetchRows(PeerMessage.FetchRows request, ActorRef<PeerMessage.PeerResponse> replyTo)
+      implements Command {}
+
+  /** A response to a request of the {@link HoleFiller}. */
+  record RowsReceived(NodeId from, PeerMessage.PeerResponse response) implements Command {}
 
   /** Executes all requests that have arrived so far as one Raft entry (group commit). */
   private enum Flush implements Command {
@@ -151,6 +162,7 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
     APPLY_COMMITTED,
     SNAPSHOT_CHUNK,
     SNAPSHOT_IDLE,
+    FILL_HOLES,
     CLEANUP,
     RESUME_EXECUTION,
     LIVENESS_CHECK,
@@ -223,16 +235,6 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
 
   /** These object rows were deleted because the range has moved to other owners. */
   public record ObjectsDiscarded(List<byte[]> rows) implements Event {}
-
-  /**
-   * {@link RaftSalvage} began to copy the readable objects of a damaged table into this table. The
-   * Raft log restarts after {@code base}.
-   */
-  public record SalvageStarted(Position base, long logMillis) implements Event {}
-
-  public record ObjectsSalvaged(List<RowChange> rows) implements Event {}
-
-  public record SalvageCompleted(HardState state) implements Event {}
 
   /**
    * Events that are journalled and written to the table atomically. Backups read the table at any
@@ -314,9 +316,6 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
         deleteEntries(first, last, rows);
         rows.add(RaftTable.putBase(snapshot.at()));
         return after(snapshot.at().index());
-      } else if (event instanceof SalvageStarted salvage) {
-        rows.addAll(RaftTable.beginSalvage(salvage.base(), salvage.logMillis()));
-        return after(salvage.base().index());
       } else if (event instanceof TermAndVoteRecorded recorded) {
         rows.add(RaftTable.putHardState(recorded.state()));
       } else if (event instanceof PromisesRecorded recorded) {
@@ -325,13 +324,8 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
         rows.add(RaftTable.putLoss(recorded.loss()));
       } else if (event instanceof SnapshotChunkInstalled chunk) {
         rows.addAll(chunk.differences());
-      } else if (event instanceof ObjectsDiscarded discarded) {
-        discarded.rows().forEach(row -> rows.add(RowChange.delete(row)));
-      } else if (event instanceof ObjectsSalvaged salvaged) {
-        rows.addAll(salvaged.rows());
       } else {
-        rows.add(RaftTable.putHardState(((SalvageCompleted) event).state()));
-        rows.add(RowChange.delete(RaftTable.SALVAGED));
+        ((ObjectsDiscarded) event).rows().forEach(row -> rows.add(RowChange.delete(row)));
       }
       return this;
     }
@@ -386,7 +380,8 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   private final int range;
   private final TableId table;
   private final RaftSetup setup;
-  private final DamagedTables damage;
+  private final LogRepair repair;
+  private final boolean hasLostEvents;
   private final ActorRef<RaftSupervisor.Command> supervisor;
   private final RaftTable rows;
 
@@ -394,19 +389,17 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   private long seqNr; // sequence number of the last batch written to the table
   // a batch that is in the journal, but not in the table because the disk is full
   private @Nullable EventBatch unwritten;
-  private @Nullable RaftSalvage salvage;
+  private Holes repaired = Holes.NONE; // the holes that the repair of the log has seen
   private @Nullable ActiveRaftReplica active;
   private boolean isFlushScheduled;
 
   RaftReplica(
-      int range,
-      RaftSetup setup,
-      DamagedTables damage,
-      ActorRef<RaftSupervisor.Command> supervisor) {
+      int range, TableId table, RaftSetup setup, ActorRef<RaftSupervisor.Command> supervisor) {
     this.range = range;
-    this.table = damage.tableInUse(range);
+    this.table = table;
     this.setup = setup;
-    this.damage = damage;
+    this.repair = new LogRepair(table, setup.store());
+    this.hasLostEvents = repair.resetMarkIfLost() || setup.states().unreplayable.contains(range);
     this.supervisor = supervisor;
     this.rows = new RaftTable(table, setup.store());
   }
@@ -419,6 +412,12 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   @Override
   public String snapshotPluginId() {
     return "aitta.state-snapshots";
+  }
+
+  @Override
+  public Recovery recovery() {
+    long maxEvents = hasLostEvents ? 0 : Long.MAX_VALUE;
+    return Recovery.create(SnapshotSelectionCriteria.latest(), Long.MAX_VALUE, maxEvents);
   }
 
   @Override
@@ -451,30 +450,22 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   }
 
   private void onRecovered() {
-    if (lastSequenceNr() != seqNr) {
-      fail(new JournalCorruptException(persistenceId(), seqNr, lastSequenceNr()));
-    } else if (seqNr == 0 && damage.isSalvageTarget(table)
-        || RaftSalvage.isUnfinished(setup.store(), table)) {
-      salvage = new RaftSalvage(table, setup);
-      continueSalvage();
+    if (!hasLostEvents && lastSequenceNr() != seqNr) {
+      onRecoveryFailure(
+          new JournalCorruptException(persistenceId(), seqNr, lastSequenceNr()), Option.empty());
+    } else if (hasLostEvents || repair.isNeeded()) {
+      repaired = setup.store().holes(table);
+      state = repair.begin(state, hasLostEvents);
+      seqNr = lastSequenceNr();
+      persistBatch(new EventBatch(List.of())); // Every batch stores the state with the table.
     } else {
-      activate();
-    }
-  }
-
-  private void continueSalvage() {
-    Event next = Objects.requireNonNull(salvage).next();
-    if (next != null) {
-      persistBatch(new EventBatch(List.of(next)));
-    } else {
-      salvage = null;
       activate();
     }
   }
 
   /** Starts the protocol from the recovered table. */
   private void activate() {
-    setup.states().noteOpened(range, true);
+    setup.states().noteOpened(range);
     PersistentState stored = rows.read(state.applied());
     Members members = setup.members().apply(range);
     if (members.epoch() < stored.state().epoch()) {
@@ -517,7 +508,6 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
         .matchEquals(
             Timeout.RETRY_TABLE_WRITE, retry -> onPersisted(Objects.requireNonNull(unwritten)))
         .matchEquals(Flush.INSTANCE, flush -> stopOnStorageFailure(this::onFlush))
-        .match(DamageFound.class, found -> onDamageFound(found.cause()))
         .match(Command.class, command -> handle(() -> active().handle(command)))
         .match(
             PeerMessage.PeerResponse.class,
@@ -544,6 +534,10 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   }
 
   private void advance() {
+    if (repair.isNeeded() && active().saveLog(repair)) {
+      getContext().stop(getSelf()); // The log is repaired after the restart.
+      return;
+    }
     EventBatch batch = active().advance();
     if (batch != null) {
       persistBatch(batch);
@@ -585,8 +579,10 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   }
 
   private void onWritten() {
-    if (salvage != null) {
-      continueSalvage();
+    if (active == null) {
+      repair.end(repaired);
+      setup.states().unreplayable.remove(range);
+      activate();
     } else if (active().written(state)) {
       advance();
     } else {
@@ -596,25 +592,9 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
 
   // ---- Failures
 
-  /**
-   * Replaces the corrupt table and restarts if other owners have the data. A replica with the only
-   * copy keeps serving the rows that it can read.
-   */
-  private void onDamageFound(CorruptionException cause) {
-    if (cause.tables().contains(table) && damage.replace(table, cause, this::isExpendable)) {
-      getContext().stop(getSelf());
-    }
-  }
-
   private void stopOnStorageFailure(Runnable work) {
     try {
       work.run();
-    } catch (CorruptionException e) {
-      if (active == null || e.tables().contains(table)) {
-        fail(e);
-      } else {
-        restart(e);
-      }
     } catch (StorageException e) {
       restart(e);
     }
@@ -622,7 +602,12 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
 
   @Override
   public void onRecoveryFailure(Throwable cause, Option<Object> event) {
-    fail(cause);
+    // Events are given up only for damage that the journal or the store has confirmed.
+    if (Damage.isDamageOfDisk(cause)
+        && (!(cause instanceof CorruptionException) || repair.isNeeded())) {
+      setup.states().unreplayable.add(range);
+    }
+    restart(cause);
   }
 
   /**
@@ -637,23 +622,6 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   @Override
   public void onPersistRejected(Throwable cause, Object event, long sequenceNr) {
     restart(cause);
-  }
-
-  /** Stops after a failure that may have been caused by damage to this replica's table. */
-  private void fail(Throwable cause) {
-    if (damage.replace(table, cause, this::isExpendable)) {
-      getContext().stop(getSelf());
-    } else if (setup.states().isDamaged(range) && Damage.isDamageOfDisk(cause)) {
-      supervisor.tell(new RaftSupervisor.ReplicaUnreadable(range));
-      getContext().stop(getSelf());
-    } else {
-      restart(cause);
-    }
-  }
-
-  /** Returns whether this replica's table may be dropped, because other owners can rebuild it. */
-  private boolean isExpendable() {
-    return active == null ? !damage.isOnlyCopy(table) : active.isReplicated();
   }
 
   private void restart(Throwable cause) {

@@ -39,6 +39,7 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
  */
 public record RaftRouter(
     RaftSetup setup,
+    IntFunction<TableId> tables,
     Map<Integer, Optional<ActorRef<RaftReplica.Command>>> running,
     ActorRef<RaftSupervisor.Command> supervisor,
     Scheduler scheduler) {
@@ -58,7 +59,7 @@ public record RaftRouter(
     Map<Integer, Optional<ActorRef<RaftReplica.Command>>> running = new ConcurrentHashMap<>();
     ActorRef<RaftSupervisor.Command> supervisor =
         spawn.apply(RaftSupervisor.create(setup, tables, running, failures));
-    return new RaftRouter(setup, running, supervisor, scheduler);
+    return new RaftRouter(setup, tables, running, supervisor, scheduler);
   }
 
   public RaftStates states() {
@@ -139,10 +140,22 @@ public record RaftRouter(
    * resumes with the data that it has.
    */
   public void acceptLoss(int range) {
-    // Send through the supervisor, which handles the case that the only copy is damaged.
     if (running.containsKey(range)) {
-      supervisor.tell(new RaftSupervisor.Deliver(range, RaftReplica.AcceptLoss.INSTANCE));
+      tell(range, RaftReplica.AcceptLoss.INSTANCE);
     }
+  }
+
+  /** Makes the replica of a range look at the holes of its table. */
+  public void damageFound(int range) {
+    tell(range, RaftReplica.Resume.INSTANCE);
+  }
+
+  /** Describes the data that the replica of a range cannot read. */
+  public List<String> unreadable(int range) {
+    return setup.store().holes(tables.apply(range)).spans().stream()
+        .map(hole -> "range " + range + ": " + HoleFiller.describe(hole))
+        .distinct()
+        .toList();
   }
 
   /**
@@ -218,6 +231,8 @@ public record RaftRouter(
       deliver(from, raft.range(), RaftFormat.decodeMessage(raft.message()));
     } else if (peerRequest instanceof PeerMessage.FetchObjects fetch) {
       tell(fetch.range(), new RaftReplica.FetchSnapshotChunk(from, fetch, replyTo));
+    } else if (peerRequest instanceof PeerMessage.FetchRows fetch) {
+      tell(fetch.range(), new RaftReplica.FetchRows(fetch, replyTo));
     } else if (peerRequest instanceof PeerMessage.LeaderSuspected suspicion) {
       tell(suspicion.range(), new RaftReplica.LeaderSuspected(suspicion.leader()));
     } else if (peerRequest instanceof RangeMessage.FetchChanges fetch && fetch.strong()) {

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +21,8 @@ public final class RaftStates {
   private final Map<Integer, Integer> decided = new ConcurrentHashMap<>();
   private final Set<Integer> behind = ConcurrentHashMap.newKeySet();
   private final Set<Integer> waiting = ConcurrentHashMap.newKeySet();
-  private final Set<Integer> damaged = ConcurrentHashMap.newKeySet();
+  // The ranges whose journal events cannot be replayed, until their tables have been repaired.
+  final Set<Integer> unreplayable = ConcurrentHashMap.newKeySet();
   private final Set<Integer> opened = ConcurrentHashMap.newKeySet();
   private final Map<Integer, Confirmation> confirmations = new ConcurrentHashMap<>();
   private volatile Set<NodeId> reachable = Set.of();
@@ -73,19 +73,6 @@ public final class RaftStates {
     return confirmations.get(range);
   }
 
-  /** Records whether this node holds the only copy of a range and that copy is damaged. */
-  void noteDamage(int range, boolean isDamaged) {
-    if (isDamaged) {
-      damaged.add(range);
-    } else {
-      damaged.remove(range);
-    }
-  }
-
-  public boolean isDamaged(int range) {
-    return damaged.contains(range);
-  }
-
   /**
    * Returns whether the replica of a range has finished replaying its journal, successfully or not,
    * since the node started.
@@ -94,16 +81,9 @@ public final class RaftStates {
     return settled.containsKey(range);
   }
 
-  /**
-   * Records whether the replica of a range has successfully replayed its journal since the node
-   * started.
-   */
-  void noteOpened(int range, boolean isOpened) {
-    if (isOpened) {
-      opened.add(range);
-    } else {
-      opened.remove(range);
-    }
+  /** Records that the replica of a range has successfully replayed its journal. */
+  void noteOpened(int range) {
+    opened.add(range);
   }
 
   /** Returns the ranges whose journal replay has failed and has not succeeded since. */
@@ -129,10 +109,8 @@ public final class RaftStates {
     decided.merge(range, epoch, Math::max);
   }
 
-  /** A damaged only copy holds up a change of owners, because no new owner could copy it. */
   boolean isSettled(int range, int epoch) {
-    return (settled.getOrDefault(range, 0) >= epoch && !isDamaged(range))
-        || decided.getOrDefault(range, 0) > epoch;
+    return settled.getOrDefault(range, 0) >= epoch || decided.getOrDefault(range, 0) > epoch;
   }
 
   /**
@@ -143,14 +121,8 @@ public final class RaftStates {
     return (int) behind.stream().filter(counts::test).count();
   }
 
-  /**
-   * Returns the ranges whose replicas are blocked by a possible data loss, or by damage to the only
-   * copy.
-   */
+  /** Returns the ranges whose replicas lack data that no reachable owner can supply. */
   public int[] waiting() {
-    return Stream.concat(waiting.stream(), damaged.stream())
-        .distinct()
-        .mapToInt(range -> range)
-        .toArray();
+    return waiting.stream().mapToInt(range -> range).toArray();
   }
 }

@@ -1,7 +1,6 @@
 package aitta.server.strong.replica;
 
 import aitta.core.model.NodeId;
-import aitta.core.quorum.Outcome;
 import aitta.server.persistence.state.table.TableId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +29,6 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.japi.pf.DeciderBuilder;
 import org.apache.pekko.pattern.BackoffOpts;
 import org.apache.pekko.pattern.BackoffSupervisor;
-import org.jspecify.annotations.Nullable;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
@@ -57,16 +55,8 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
 
   record ReplicaReady(int range, ActorRef<RaftReplica.Command> replica) implements Command {}
 
-  /**
-   * A replica reports that the only copy of its range is damaged. It must not be restarted, because
-   * it would hit the same damage again.
-   */
-  record ReplicaUnreadable(int range) implements Command {}
-
   private record ReplicaStopped(int range, ActorRef<RaftReplica.Command> replica)
       implements Command {}
-
-  private record BackoffStopped(int range) implements Command {}
 
   private record HoldExpired(int range) implements Command {}
 
@@ -82,30 +72,24 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
 
   private static final int MAX_HELD = 256;
 
-  private static final class Range {
-    final List<RaftReplica.Command> held = new ArrayList<>();
-    @Nullable ActorRef<Void> backoff; // null while the only copy of the range is unreadable
-    boolean isLossAccepted; // takes effect once the running replica has stopped
-  }
-
   private final RaftSetup setup;
-  private final DamagedTables damage;
+  private final IntFunction<TableId> tables;
   private final Map<Integer, Optional<ActorRef<RaftReplica.Command>>> running;
   private final Consumer<Throwable> failures;
   private final TimerScheduler<Command> timers;
-  private final Map<Integer, Range> ranges = new HashMap<>();
+  private final Map<Integer, List<RaftReplica.Command>> ranges = new HashMap<>();
 
   private RaftSupervisor(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       RaftSetup setup,
-      DamagedTables damage,
+      IntFunction<TableId> tables,
       Map<Integer, Optional<ActorRef<RaftReplica.Command>>> running,
       Consumer<Throwable> failures) {
     super(context);
     this.timers = timers;
     this.setup = setup;
-    this.damage = damage;
+    this.tables = tables;
     this.running = running;
     this.failures = failures;
     context.spawn(refusingDeadLetters(), "dead-letters");
@@ -126,11 +110,10 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
       IntFunction<TableId> tables,
       Map<Integer, Optional<ActorRef<RaftReplica.Command>>> running,
       Consumer<Throwable> failures) {
-    DamagedTables damage = new DamagedTables(setup, tables);
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new RaftSupervisor(context, timers, setup, damage, running, failures)));
+                timers -> new RaftSupervisor(context, timers, setup, tables, running, failures)));
   }
 
   /** Refuses the requests that were in the mailbox of a replica when it stopped. */
@@ -159,8 +142,6 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
         .onMessage(ViewChanged.class, this::onViewChanged)
         .onMessage(ReplicaReady.class, this::onReplicaReady)
         .onMessage(ReplicaStopped.class, this::onReplicaStopped)
-        .onMessage(ReplicaUnreadable.class, this::onReplicaUnreadable)
-        .onMessage(BackoffStopped.class, this::onBackoffStopped)
         .onMessage(HoldExpired.class, this::onHoldExpired)
         .build();
   }
@@ -170,22 +151,22 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
     return this;
   }
 
-  private Range started(int range) {
+  private void started(int range) {
     if (!ranges.containsKey(range)) {
       start(range);
     }
-    return stateOf(range);
   }
 
-  /** Returns the state of a range that has been started. */
-  private Range stateOf(int range) {
+  /** Returns the buffered commands of a range that has been started. */
+  private List<RaftReplica.Command> heldFor(int range) {
     return Objects.requireNonNull(ranges.get(range));
   }
 
   private void start(int range) {
     ActorRef<Command> self = getContext().getSelf();
     Props replica =
-        Props.create(RaftReplica.class, () -> new RaftReplica(range, setup, damage, self))
+        Props.create(
+                RaftReplica.class, () -> new RaftReplica(range, tables.apply(range), setup, self))
             .withDispatcher("aitta.storage-dispatcher");
     OneForOneStrategy stopOnException =
         new OneForOneStrategy(
@@ -201,40 +182,22 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
             BackoffOpts.onStop(replica, "raft-" + range, MIN_BACKOFF, MAX_BACKOFF, 0)
                 .withAutoReset(BACKOFF_RESET)
                 .withSupervisorStrategy(stopOnException));
-    ActorRef<Void> child = Adapter.toTyped(Adapter.actorOf(getContext(), backoff));
-    getContext().watchWith(child, new BackoffStopped(range));
-    ranges.computeIfAbsent(range, any -> new Range()).backoff = child;
+    Adapter.actorOf(getContext(), backoff);
+    ranges.put(range, new ArrayList<>());
     running.put(range, Optional.empty());
   }
 
   private Behavior<Command> onDeliver(Deliver deliver) {
     int range = deliver.range();
     RaftReplica.Command command = deliver.command();
-    Range state = started(range);
+    started(range);
     Optional<ActorRef<RaftReplica.Command>> replica = running.getOrDefault(range, Optional.empty());
-    if (command == RaftReplica.AcceptLoss.INSTANCE && damage.isDamagedOnlyCopy(range)) {
-      state.isLossAccepted = true;
-      // Later requests are buffered until the readable objects have been copied to a new table.
-      running.put(range, Optional.empty());
-      if (state.backoff == null) {
-        resume(range);
-      } else {
-        getContext().stop(state.backoff);
-      }
-    } else if (replica.isPresent()) {
+    if (replica.isPresent()) {
       replica.get().tell(command);
-    } else if (command instanceof RaftReplica.Execute execute
-        && setup.states().isDamaged(range)
-        && !state.isLossAccepted) {
-      refuseAsDamaged(range, execute);
     } else {
       hold(range, command);
     }
     return this;
-  }
-
-  private static void refuseAsDamaged(int range, RaftReplica.Execute execute) {
-    execute.request().respond(new Outcome.QuorumNotMet(1, 0, DamagedTables.describe(range)));
   }
 
   /**
@@ -249,7 +212,7 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
       RaftReplica.refuse(command);
       return;
     }
-    List<RaftReplica.Command> held = stateOf(range).held;
+    List<RaftReplica.Command> held = heldFor(range);
     if (held.size() >= MAX_HELD) {
       refuseHeld(range);
     }
@@ -262,14 +225,14 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
 
   /** Refuses the held requests. Raft messages stay, because the first election needs them. */
   private Behavior<Command> onHoldExpired(HoldExpired expired) {
-    List<RaftReplica.Command> held = stateOf(expired.range()).held;
+    List<RaftReplica.Command> held = heldFor(expired.range());
     held.forEach(RaftReplica::refuse);
     held.removeIf(command -> !(command instanceof RaftReplica.RaftMessage));
     return this;
   }
 
   private void refuseHeld(int range) {
-    List<RaftReplica.Command> held = stateOf(range).held;
+    List<RaftReplica.Command> held = heldFor(range);
     held.forEach(RaftReplica::refuse);
     held.clear();
   }
@@ -279,7 +242,7 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
     getContext().watchWith(replica, new ReplicaStopped(ready.range(), replica));
     // The set of reachable nodes may have changed since the replica read it at startup.
     replica.tell(new RaftReplica.ReachabilityChanged(setup.states().reachable()));
-    List<RaftReplica.Command> held = stateOf(ready.range()).held;
+    List<RaftReplica.Command> held = heldFor(ready.range());
     held.forEach(replica::tell);
     held.clear();
     timers.cancel(new HoldExpired(ready.range()));
@@ -292,44 +255,9 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
     return this;
   }
 
-  private Behavior<Command> onReplicaUnreadable(ReplicaUnreadable unreadable) {
-    getContext().stop(stateOf(unreadable.range()).backoff);
-    return this;
-  }
-
-  private Behavior<Command> onBackoffStopped(BackoffStopped stopped) {
-    stateOf(stopped.range()).backoff = null;
-    resume(stopped.range());
-    return this;
-  }
-
-  /**
-   * Restarts the stopped replica of a range, unless its only copy is damaged and no operator has
-   * accepted the loss yet.
-   */
-  private void resume(int range) {
-    Range state = stateOf(range);
-    if (state.isLossAccepted) {
-      state.isLossAccepted = false;
-      damage.acceptLoss(range);
-    }
-    if (!setup.states().isDamaged(range)) {
-      start(range);
-    }
-  }
-
   private Behavior<Command> onViewChanged(ViewChanged changed) {
     RaftReplica.Command notice = new RaftReplica.ReachabilityChanged(changed.reachable());
-    ranges.forEach(
-        (range, state) -> {
-          running.getOrDefault(range, Optional.empty()).ifPresent(replica -> replica.tell(notice));
-          if (setup.states().isDamaged(range) && !damage.isDamagedOnlyCopy(range)) {
-            setup.states().noteDamage(range, false); // the range has other owners now
-            if (state.backoff == null) {
-              resume(range);
-            }
-          }
-        });
+    running.values().forEach(replica -> replica.ifPresent(ready -> ready.tell(notice)));
     return this;
   }
 }

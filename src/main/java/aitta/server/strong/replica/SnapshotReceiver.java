@@ -2,6 +2,8 @@ package aitta.server.strong.replica;
 
 import aitta.core.model.NodeId;
 import aitta.core.raft.Position;
+import aitta.core.strong.row.Layout;
+import aitta.core.strong.row.Rows.Row;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.persistence.state.table.RowStore;
@@ -11,6 +13,7 @@ import aitta.server.support.clock.NodeClock;
 import aitta.server.support.memory.Permit;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -119,6 +122,14 @@ final class SnapshotReceiver {
       silentRequests = 0; // The leader is back after an outage.
       onTimeout();
     }
+  }
+
+  /** Completes a snapshot that consists of the table's own rows and {@link Layout#REBUILD}. */
+  void keepOwnRows(Position position) {
+    end();
+    from = new byte[] {0, 'S', -1}; // This chunk follows all rows, so it replaces none.
+    List<Row> rows = List.of(new Row(Layout.REBUILD, new byte[0]));
+    add(new ReceivedChunk(position, from, new SnapshotChunk(position, rows, new byte[0])));
   }
 
   /** Requests the next chunk if that is possible now. */

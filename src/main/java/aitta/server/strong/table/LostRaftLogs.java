@@ -1,13 +1,10 @@
 package aitta.server.strong.table;
 
-import aitta.server.persistence.state.table.TableId;
 import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
-import java.util.function.UnaryOperator;
 
 /**
  * Tracks the ranges whose Raft logs in this data directory are lost or may be stale. A range stays
@@ -20,8 +17,7 @@ import java.util.function.UnaryOperator;
 public final class LostRaftLogs {
   private final Set<Integer> ranges = ConcurrentHashMap.newKeySet();
   private final ObjLongConsumer<Set<Integer>> disk;
-  private final UnaryOperator<TableId> tables;
-  private volatile long loss;
+  private final long loss;
   private volatile boolean hasChanged;
 
   /**
@@ -31,14 +27,8 @@ public final class LostRaftLogs {
    *     that a table recorded before that loss
    * @param disk persists the ranges and the loss number, blocking until done; may throw an {@link
    *     UncheckedIOException}
-   * @param tables drops a table and returns its replacement
    */
-  public LostRaftLogs(
-      Collection<Integer> ranges,
-      long loss,
-      ObjLongConsumer<Set<Integer>> disk,
-      UnaryOperator<TableId> tables) {
-    this.tables = tables;
+  public LostRaftLogs(Collection<Integer> ranges, long loss, ObjLongConsumer<Set<Integer>> disk) {
     this.ranges.addAll(ranges);
     this.loss = loss;
     this.disk = disk;
@@ -63,24 +53,6 @@ public final class LostRaftLogs {
     if (!ranges.isEmpty() && ranges.remove(range)) {
       hasChanged = true;
     }
-  }
-
-  /**
-   * Drops a damaged table and returns its replacement. The loss is persisted first. Otherwise,
-   * after a crash, the replica could assume that it is new and has never voted. Blocks on disk I/O.
-   *
-   * @param begin creates the replacement before the damaged table is dropped, because a replica
-   *     without any table would fall back to its first table id
-   * @throws UncheckedIOException if the loss cannot be persisted; the damaged table is then kept
-   */
-  public synchronized TableId replace(TableId damaged, Consumer<TableId> begin) {
-    // Use a new loss number. A crash may bring back the damaged table, which may have recorded the
-    // previous number as handled.
-    loss++;
-    ranges.add(damaged.range());
-    disk.accept(Set.copyOf(ranges), loss);
-    begin.accept(damaged.next());
-    return tables.apply(damaged);
   }
 
   /** Persists the set if it has changed. Blocks on disk I/O. */

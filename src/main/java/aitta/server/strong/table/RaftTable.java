@@ -3,7 +3,6 @@ package aitta.server.strong.table;
 import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
-import aitta.core.feed.FeedPosition;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Entry;
 import aitta.core.raft.HardState;
@@ -11,19 +10,19 @@ import aitta.core.raft.LogOutline;
 import aitta.core.raft.PersistentState;
 import aitta.core.raft.Position;
 import aitta.core.raft.Promise;
-import aitta.core.strong.ChangeIndex;
+import aitta.core.strong.IndexRebuild;
 import aitta.core.strong.row.EntryEffects;
+import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Rows.Row;
+import aitta.core.strong.row.Transaction;
 import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowScan;
-import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.persistence.state.table.TableRows;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -38,8 +37,6 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code l}: the sequence number of the last data loss that the hard state reflects; see
  *       {@link LostRaftLogs}
  *   <li>{@code p}: the votes and acknowledgements that other owners have given this replica
- *   <li>{@code s}: the hard state to install once the objects of a damaged table have been copied
- *       into this table; present only during that copy
  *   <li>{@code z}: the epoch, term and index that precede the first stored entry
  *   <li>{@code Sa}: the timestamp of the last applied entry other than a no-op. It is stored among
  *       the objects so that snapshots include it
@@ -52,8 +49,7 @@ public final class RaftTable {
   public static final byte[] STATE = {0, 'h'};
   private static final byte[] LOSS = {0, 'l'};
   private static final byte[] PROMISES = {0, 'p'};
-  public static final byte[] SALVAGED = {0, 's'};
-  private static final byte[] BASE = {0, 'z'};
+  public static final byte[] BASE = {0, 'z'};
   private static final byte[] ENTRIES = {0, 'e'};
   private static final byte[] END_OF_ENTRIES = {0, 'e' + 1};
   public static final byte[] MILLIS = {0, 'S', 'a'};
@@ -73,8 +69,7 @@ public final class RaftTable {
    */
   public PersistentState read(long applied) {
     HardState state = hardState();
-    byte[] baseRow = store.get(table, BASE);
-    Position base = baseRow == null ? Position.START : RaftFormat.readPosition(new Input(baseRow));
+    Position base = base();
     long last = base.index();
     byte[] first = row(base.index() + 1);
     try (RowScan scan = store.scan(table, first, END_OF_ENTRIES)) {
@@ -126,7 +121,7 @@ public final class RaftTable {
    * is none.
    */
   public long lastMillis() {
-    return millisIn(store.get(table, MILLIS));
+    return millisIn(unlessLost(MILLIS));
   }
 
   public static long millisIn(byte @Nullable [] row) {
@@ -141,36 +136,39 @@ public final class RaftTable {
     return mark.note().length == 0 ? 0 : new Input(mark.note()).getVarint();
   }
 
-  /**
-   * Creates the empty table that replaces a damaged table, with a hard state that records the data
-   * loss. The caller must flush the new table before its first event is journalled. Otherwise a
-   * crash would bring an earlier table back into use and leave the new table's events in the
-   * journal, where a later table with the same id would replay them.
-   */
-  public static void beginLost(TableId table, RowStore store) {
-    if (store.mark(table).isEmpty()) {
-      RowChange state = putHardState(HardState.fresh().lost());
-      store.apply(table, 0, List.of(state), TableMark.NONE.note());
+  /** Reads a row. Returns null if it is absent, even if it may have been lost in a hole. */
+  public byte @Nullable [] unlessLost(byte[] row) {
+    if (!store.holes(table).contains(row)) {
+      return store.get(table, row);
+    }
+    try (RowScan scan = store.scanReadable(table, row, Layout.next(row))) {
+      return scan.next() ? scan.value() : null;
     }
   }
 
-  /**
-   * Returns the initial rows of a table that will receive the readable objects of a damaged table.
-   * Its Raft log restarts after {@code base}.
-   */
-  public static List<RowChange> beginSalvage(Position base, long logMillis) {
-    // Feeds cannot report the lost objects as deleted, so all earlier cursors expire.
-    Row cursors = ChangeIndex.forgetBefore(FeedPosition.firstNumberAfter(base.index()));
-    return List.of(
-        RowChange.put(cursors.name(), cursors.value()),
-        putHardState(stateAt(base, HardState.Table.COPYING)),
-        RowChange.put(SALVAGED, RaftFormat.encode(stateAt(base, HardState.Table.WHOLE))),
-        putBase(base),
-        putMillis(logMillis));
+  /** Returns the position of an applied entry, or that of the log's base if it is compacted. */
+  public Position positionAt(long index) {
+    Position base = base();
+    return index <= base.index() ? base : entry(index).at();
   }
 
-  private static HardState stateAt(Position base, HardState.Table table) {
-    return new HardState(base.epoch(), base.term(), null, Position.START, table, false);
+  private Position base() {
+    byte[] row = store.get(table, BASE);
+    return row == null ? Position.START : RaftFormat.readPosition(new Input(row));
+  }
+
+  /**
+   * Returns the index of the newest entry that has changed a readable object. Reads all objects.
+   */
+  public long lastChangingEntry() {
+    long change = 0;
+    try (RowScan scan =
+        store.scanReadable(table, Layout.OBJECTS, Layout.prefixEnd(Layout.OBJECTS))) {
+      while (scan.next()) {
+        change = Math.max(change, IndexRebuild.changeOf(new Row(scan.row(), scan.value())));
+      }
+    }
+    return Transaction.entryOf(change);
   }
 
   public static RowChange putEntry(Entry entry) {

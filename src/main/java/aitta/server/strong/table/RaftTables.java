@@ -22,8 +22,7 @@ import java.util.function.IntFunction;
  * Reads the tables of a node's Raft replicas directly, without involving the replica actors. This
  * class is thread-safe.
  *
- * @param tables returns the current table of a range, which changes when a damaged table is
- *     replaced
+ * @param tables returns the current table of a range
  * @param ledAtMillis the current log time of each range that this node leads, where known
  */
 public record RaftTables(

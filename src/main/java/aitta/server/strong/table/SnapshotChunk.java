@@ -19,8 +19,8 @@ import java.util.List;
  * @param next the row at which the next chunk starts; empty in the last chunk
  */
 public record SnapshotChunk(Position at, List<Row> rows, byte[] next) {
-  private static final byte[] FIRST = {0, 'S'};
-  private static final byte[] END = {0, 'S' + 1};
+  public static final byte[] FIRST = {0, 'S'};
+  public static final byte[] END = {0, 'S' + 1};
 
   /** The size of a chunk for a follower that asks for no particular size. */
   public static final int DEFAULT_BYTES = 512 << 10;
@@ -84,8 +84,7 @@ public record SnapshotChunk(Position at, List<Row> rows, byte[] next) {
     List<RowChange> changes = new ArrayList<>();
     int i = 0;
     long deleted = 0;
-    try (RowScan own =
-        store.scan(table, from.length == 0 ? FIRST : from, next.length == 0 ? END : next)) {
+    try (RowScan own = store.scan(table, from.length == 0 ? FIRST : from, end())) {
       boolean has = own.next();
       while (has || i < rows.size()) {
         Row theirs = i < rows.size() ? rows.get(i) : null;
@@ -106,6 +105,11 @@ public record SnapshotChunk(Position at, List<Row> rows, byte[] next) {
       }
     }
     return new Differences(changes, true);
+  }
+
+  /** Returns the exclusive upper bound of the rows that this chunk covers. */
+  public byte[] end() {
+    return next.length == 0 ? END : next;
   }
 
   /** Returns the estimated heap that the rows take. */

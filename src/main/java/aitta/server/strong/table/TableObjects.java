@@ -50,7 +50,8 @@ public final class TableObjects implements AutoCloseable {
    * @see RaftTables#isWhole
    */
   public static boolean isWhole(RowStore store, TableId table) {
-    return new RaftTables(store, range -> table).isWhole(table.range());
+    return new RaftTables(store, range -> table).isWhole(table.range())
+        && store.get(table, Layout.REBUILD) == null;
   }
 
   /**

@@ -169,6 +169,10 @@ final class MessageSamples {
     all.put("relay-probe-response", new RelayMessage.ProbeResponse(0, origin, NODE, 7));
     all.put("relay-carried", new RelayMessage.Carried(0, NODE, new byte[] {1, 2}));
     all.put("fetch-objects", new PeerMessage.FetchObjects(36, 17, new byte[] {3}, 0));
+    all.put(
+        "fetch-strong-rows",
+        new PeerMessage.FetchRows(36, 17, new byte[] {3}, new byte[] {4}, new byte[] {5}, true));
+    all.put("strong-rows", new PeerMessage.RowsPage(36, new byte[] {4, 5}, true));
     all.put("objects", new PeerMessage.ObjectsPage(36, new byte[] {4, 5}));
     all.put("leader-is", new PeerMessage.LeaderHint(37, List.of(NODE)));
     all.put("leader-unknown", new PeerMessage.LeaderHint(37, List.of()));

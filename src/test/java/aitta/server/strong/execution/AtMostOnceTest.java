@@ -70,7 +70,7 @@ class AtMostOnceTest {
             return RedisCommandExecutor.split(all);
           }
         };
-    AllOrNothing whole = new AllOrNothing(() -> 1, isDiskFull::get, damage -> {});
+    AllOrNothing whole = new AllOrNothing(() -> 1, isDiskFull::get);
     AtMostOnce leader = new AtMostOnce(executor, () -> 1, whole);
     // Each reading of the clock takes a microsecond, so only a long script exceeds the time limit.
     Meter.Gauge gauge =
@@ -103,7 +103,7 @@ class AtMostOnceTest {
   }
 
   private Outcome refusalOf(Consumer<ObjectStore> work) {
-    AllOrNothing whole = new AllOrNothing(() -> 1, () -> false, damage -> {});
+    AllOrNothing whole = new AllOrNothing(() -> 1, () -> false);
     return rows.decide(
         Meters.running(32 << 20, Duration.ofHours(1)),
         objects ->

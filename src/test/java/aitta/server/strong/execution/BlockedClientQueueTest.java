@@ -323,7 +323,7 @@ class BlockedClientQueueTest {
         new BlockedClientQueue(
             SELF,
             (request, objects) -> commands.run((Request.RunCommands) request, objects),
-            new AllOrNothing(() -> 1, () -> false, damage -> {}),
+            new AllOrNothing(() -> 1, () -> false),
             new NodeClock(() -> rows.millis, nanos::get, Duration.ofDays(1)),
             timeout -> {});
     Request.RunCommands pop = command(waiter(5, 11), "BLPOP", "jobs", "0");

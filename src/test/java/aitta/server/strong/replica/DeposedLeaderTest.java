@@ -43,7 +43,7 @@ class DeposedLeaderTest {
   @BeforeEach
   void proposeAndLoseTheLeadership(@TempDir Path dir) {
     system = TestSystem.onVirtualTime(new TestJournal(), dir);
-    LostRaftLogs none = new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next);
+    LostRaftLogs none = new LostRaftLogs(List.of(), 1, (ranges, loss) -> {});
     replica = new RaftReplicaUnderTest(system, TableId.log(RaftReplicaUnderTest.RANGE), none, B, C);
     replica.reach(Set.of(RaftReplicaUnderTest.SELF, B));
     long id = awaitSent(Message.RecoveryRequest.class).id();

@@ -40,7 +40,6 @@ class EntryLoaderTest {
   private boolean isDamaged;
   private boolean isMissing;
   private final List<Integer> woken = new ArrayList<>();
-  private final List<CorruptionException> damage = new ArrayList<>();
   private final Account memory = new Account("storing", 1 << 20);
   private final RaftTransfers transfers =
       new RaftTransfers(memory, MIN_BATCH_BYTES, MAX_BATCH_BYTES);
@@ -75,8 +74,7 @@ class EntryLoaderTest {
 
   private EntryLoader loader(int range) {
     RaftTable rows = new RaftTable(TableId.log(range), new Log());
-    return new EntryLoader(
-        rows, transfers, peers, clock, () -> applied, () -> woken.add(range), damage::add);
+    return new EntryLoader(rows, transfers, peers, clock, () -> applied, () -> woken.add(range));
   }
 
   private static Request entries(long after, long upTo) {
@@ -171,7 +169,6 @@ class EntryLoaderTest {
     isDamaged = !missing;
     applied = 99;
     assertThat(send(0, B, 100)).isZero();
-    assertThat(damage).hasSize(1);
     assertThat(ranges.get(0).damagedIndex()).isEqualTo(99);
     assertThat(memory.used()).isZero();
   }

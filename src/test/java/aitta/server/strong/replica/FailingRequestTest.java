@@ -42,7 +42,7 @@ class FailingRequestTest {
             system,
             PoisonedRows.of(system.store(), bug),
             TableId.log(RaftReplicaUnderTest.RANGE),
-            new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next));
+            new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}));
     replica.run(command("SET", "leader", "elected"));
   }
 

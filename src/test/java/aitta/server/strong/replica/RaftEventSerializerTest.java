@@ -18,10 +18,7 @@ import aitta.server.strong.replica.RaftReplica.EventBatch;
 import aitta.server.strong.replica.RaftReplica.LogCompacted;
 import aitta.server.strong.replica.RaftReplica.LossRecorded;
 import aitta.server.strong.replica.RaftReplica.ObjectsDiscarded;
-import aitta.server.strong.replica.RaftReplica.ObjectsSalvaged;
 import aitta.server.strong.replica.RaftReplica.PromisesRecorded;
-import aitta.server.strong.replica.RaftReplica.SalvageCompleted;
-import aitta.server.strong.replica.RaftReplica.SalvageStarted;
 import aitta.server.strong.replica.RaftReplica.SnapshotChunkInstalled;
 import aitta.server.strong.replica.RaftReplica.SnapshotCompleted;
 import aitta.server.strong.replica.RaftReplica.TermAndVoteRecorded;
@@ -60,18 +57,27 @@ class RaftEventSerializerTest {
         new LossRecorded(9),
         new SnapshotChunkInstalled(ROWS),
         new SnapshotCompleted(AT),
-        new ObjectsDiscarded(List.of(new byte[] {4})),
-        new SalvageStarted(AT, 6),
-        new ObjectsSalvaged(ROWS),
-        new SalvageCompleted(STATE));
+        new ObjectsDiscarded(List.of(new byte[] {4})));
+  }
+
+  @Test
+  void salvageEventsOfEarlierReleasesAreStillReplayed() throws Exception {
+    assertThat(serializer.fromBinary(sample("SalvageCompleted"), "raft-events"))
+        .isEqualTo(new EventBatch(List.of(new TermAndVoteRecorded(STATE))));
+    assertThat(serializer.toBinary(serializer.fromBinary(sample("ObjectsSalvaged"), "raft-events")))
+        .isEqualTo(sample("SnapshotChunkInstalled"));
   }
 
   private static byte[] sample(Event event) throws IOException {
+    return sample(event.getClass().getSimpleName());
+  }
+
+  private static byte[] sample(String name) throws IOException {
     Properties samples = new Properties();
     try (var in = RaftEventSerializerTest.class.getResourceAsStream("raft-events.txt")) {
       samples.load(in);
     }
-    return HexFormat.of().parseHex(samples.getProperty(event.getClass().getSimpleName()));
+    return HexFormat.of().parseHex(samples.getProperty(name));
   }
 
   @Test

@@ -47,7 +47,7 @@ class RaftFeedTest {
   }
 
   private void start(NodeId... others) {
-    LostRaftLogs none = new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next);
+    LostRaftLogs none = new LostRaftLogs(List.of(), 1, (ranges, loss) -> {});
     replica = new RaftReplicaUnderTest(system, TABLE, none, others);
   }
 

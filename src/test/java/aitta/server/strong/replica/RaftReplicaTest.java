@@ -147,7 +147,7 @@ class RaftReplicaTest {
     await().until(() -> replica.states.isSettled(TABLE.range(), 2));
     system.stop(replica.actor);
 
-    LostRaftLogs none = new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next);
+    LostRaftLogs none = new LostRaftLogs(List.of(), 1, (ranges, loss) -> {});
     replica = new RaftReplicaUnderTest(system, TABLE, none, new NodeId("other"));
     await().until(() -> !replica.sent.isEmpty());
     Message notification =
@@ -264,7 +264,7 @@ class RaftReplicaTest {
     await().until(() -> !replica.rows().isEmpty());
     system.stop(replica.actor);
     NodeId other = new NodeId("other");
-    LostRaftLogs none = new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next);
+    LostRaftLogs none = new LostRaftLogs(List.of(), 1, (ranges, loss) -> {});
     replica = new RaftReplicaUnderTest(system, TABLE, none, other);
     await()
         .until(
@@ -310,8 +310,7 @@ class RaftReplicaTest {
   }
 
   private static LostRaftLogs lostBy(long loss) {
-    return new LostRaftLogs(
-        List.of(RaftReplicaUnderTest.RANGE), loss, (ranges, number) -> {}, TableId::next);
+    return new LostRaftLogs(List.of(RaftReplicaUnderTest.RANGE), loss, (ranges, number) -> {});
   }
 
   /** A sole owner has no peers to recover from, so it must continue with the data that it has. */

@@ -39,6 +39,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
@@ -88,6 +89,9 @@ public final class RaftReplicaUnderTest {
   /** Runs at the beginning of each attempt on a worker thread. */
   volatile Runnable beforeLongRun = () -> {};
 
+  /** False imitates release 1.1.0. */
+  volatile boolean knowsFetchRows = true;
+
   /** The supervisor. Stopping it stops the replica. */
   public final ActorRef<RaftSupervisor.Command> actor;
 
@@ -130,7 +134,7 @@ public final class RaftReplicaUnderTest {
   }
 
   public RaftReplicaUnderTest(TestSystem system, TableId table) {
-    this(system, table, new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next));
+    this(system, table, new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}));
   }
 
   /** Starts a replica whose wall clock is ahead from the beginning. */
@@ -139,9 +143,11 @@ public final class RaftReplicaUnderTest {
         system,
         system.store(),
         table,
-        new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next),
+        new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}),
         new Members(1, List.of(SELF), List.of()),
-        aheadMillis);
+        aheadMillis,
+        SELF,
+        Map.of());
   }
 
   /**
@@ -171,7 +177,21 @@ public final class RaftReplicaUnderTest {
 
   RaftReplicaUnderTest(
       TestSystem system, RowStore store, TableId table, LostRaftLogs lost, Members members) {
-    this(system, store, table, lost, members, 0);
+    this(system, store, table, lost, members, 0, SELF, Map.of());
+  }
+
+  /** Starts a replica that exchanges messages with those that are in {@code network}. */
+  RaftReplicaUnderTest(
+      TestSystem system, NodeId self, Members members, Map<NodeId, RaftReplicaUnderTest> network) {
+    this(
+        system,
+        system.store(),
+        TableId.log(RANGE),
+        new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}),
+        members,
+        0,
+        self,
+        network);
   }
 
   private RaftReplicaUnderTest(
@@ -180,7 +200,9 @@ public final class RaftReplicaUnderTest {
       TableId table,
       LostRaftLogs lost,
       Members members,
-      long aheadMillis) {
+      long aheadMillis,
+      NodeId self,
+      Map<NodeId, RaftReplicaUnderTest> network) {
     this.aheadMillis.set(aheadMillis);
     this.system = system;
     this.table = table;
@@ -191,14 +213,20 @@ public final class RaftReplicaUnderTest {
             Duration.ofDays(1));
     peers =
         new Peers(
-            SELF,
+            self,
             clock,
-            (from, peerRequest, deadline, reply) -> {},
-            (to, envelope) -> sent.add(envelope.message()),
+            this::answer,
+            (to, envelope) -> {
+              RaftReplicaUnderTest peer = network.get(to);
+              if (peer != null) {
+                peer.peers.received(envelope);
+              }
+              return peer != null || sent.add(envelope.message());
+            },
             DirectRef::of);
     RaftSetup setup =
         new RaftSetup(
-            SELF,
+            self,
             store,
             clock,
             peers,
@@ -219,7 +247,7 @@ public final class RaftReplicaUnderTest {
             room,
             new RaftTransfers(storing, 16 << 10, 1 << 20),
             new Retention(Duration.ofDays(1), Optional::empty, range -> Long.MAX_VALUE),
-            new LogStarts(SELF, Dot.drawWriter(new Random())),
+            new LogStarts(self, Dot.drawWriter(new Random())),
             statistics,
             new ChangeSignals());
     router =
@@ -227,6 +255,18 @@ public final class RaftReplicaUnderTest {
             setup, range -> table, failure -> {}, system::spawn, system.kit().scheduler());
     actor = router.supervisor();
     router.begin(RANGE);
+  }
+
+  private void answer(
+      NodeId from,
+      PeerMessage.PeerRequest request,
+      long deadlineNanos,
+      ActorRef<PeerMessage.PeerResponse> replyTo) {
+    if (request instanceof PeerMessage.FetchRows && !knowsFetchRows) {
+      replyTo.tell(new PeerMessage.Refused(request.id(), PeerMessage.Reason.NOT_UNDERSTOOD, ""));
+    } else {
+      router.answer(from, request, deadlineNanos, replyTo);
+    }
   }
 
   /** Sends a command through the supervisor, which keeps the order of a test's commands. */

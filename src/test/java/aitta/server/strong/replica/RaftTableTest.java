@@ -270,7 +270,7 @@ class RaftTableTest {
   void missingRaftLogMeansAnUnusedRangeOnlyIfNoReconfigurationOrDataLossOccurred() {
     try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
       RaftTables tables = new RaftTables(store, TableId::log);
-      LostRaftLogs lost = new LostRaftLogs(List.of(2), 1, (ranges, loss) -> {}, TableId::next);
+      LostRaftLogs lost = new LostRaftLogs(List.of(2), 1, (ranges, loss) -> {});
       new WrittenRaftLog(store, 1).append(objects -> {});
       assertThat(tables.isUnused(0, 1, lost)).isTrue();
       assertThat(tables.isUnused(0, 2, lost)).isFalse();

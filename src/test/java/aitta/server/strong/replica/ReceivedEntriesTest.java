@@ -102,7 +102,7 @@ class ReceivedEntriesTest {
             system,
             system.store(),
             TableId.log(RANGE),
-            new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}, TableId::next),
+            new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}),
             new Members(1, List.of(LEADER, SELF), List.of()));
     follower.reach(Set.of(LEADER, SELF));
     system.awaitUntil(() -> !sentBy(follower).isEmpty());

@@ -28,6 +28,7 @@ public sealed interface PeerMessage {
           ForwardToLeader,
           LeaderSuspected,
           FetchObjects,
+          FetchRows,
           Greet,
           NodeReport,
           Unreadable,
@@ -51,6 +52,7 @@ public sealed interface PeerMessage {
           Forwarded,
           LeaderHint,
           ObjectsPage,
+          RowsPage,
           Greeted,
           Refused,
           RangeMessage.Compared,
@@ -336,6 +338,23 @@ public sealed interface PeerMessage {
    * @param part one page of objects, as encoded by the Raft replica
    */
   record ObjectsPage(long id, byte[] part) implements PeerResponse {}
+
+  /**
+   * Requests the first page of a span of rows that the sender's Raft replica cannot read.
+   *
+   * @param applied the encoded position of the last entry that the sender has applied
+   * @param isLossAccepted whether the sender also wants the rows of an incomplete page
+   */
+  record FetchRows(
+      long id, int range, byte[] from, byte[] to, byte[] applied, boolean isLossAccepted)
+      implements PeerRequest {}
+
+  /**
+   * The response to {@link FetchRows}.
+   *
+   * @param isComplete false if rows of the page may be missing or outdated
+   */
+  record RowsPage(long id, byte[] part, boolean isComplete) implements PeerResponse {}
 
   /**
    * Reports that the responding node is not the Raft leader and did not execute the request.

@@ -1,0 +1,301 @@
+package aitta.server.strong.replica;
+
+import static aitta.server.strong.replica.RaftReplicaUnderTest.RANGE;
+import static aitta.server.strong.replica.RaftReplicaUnderTest.command;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.quorum.Outcome;
+import aitta.core.raft.Members;
+import aitta.core.raft.Position;
+import aitta.core.strong.row.Layout;
+import aitta.server.eventual.replica.TestSystem;
+import aitta.server.persistence.state.StateStore;
+import aitta.server.persistence.state.StoreDamage;
+import aitta.server.persistence.state.table.Holes;
+import aitta.server.persistence.state.table.Holes.Span;
+import aitta.server.persistence.state.table.RowScan;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.persistence.state.table.TableMark;
+import aitta.server.strong.replica.RaftReplica.State;
+import aitta.server.strong.table.SnapshotChunk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests how the Raft replicas of one range, each on its own RocksDB files, survive damage. */
+class DamagedRangeTest {
+  private static final TableId TABLE = TableId.log(RANGE);
+  private static final NodeId A = new NodeId("a");
+  private static final NodeId B = new NodeId("b");
+  private static final NodeId C = new NodeId("c");
+  private static final Span LOG = new Span(SnapshotChunk.END, Holes.END);
+  private static final String ABSENT = "$-1\r\n";
+
+  @TempDir Path dir;
+  private final Map<NodeId, TestSystem> systems = new TreeMap<>();
+  private final Map<NodeId, RaftReplicaUnderTest> replicas = new ConcurrentHashMap<>();
+  private Members members;
+
+  @AfterEach
+  void close() {
+    systems.values().forEach(TestSystem::close);
+  }
+
+  @Test
+  void threeOwnersWithAFlippedBitInDifferentValuesHealEachOther() throws IOException {
+    begin(A, B, C);
+    for (int i = 0; i < 400; i += 10) {
+      List<String> words = new ArrayList<>(List.of("MSET"));
+      IntStream.range(i, i + 10).forEach(n -> words.addAll(List.of("key" + n, value(n))));
+      run(words.toArray(String[]::new));
+    }
+    awaitEqualTables();
+    members.owners().forEach(this::stop);
+    for (NodeId node : members.owners()) {
+      int damaged = 100 * members.owners().indexOf(node) + 50;
+      systems.remove(node).close();
+      flipBitIn(value(damaged), node);
+      StateStore store = store(node);
+      store.suspect(Set.of(TABLE));
+      store.isolateDamage();
+      assertThat(store.holes(TABLE).contains(row("key" + damaged).from())).isTrue();
+    }
+    members.owners().forEach(this::start);
+
+    for (int i = 0; i < 400; i++) {
+      assertThat(run("GET", "key" + i)).isEqualTo("$8192\r\n" + value(i) + "\r\n");
+    }
+    awaitEqualTables();
+  }
+
+  @Test
+  void overlappingHolesAreFilledPieceByPiece() {
+    begin(A, B, C);
+    members.owners().forEach(this::stop);
+    damage(A, new Span(SnapshotChunk.FIRST, SnapshotChunk.END));
+    damage(B, new Span(SnapshotChunk.FIRST, row("oats").to()));
+    damage(C, new Span(row("oats").to(), SnapshotChunk.END));
+    members.owners().forEach(this::start);
+    assertNothingIsLost();
+  }
+
+  @Test
+  void peersOfAnEarlierReleaseSupplyTheRowsFromASnapshot() {
+    begin(A, B, C);
+    replicas.values().forEach(replica -> replica.knowsFetchRows = false);
+    damage(A, row("oats"));
+    assertNothingIsLost();
+  }
+
+  @Test
+  void keyWithoutACopyFailsUntilItsLossIsAcceptedAndEveryOwnerHasResponded() {
+    begin(A, B, C);
+    members.owners().forEach(this::stop);
+    members.owners().forEach(node -> damage(node, row("oats")));
+    List.of(A, B).forEach(node -> damage(node, row("rye")));
+    List.of(A, B).forEach(this::start);
+    acceptLoss(A, B);
+    assertThat(run("SET", "new", "1")).isEqualTo("+OK\r\n");
+    await().until(() -> replicas.get(A).states.waiting().length == 1);
+    await().until(() -> replicas.get(B).states.waiting().length == 1);
+    assertThat(outcome("GET", "oats")).isInstanceOf(Outcome.QuorumNotMet.class);
+    assertThat(outcome("GET", "rye")).isInstanceOf(Outcome.QuorumNotMet.class);
+    assertThat(replicas.get(A).router.unreadable(RANGE))
+        .containsExactly("range 3: the key redis-0/oats", "range 3: the key redis-0/rye");
+
+    start(C);
+
+    assertThat(run("GET", "oats")).isEqualTo(ABSENT);
+    assertThat(run("GET", "rye")).contains("dark");
+    assertThat(run("DBSIZE")).isEqualTo(":3\r\n");
+    awaitEqualTables();
+  }
+
+  @Test
+  void runningReplicaRestoresItsLogFromMemory() {
+    begin(A);
+    damage(A, LOG);
+    assertNothingIsLost();
+  }
+
+  @Test
+  void replicaWithoutItsHardStateRecoversFromDamagedPeers() {
+    begin(A, B, C);
+    members.owners().forEach(this::stop);
+    damage(A, new Span(row("rye").from(), Holes.END));
+    damage(B, row("oats"));
+    damage(C, row("rye"));
+    members.owners().forEach(this::start);
+    assertNothingIsLost();
+  }
+
+  @Test
+  void acceptedLossJoinsTheRowsOfIncompleteTables() {
+    begin(A, B, C);
+    members.owners().forEach(this::stop);
+    members.owners().forEach(node -> damage(node, LOG));
+    List.of(A, B).forEach(node -> damage(node, row("oats")));
+    List.of(A, C).forEach(node -> damage(node, row("rye")));
+    members.owners().forEach(this::start);
+    acceptLoss(A, B, C);
+    assertNothingIsLost();
+  }
+
+  @Test
+  void soleOwnerKeepsItsObjectsAfterAGapInItsJournal() throws IOException {
+    begin(A);
+    Path earlier = Files.move(store(A).checkpoint(), dir.resolve("earlier"));
+    run("SET", "lost", "1");
+    stop(A);
+    long seqNr = store(A).mark(TABLE).orElseThrow().seqNr();
+    systems.get(A).journal().delete(TABLE.persistenceId(), seqNr).toCompletableFuture().join();
+    systems.remove(A).close();
+    TestSystem.loseUnflushedRows(dir.resolve("a"));
+    Files.move(earlier, dir.resolve("a/state"));
+    start(A);
+    acceptLoss(A);
+    assertNothingIsLost();
+  }
+
+  @Test
+  void holeOfASoleOwnerHoldsUpAChangeOfOwnersAndCostsOnlyItsCollection() {
+    begin(A);
+    damage(A, new Span(Layout.FIELDS, Layout.prefixEnd(Layout.FIELDS)));
+    await().until(() -> replicas.get(A).states.waiting().length == 1);
+    assertThat(replicas.get(A).states.isSettled(RANGE, 1)).isFalse();
+    assertThat(outcome("HGET", "cart", "sacks")).isInstanceOf(Outcome.QuorumNotMet.class);
+    assertThat(run("GET", "oats")).contains("rolled");
+
+    acceptLoss(A);
+
+    assertThat(run("HGET", "cart", "sacks")).isEqualTo(ABSENT);
+    assertThat(run("DBSIZE")).isEqualTo(":2\r\n");
+    await().until(() -> replicas.get(A).states.isSettled(RANGE, 1));
+  }
+
+  private void begin(NodeId... owners) {
+    members = new Members(1, List.of(owners), List.of());
+    members.owners().forEach(this::start);
+    run("MSET", "oats", "rolled", "rye", "dark");
+    run("HSET", "cart", "sacks", "many");
+    awaitEqualTables();
+  }
+
+  private void assertNothingIsLost() {
+    assertThat(run("MGET", "oats", "rye")).contains("rolled", "dark");
+    assertThat(run("HGET", "cart", "sacks")).contains("many");
+    run("SET", "new", "1");
+    assertThat(run("DBSIZE")).isEqualTo(":4\r\n");
+    awaitEqualTables();
+  }
+
+  private StateStore store(NodeId node) {
+    return systems
+        .computeIfAbsent(node, any -> TestSystem.withLargeMemtables(dir.resolve(node.toString())))
+        .store();
+  }
+
+  private void start(NodeId node) {
+    store(node);
+    replicas.put(node, new RaftReplicaUnderTest(systems.get(node), node, members, replicas));
+    replicas.values().forEach(replica -> replica.reach(Set.copyOf(replicas.keySet())));
+  }
+
+  private void stop(NodeId node) {
+    systems.get(node).stop(replicas.remove(node).actor);
+  }
+
+  private void damage(NodeId node, Span span) {
+    StoreDamage.destroy(store(node), TABLE, span);
+    if (replicas.containsKey(node)) {
+      replicas.get(node).router.damageFound(RANGE);
+    }
+  }
+
+  /** Flips a bit in every stored copy of a value. */
+  private void flipBitIn(String value, NodeId node) throws IOException {
+    try (Stream<Path> files = Files.list(dir.resolve(node.toString()).resolve("state"))) {
+      for (Path file : files.filter(one -> one.toString().endsWith(".blob")).toList()) {
+        byte[] bytes = Files.readAllBytes(file);
+        String text = new String(bytes, ISO_8859_1);
+        String part = value.substring(4_000, 4_016);
+        for (int at = text.indexOf(part); at >= 0; at = text.indexOf(part, at + 1)) {
+          bytes[at] ^= 1;
+        }
+        Files.write(file, bytes);
+      }
+    }
+  }
+
+  private void acceptLoss(NodeId... nodes) {
+    for (NodeId node : nodes) {
+      await().until(() -> replicas.get(node).states.waiting().length == 1);
+    }
+    Stream.of(nodes).forEach(node -> replicas.get(node).router.acceptLoss(RANGE));
+  }
+
+  /** Returns the reply to an idempotent command, once the range can execute it. */
+  private String run(String... words) {
+    Outcome done =
+        await()
+            .pollDelay(Duration.ZERO)
+            .pollInSameThread()
+            .until(() -> outcome(words), Outcome.CommandsDone.class::isInstance);
+    return new String(((Outcome.CommandsDone) done).reply(), ISO_8859_1);
+  }
+
+  /** The first owner is the preferred leader, so it leads sooner or later. */
+  private Outcome outcome(String... words) {
+    return replicas.get(A).run(command(words));
+  }
+
+  /** Waits until all owners have applied their whole logs, and have the same rows and no holes. */
+  private void awaitEqualTables() {
+    await()
+        .untilAsserted(
+            () -> {
+              for (NodeId node : members.owners()) {
+                State state = State.of(store(node).mark(TABLE).orElse(TableMark.NONE));
+                assertThat(state.applied()).isEqualTo(state.last());
+                assertThat(store(node).holes()).isEmpty();
+                assertThat(replicas.get(node).states.waiting()).isEmpty();
+                assertThat(Arrays.equals(rowsOf(node), rowsOf(A))).as("rows of %s", node).isTrue();
+              }
+            });
+  }
+
+  private byte[] rowsOf(NodeId node) {
+    try (RowScan scan = SnapshotChunk.scan(store(node), TABLE)) {
+      return SnapshotChunk.read(scan, Position.START, new byte[0], Integer.MAX_VALUE).encode();
+    }
+  }
+
+  private static Span row(String key) {
+    return Span.of(Layout.object(Key.of("redis-0", key)));
+  }
+
+  private static String value(int number) {
+    byte[] bytes = new byte[6_144];
+    new Random(number).nextBytes(bytes);
+    return Base64.getEncoder().encodeToString(bytes);
+  }
+}
