@@ -123,6 +123,7 @@ public final class DataPlane implements Part {
         List.of(
             every(system, CHECK_INTERVAL, () -> checkStorageHealth(context, journal)),
             every(system, CHECK_INTERVAL, decommission::check),
+            every(system, CHECK_INTERVAL, () -> storage.manifest().update(false)),
             every(system, CHECK_INTERVAL, activity.traffic()::tick),
             every(system, CHECK_INTERVAL, started.consistency()::finishAbandoned),
             every(system, CHECKPOINT_INTERVAL, checkpointer::checkpointIfNeeded),

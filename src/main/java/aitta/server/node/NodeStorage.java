@@ -14,6 +14,7 @@ import aitta.server.persistence.journal.JournalMonitor;
 import aitta.server.persistence.journal.JournalStatistics;
 import aitta.server.persistence.journal.index.JournalExpectation;
 import aitta.server.persistence.journal.segment.JournalException;
+import aitta.server.persistence.state.ManifestCopy;
 import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.StateStatistics;
 import aitta.server.persistence.state.StateStore;
@@ -61,18 +62,23 @@ final class NodeStorage implements EngineDisk {
   private final DurableState tables;
   private final Optional<JournalExpectation> expectation;
   private final RunMark mark;
+  private final ManifestCopy manifest;
   private final DiskMonitor disk;
   private final DroppedTables dropped;
   private final Map<Integer, TableId> logTables = new ConcurrentHashMap<>();
+  // Once the replay has succeeded, each event is applied to its table before it is acknowledged.
+  private volatile boolean isJournalApplied;
   private volatile PeerPositionsFile positionsFile; // null until the engines have started
 
   /** Opens the tables in the data directory. */
   NodeStorage(Settings settings, DataDirectory directory) {
     this.settings = settings;
     this.directory = directory;
+    this.manifest = new ManifestCopy(directory.path().resolve("state"));
+    manifest.update(true);
     this.tables = DurableState.open(directory, stateSettings());
-    this.expectation = expectation(directory, tables.marks());
     this.mark = begin(settings, directory);
+    this.expectation = expectation(tables.marks());
     this.disk = new DiskMonitor(store()::diskSpace, store()::failure, store()::flush);
     this.dropped = new DroppedTables(tables.store());
   }
@@ -85,15 +91,14 @@ final class NodeStorage implements EngineDisk {
    * #lostLogs} has not recorded the affected Raft logs yet. The node has served no requests in that
    * state. Afterwards the check applies again, so any further lost events count as a new loss.
    */
-  private static Optional<JournalExpectation> expectation(
-      DataDirectory directory, Map<String, Long> marks) {
+  private Optional<JournalExpectation> expectation(Map<String, Long> marks) {
     ExcusedMarks excused = new ExcusedMarks(directory);
     try {
       if (directory.isIncomplete() && directory.lostLogs().isEmpty()) {
         excused.keep(marks);
         return Optional.empty();
       }
-      return Optional.of(new JournalExpectation(excused.others(marks)));
+      return Optional.of(new JournalExpectation(excused.others(marks), mark.wasJournalApplied()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -170,6 +175,10 @@ final class NodeStorage implements EngineDisk {
 
   DurableState tables() {
     return tables;
+  }
+
+  ManifestCopy manifest() {
+    return manifest;
   }
 
   DiskMonitor disk() {
@@ -332,6 +341,12 @@ final class NodeStorage implements EngineDisk {
                 poll[0].cancel();
                 recordInitialReplicas();
                 dropped.collectOrphanedEvents(journal.idsAtStartup());
+                isJournalApplied =
+                    store().marks().entrySet().stream()
+                        .allMatch(
+                            one ->
+                                journal.isReplayed(
+                                    one.getKey().persistenceId(), one.getValue().seqNr()));
                 ready.complete(Done.getInstance());
               }
             });
@@ -388,6 +403,7 @@ final class NodeStorage implements EngineDisk {
    */
   void close() {
     store().close();
+    manifest.update(false);
   }
 
   /**
@@ -396,7 +412,7 @@ final class NodeStorage implements EngineDisk {
    */
   void markCleanShutdown() {
     try {
-      mark.close();
+      mark.close(isJournalApplied);
     } catch (IOException e) {
       LOG.error("Cannot record the clean shutdown in the data directory: {}", e.getMessage());
     }

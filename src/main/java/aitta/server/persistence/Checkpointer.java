@@ -60,7 +60,8 @@ public final class Checkpointer {
             });
   }
 
-  private synchronized void checkpointAbove(long limit) {
+  /** Takes a checkpoint if the journal exceeds {@code limit} bytes. It blocks on disk I/O. */
+  public synchronized void checkpointAbove(long limit) {
     long bytes = journal.bytesInUse();
     if (bytes <= limit || pending.get() > 0) {
       return;

@@ -97,6 +97,10 @@ final class GroupWriter implements Runnable {
       } else if (submission instanceof Submission.Shrink) {
         commitAndSync();
         active.shrink();
+      } else if (submission instanceof Submission.RollOver) {
+        commitAndSync();
+        active.rollOver(false);
+        active.dropEmpty();
       }
       group.addCallback(submission.outcome());
     } catch (JournalException refused) {

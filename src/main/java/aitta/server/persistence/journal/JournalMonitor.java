@@ -1,12 +1,15 @@
 package aitta.server.persistence.journal;
 
+import aitta.server.persistence.journal.index.Segments;
 import aitta.server.persistence.journal.segment.JournalException;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
@@ -36,6 +39,7 @@ public final class JournalMonitor implements Extension {
   private final Map<String, JournalException> failed = new ConcurrentHashMap<>();
 
   private volatile Map<String, Long> idsAtStartup = Map.of();
+  private volatile Map<String, Long> highestAtStartup = Map.of();
   private volatile boolean isTailLost;
 
   private JournalMonitor() {}
@@ -47,6 +51,8 @@ public final class JournalMonitor implements Extension {
   void opened(String pluginId, JournalStore store, boolean isEndLost) {
     failed.remove(pluginId);
     idsAtStartup = store.withEvents();
+    highestAtStartup =
+        idsAtStartup.keySet().stream().collect(Collectors.toMap(id -> id, store::highest));
     this.isTailLost = isEndLost;
     open.put(pluginId, store);
   }
@@ -137,6 +143,24 @@ public final class JournalMonitor implements Extension {
    */
   public CompletionStage<Done> shrink() {
     return submit(Submission.Shrink::new);
+  }
+
+  /**
+   * Continues in a new segment, so that the next checkpoint removes all current ones. On failure,
+   * the result completes with a {@link JournalException}.
+   */
+  public CompletionStage<Done> rollOver() {
+    return submit(Submission.RollOver::new);
+  }
+
+  /** Returns the segments in use by their files, or none if the journal is not open. */
+  public Map<Path, Segments.Extent> segments() {
+    return journal().map(JournalStore::segments).orElse(Map.of());
+  }
+
+  /** Returns whether a table at {@code seqNr} has all events that the journal held at startup. */
+  public boolean isReplayed(String persistenceId, long seqNr) {
+    return seqNr >= highestAtStartup.getOrDefault(persistenceId, 0L);
   }
 
   private CompletionStage<Done> submit(Function<Submission.Outcome, Submission> submission) {

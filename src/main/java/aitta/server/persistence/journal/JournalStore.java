@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -139,10 +140,10 @@ final class JournalStore implements AutoCloseable {
 
   /**
    * Returns whether the newest events may be lost, because expected events are missing or the
-   * newest segment has unreadable bytes.
+   * newest segment has unreadable bytes. Call this before the first submission.
    */
   boolean isTailLost(JournalExpectation expectation) {
-    return recovered.isTailLost() || !expectation.isMetBy(recovered.index());
+    return expectation.reconcile(recovered);
   }
 
   /**
@@ -174,6 +175,11 @@ final class JournalStore implements AutoCloseable {
    */
   List<String> damages() {
     return recovered.damages();
+  }
+
+  Map<Path, Segments.Extent> segments() {
+    return recovered.segments().extents().stream()
+        .collect(Collectors.toMap(one -> files.segment(one.generation()), one -> one));
   }
 
   JournalStatistics statistics() {

@@ -61,6 +61,9 @@ sealed interface Submission {
   /** A request to give back the disk space that the journal has preallocated for future events. */
   record Shrink(Outcome outcome) implements Submission {}
 
+  /** A request to continue in a new segment. */
+  record RollOver(Outcome outcome) implements Submission {}
+
   /**
    * A request that writes nothing. It completes once everything submitted before it has succeeded
    * or failed.

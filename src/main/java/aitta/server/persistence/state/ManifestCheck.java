@@ -1,8 +1,11 @@
 package aitta.server.persistence.state;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.zip.CRC32C;
 
 /**
  * Checks that RocksDB's manifest, its list of files, is complete. RocksDB treats a record with a
@@ -10,7 +13,7 @@ import java.nio.file.Path;
  * RocksDB detects other corruption itself, through checksums.
  */
 final class ManifestCheck {
-  private static final int BLOCK = 32 * 1024;
+  static final int BLOCK = 32 * 1024;
   // A manifest record's header has a 4-byte checksum, a 2-byte length and a 1-byte type.
   private static final int HEADER = 7;
 
@@ -23,31 +26,33 @@ final class ManifestCheck {
   static boolean isComplete(Path directory) {
     try {
       String name = Files.readString(directory.resolve("CURRENT")).strip();
-      return isComplete(Files.readAllBytes(directory.resolve(name)));
+      byte[] log = Files.readAllBytes(directory.resolve(name));
+      return intactBytes(log) == log.length;
       // A corrupt CURRENT file may contain arbitrary bytes.
     } catch (IOException | RuntimeException e) {
       return true;
     }
   }
 
-  static boolean isComplete(byte[] log) {
+  /** Returns the length of the intact records at the start of one or more blocks. */
+  static int intactBytes(byte[] log) {
+    ByteBuffer fields = ByteBuffer.wrap(log).order(ByteOrder.LITTLE_ENDIAN);
     int at = 0;
-    while (at < log.length) {
-      int left = BLOCK - at % BLOCK;
-      if (left < HEADER) {
-        at += left;
-        continue;
+    while (at + HEADER <= log.length) {
+      int end = at + HEADER + fields.getChar(at + 4);
+      if (end > log.length || fields.getInt(at) != checksum(log, at + 6, end)) {
+        break;
       }
-      if (at + HEADER > log.length) {
-        return false;
-      }
-      int length = (log[at + 4] & 0xff) | (log[at + 5] & 0xff) << 8;
-      boolean isRecord = log[at + 6] != 0;
-      if (!isRecord || HEADER + length > left || at + HEADER + length > log.length) {
-        return false;
-      }
-      at += HEADER + length;
+      int left = BLOCK - end % BLOCK;
+      at = left < HEADER ? Math.min(end + left, log.length) : end;
     }
-    return true;
+    return at;
+  }
+
+  /** Returns the CRC-32C of a span of bytes in the masked form that RocksDB stores. */
+  static int checksum(byte[] bytes, int from, int to) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes, from, to - from);
+    return Integer.rotateRight((int) crc.getValue(), 15) + 0xa282ead8;
   }
 }

@@ -122,6 +122,18 @@ class GoldenDirectoryTest {
       assertThat(directory.settings()).hasValue(new byte[] {5});
       assertThat(directory.level()).isEqualTo(FeatureLevel.SECOND);
       assertThat(RunMark.begin(home, true, "boot-1", true).isSuspect()).isFalse();
+
+      byte[] single = Files.readAllBytes(home.resolve("ring"));
+      assertThat(directory.scrub("ring", FeatureLevel.SECOND)).isTrue();
+      assertThat(home.resolve("ring")).hasBinaryContent(single);
+      assertThat(directory.scrub("ring", FeatureLevel.NEWEST)).isTrue();
+      // Release 1.1.0 needs the same start, and a checksum of everything at the end.
+      byte[] both = Files.readAllBytes(home.resolve("ring"));
+      long checksum = Integer.toUnsignedLong(Hashes.crc32c(both, both.length - Long.BYTES));
+      assertThat(both)
+          .hasSize(8192)
+          .startsWith(single)
+          .endsWith(new Output(8).putLong(checksum).toBytes());
     }
   }
 

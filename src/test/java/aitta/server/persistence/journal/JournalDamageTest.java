@@ -8,6 +8,8 @@ import aitta.server.persistence.journal.index.JournalExpectation;
 import aitta.server.persistence.journal.segment.JournalCorruptException;
 import aitta.server.persistence.journal.segment.JournalFiles;
 import aitta.server.persistence.journal.segment.SegmentHeader;
+import aitta.server.persistence.journal.segment.SegmentScan;
+import aitta.testing.FileDamage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +21,8 @@ import java.util.Map;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Tests that journal corruption is detected and affects only the persistence ids whose events were
@@ -29,6 +33,32 @@ class JournalDamageTest {
 
   @TempDir Path dir;
   @TempDir Path copy;
+
+  @ParameterizedTest
+  @EnumSource
+  void damageToAppliedEventsIsFoundButLosesNothing(FileDamage damage) throws IOException {
+    int end;
+    try (OpenJournal journal = OpenJournal.in(dir)) {
+      journal.write("a", 1, "a-one");
+      int second = journal.store.segments().get(segment(1)).end();
+      journal.write("a", 2, "a-two");
+      end = journal.store.segments().get(segment(1)).end();
+      assertThat(SegmentScan.isIntact(segment(1), end)).isTrue();
+      damage.apply(segment(1), second);
+    }
+    assertThat(SegmentScan.isIntact(segment(1), end)).isFalse();
+    JournalExpectation afterCrash = new JournalExpectation(Map.of("a", 2L), false);
+    try (OpenJournal journal = OpenJournal.in(dir)) {
+      assertThat(journal.store.isTailLost(afterCrash)).isTrue();
+      assertThat(journal.store.isTailLost(new JournalExpectation(Map.of("a", 2L), true))).isFalse();
+      journal.write("b", 1, "b-one");
+    }
+    try (OpenJournal journal = OpenJournal.in(dir)) {
+      assertThat(journal.store.isTailLost(afterCrash)).isFalse();
+      journal.write("a", 3, "a-three");
+      assertThat(journal.replay("a", 3)).containsExactly("3=a-three");
+    }
+  }
 
   @Test
   void corruptRecordBodyAffectsOnlyItsPersistenceId() throws IOException {
@@ -324,7 +354,7 @@ class JournalDamageTest {
   }
 
   static boolean isEndLost(OpenJournal journal) {
-    return journal.store.isTailLost(new JournalExpectation(Map.of()));
+    return journal.store.isTailLost(new JournalExpectation(Map.of(), false));
   }
 
   private Path segment(long generation) {

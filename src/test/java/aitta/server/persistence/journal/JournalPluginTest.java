@@ -218,7 +218,8 @@ class JournalPluginTest {
     start(ConfigFactory.empty());
     append(spawn("tape"), "kept");
     stop();
-    system = Journals.system(dir, ConfigFactory.empty(), new JournalExpectation(Map.of("x", 1L)));
+    system =
+        Journals.system(dir, ConfigFactory.empty(), new JournalExpectation(Map.of("x", 1L), false));
     TestProbe<Tape.State> probe = probe();
     spawn("tape").tell(new Tape.Append("too early", probe.getRef()));
     await().until(JournalMonitor.get(system)::isTailLost);

@@ -7,15 +7,18 @@ import aitta.core.codec.Output;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingFormat;
 import aitta.server.support.io.Folders;
+import aitta.server.support.io.UncachedFile;
 import aitta.server.support.serialization.Cbor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
@@ -29,7 +32,8 @@ import org.slf4j.LoggerFactory;
  * content: the new content is written to a temporary file, fsynced and renamed, and then the
  * directory is fsynced. Writes are synchronized on this object.
  *
- * <p>In format 2, the file consists of:
+ * <p>The file has two equal halves in separate disk blocks, so that it survives the damage of
+ * either. In format 2, each half consists of:
  *
  * <ol>
  *   <li>the ASCII text {@code AITTA};
@@ -37,12 +41,16 @@ import org.slf4j.LoggerFactory;
  *       RocksDB store;
  *   <li>the file's name, which reveals a file that was renamed by mistake;
  *   <li>the length of the content as a varint, and the content;
- *   <li>a CRC-32C of all preceding bytes.
+ *   <li>a CRC-32C of all preceding bytes, and padding.
  * </ol>
+ *
+ * <p>The padding of the second half ends with a CRC-32C of the whole file. Release 1.1.0 checks
+ * only that, and writes one half without padding.
  */
 final class AtomicFile {
   private static final byte[] MAGIC = "AITTA".getBytes(StandardCharsets.US_ASCII);
   private static final int FORMAT = 2;
+  private static final int BLOCK = 4096;
   private static final Logger LOG = LoggerFactory.getLogger(AtomicFile.class);
   private static final String UNFINISHED = ".new";
   private static final Set<PosixFilePermission> OWNER =
@@ -179,11 +187,71 @@ final class AtomicFile {
   private byte[] enveloped(byte[] content) {
     Output out = new Output(content.length + name.length() + 32);
     out.putRaw(MAGIC).putByte(FORMAT).putString(name).putBytes(content);
-    byte[] checked = out.toBytes();
-    return new Output(checked.length + 8).putRaw(checked).putLong(checksum(checked)).toBytes();
+    byte[] one = out.putLong(checksum(out.toBytes())).toBytes();
+    int half = ((one.length + Long.BYTES) / BLOCK + 1) * BLOCK;
+    ByteBuffer file = ByteBuffer.allocate(2 * half).put(one).put(half, one);
+    int end = 2 * half - Long.BYTES;
+    return file.putLong(end, checksum(Arrays.copyOf(file.array(), end))).array();
   }
 
-  private byte[] content(byte[] bytes) throws DataDirectoryException {
+  /**
+   * Verifies the file on the disk, and restores a damaged half from the other one. The file keeps
+   * its inode and its times for {@link DirectoryFingerprint}. A concurrent {@link #write} is never
+   * undone, because it creates a new inode.
+   *
+   * @param addsHalf whether a file of release 1.1.0 gets its second half
+   * @return whether the file was intact
+   */
+  boolean scrub(boolean addsHalf) throws IOException {
+    try (FileChannel target = FileChannel.open(path(), StandardOpenOption.WRITE);
+        UncachedFile disk = new UncachedFile(path())) {
+      byte[] found = disk.read(0, (int) disk.size());
+      byte[] correct = enveloped(content(found));
+      boolean isIntact = Arrays.equals(found, correct) || firstHalf(found).length == found.length;
+      if (!isIntact || addsHalf && found.length < correct.length) {
+        FileTime modified = Files.getLastModifiedTime(path());
+        Channels.newOutputStream(target).write(correct);
+        target.truncate(correct.length).force(true);
+        Files.setLastModifiedTime(path(), modified);
+      }
+      return isIntact;
+    } catch (MalformedException e) {
+      return false;
+    }
+  }
+
+  private byte[] content(byte[] file) throws DataDirectoryException {
+    try {
+      return checkedContent(file);
+    } catch (MalformedException damage) {
+      for (int at : new int[] {0, file.length / 2}) {
+        try {
+          byte[] content = checkedContent(firstHalf(Arrays.copyOfRange(file, at, file.length)));
+          LOG.warn("{} is damaged. The node uses the intact copy within that file.", path());
+          return content;
+        } catch (MalformedException e) {
+          damage.addSuppressed(e);
+        }
+      }
+      throw damage;
+    }
+  }
+
+  /** Returns the first half without its padding, or no bytes if its lengths are malformed. */
+  private static byte[] firstHalf(byte[] file) {
+    Input in = new Input(file);
+    try {
+      in.getRaw(MAGIC.length + 1);
+      in.getString();
+      in.getBytes();
+      in.getLong();
+      return Arrays.copyOf(file, file.length - in.remaining());
+    } catch (MalformedException e) {
+      return new byte[0];
+    }
+  }
+
+  private byte[] checkedContent(byte[] bytes) throws DataDirectoryException {
     if (bytes.length < MAGIC.length + 1 + Long.BYTES) {
       throw new MalformedException("the file is truncated to " + bytes.length + " bytes");
     }

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -73,6 +74,9 @@ public final class DataDirectory implements Closeable {
   private final AtomicFile peerPositionsFile;
   private final AtomicFile levelFile;
   private final AtomicFile lostLogsFile;
+  private final AtomicFile scrubFile;
+  private final List<String> metadataFiles =
+      new ArrayList<>(List.of(DirectoryFingerprint.FILE, ExcusedMarks.FILE, RunMark.FILE));
 
   private volatile DirectoryIdentity identity;
   private volatile long start;
@@ -81,18 +85,24 @@ public final class DataDirectory implements Closeable {
     this.path = path;
     this.lock = lock;
     this.random = random;
-    this.identityFile = new AtomicFile(path, IDENTITY);
-    this.ringFile = new AtomicFile(path, "ring");
-    this.claimsFile = new AtomicFile(path, "claims");
-    this.secretsFile = new AtomicFile(path, "secrets");
-    this.peersFile = new AtomicFile(path, "peers");
-    this.settingsFile = new AtomicFile(path, "settings");
-    this.voteFile = new AtomicFile(path, "vote");
-    this.startFile = new AtomicFile(path, "start");
-    this.damagedTablesFile = new AtomicFile(path, "damaged-tables");
-    this.peerPositionsFile = new AtomicFile(path, "heard");
-    this.levelFile = new AtomicFile(path, "level");
-    this.lostLogsFile = new AtomicFile(path, "lost-logs");
+    this.identityFile = metadataFile(IDENTITY);
+    this.ringFile = metadataFile("ring");
+    this.claimsFile = metadataFile("claims");
+    this.secretsFile = metadataFile("secrets");
+    this.peersFile = metadataFile("peers");
+    this.settingsFile = metadataFile("settings");
+    this.voteFile = metadataFile("vote");
+    this.startFile = metadataFile("start");
+    this.damagedTablesFile = metadataFile("damaged-tables");
+    this.peerPositionsFile = metadataFile("heard");
+    this.levelFile = metadataFile("level");
+    this.lostLogsFile = metadataFile("lost-logs");
+    this.scrubFile = metadataFile("scrub");
+  }
+
+  private AtomicFile metadataFile(String name) {
+    metadataFiles.add(name);
+    return new AtomicFile(path, name);
   }
 
   /**
@@ -405,19 +415,13 @@ public final class DataDirectory implements Closeable {
 
   /**
    * Returns the bucket properties and runtime settings, encoded by {@code
-   * aitta.server.cluster.settings}. A damaged file yields an empty result if the ring has other
-   * members that can supply the settings.
+   * aitta.server.cluster.settings}.
+   *
+   * @throws DataDirectoryException if the file is damaged. Without it, the node would take strong
+   *     buckets for eventual ones, and report their keys as absent.
    */
   public Optional<byte[]> settings() throws IOException {
-    try {
-      return settingsFile.read();
-    } catch (DataDirectoryException e) {
-      if (ring().filter(ring -> ring.members().size() > 1).isEmpty()) {
-        throw e;
-      }
-      settingsFile.orphan(e);
-      return Optional.empty();
-    }
+    return settingsFile.read();
   }
 
   public void keepSettings(byte[] content) throws IOException {
@@ -500,6 +504,31 @@ public final class DataDirectory implements Closeable {
   public void markSecondCluster(String explanation) throws IOException {
     Folders.force(Files.writeString(path.resolve(SECOND_CLUSTER), explanation));
     Folders.force(path);
+  }
+
+  /** Returns the state of the scrub, or empty if it was never stored or is damaged. */
+  public <T> Optional<T> scrubState(Class<T> type) throws IOException {
+    try {
+      return scrubFile.read(type);
+    } catch (DataDirectoryException e) {
+      scrubFile.orphan(e);
+      return Optional.empty();
+    }
+  }
+
+  public void keepScrubState(Record state) throws IOException {
+    scrubFile.writeValue(state);
+  }
+
+  /** Returns the names of the existing files that {@link #scrub} can verify. */
+  public List<String> metadataFiles() {
+    return metadataFiles.stream().filter(name -> Files.exists(path.resolve(name))).toList();
+  }
+
+  /** Verifies a file, repairs it if possible, and returns whether it was intact. */
+  public boolean scrub(String name, FeatureLevel level) throws IOException {
+    // Release 1.1.0 could not read a file whose extension was interrupted.
+    return new AtomicFile(path, name).scrub(level.number() > FeatureLevel.SECOND.number());
   }
 
   /** Releases the lock on the directory. */

@@ -17,6 +17,8 @@ import java.nio.file.attribute.FileTime;
  * times are compared.
  */
 final class DirectoryFingerprint {
+  static final String FILE = "birthmark";
+
   /**
    * The allowed difference between creation times. Java versions report them with different
    * precision.
@@ -26,7 +28,7 @@ final class DirectoryFingerprint {
   private final AtomicFile file;
 
   DirectoryFingerprint(Path folder) {
-    this.file = new AtomicFile(folder, "birthmark");
+    this.file = new AtomicFile(folder, FILE);
   }
 
   /**

@@ -13,12 +13,14 @@ import java.util.Map;
  * Without this file, every startup would report a new loss until the table is written again.
  */
 public final class ExcusedMarks {
+  static final String FILE = "excused-marks";
+
   private record Kept(Map<String, Long> marks) {}
 
   private final AtomicFile file;
 
   public ExcusedMarks(DataDirectory directory) {
-    file = new AtomicFile(directory.path(), "excused-marks");
+    file = new AtomicFile(directory.path(), FILE);
   }
 
   /**

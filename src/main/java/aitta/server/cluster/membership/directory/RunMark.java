@@ -13,6 +13,8 @@ import java.nio.file.Path;
  * <p>This class is thread-safe.
  */
 public final class RunMark {
+  static final String FILE = "running";
+
   private static final Path BOOT = Path.of("/proc/sys/kernel/random/boot_id");
 
   /** The state in which the previous process left the directory. */
@@ -24,12 +26,13 @@ public final class RunMark {
     UNFORCED
   }
 
-  private record Mark(Left left, String boot) {}
+  private record Mark(Left left, String boot, boolean isJournalApplied) {}
 
   private final AtomicFile file;
   private final String boot;
   private final boolean periodic;
   private boolean suspect;
+  private boolean wasJournalApplied;
 
   private RunMark(AtomicFile file, String boot, boolean periodic) {
     this.file = file;
@@ -49,9 +52,9 @@ public final class RunMark {
 
   public static RunMark begin(Path folder, boolean holdsData, String boot, boolean periodic)
       throws IOException {
-    RunMark mark = new RunMark(new AtomicFile(folder, "running"), boot, periodic);
+    RunMark mark = new RunMark(new AtomicFile(folder, FILE), boot, periodic);
     mark.suspect = holdsData && mark.mayHaveLost();
-    mark.write(periodic ? Left.UNFORCED : Left.FORCED);
+    mark.write(periodic ? Left.UNFORCED : Left.FORCED, false);
     return mark;
   }
 
@@ -73,6 +76,7 @@ public final class RunMark {
   private boolean mayHaveLost() throws IOException {
     try {
       Mark left = file.read(Mark.class).orElse(null);
+      wasJournalApplied = left != null && left.isJournalApplied();
       return left == null
           || left.left() == Left.UNFORCED && (boot.isEmpty() || !left.boot().equals(boot));
     } catch (DataDirectoryException e) {
@@ -96,20 +100,30 @@ public final class RunMark {
   public synchronized void clear() throws IOException {
     if (suspect) {
       suspect = false;
-      write(periodic ? Left.UNFORCED : Left.FORCED);
+      write(periodic ? Left.UNFORCED : Left.FORCED, false);
     }
   }
 
-  /** Records a clean shutdown, with all writes on disk. */
-  public synchronized void close() throws IOException {
-    write(Left.CLOSED);
+  /** Returns what the previous run passed to {@link #close}, or false if it crashed. */
+  public boolean wasJournalApplied() {
+    return wasJournalApplied;
+  }
+
+  /**
+   * Records a clean shutdown, with all writes on disk.
+   *
+   * @param isJournalApplied whether the tables hold every acknowledged event of the journal
+   */
+  public synchronized void close(boolean isJournalApplied) throws IOException {
+    write(Left.CLOSED, isJournalApplied);
   }
 
   /**
    * Writes the marker file. While {@link #isSuspect} is true, the file records a possible data
    * loss, so that a restart does not forget it.
    */
-  private void write(Left left) throws IOException {
-    file.writeValue(suspect ? new Mark(Left.UNFORCED, "") : new Mark(left, boot));
+  private void write(Left left, boolean isJournalApplied) throws IOException {
+    file.writeValue(
+        suspect ? new Mark(Left.UNFORCED, "", false) : new Mark(left, boot, isJournalApplied));
   }
 }

@@ -1,6 +1,6 @@
 package aitta.server.persistence.journal.segment;
 
-import java.io.Closeable;
+import aitta.server.support.io.ReadableFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -26,13 +26,7 @@ public interface Disk {
   long usableBytes(Path dir) throws IOException;
 
   /** An open file. */
-  interface Handle extends Closeable {
-    /**
-     * Reads into {@code to}, starting at file offset {@code at}. Returns the number of bytes read,
-     * which fills the buffer unless the file ends first.
-     */
-    int read(ByteBuffer to, long at) throws IOException;
-
+  interface Handle extends ReadableFile {
     /** Writes all remaining bytes of {@code from}, starting at file offset {@code at}. */
     void write(ByteBuffer from, long at) throws IOException;
 
@@ -40,7 +34,5 @@ public interface Disk {
     void force() throws IOException;
 
     void truncate(long bytes) throws IOException;
-
-    long size() throws IOException;
   }
 }

@@ -1,6 +1,7 @@
 package aitta.server.persistence.journal.segment;
 
 import aitta.core.codec.Hashes;
+import aitta.server.support.io.ReadableFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -33,7 +34,7 @@ final class DurableMark {
    * Returns the stored offset up to which the segment was fsynced. Returns 0 if the checksum is
    * wrong, for example because the file was last used for a segment with another salt.
    */
-  static int read(Disk.Handle file, long salt) throws IOException {
+  static int read(ReadableFile file, long salt) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(BYTES);
     int durable = file.read(bytes, AT) < BYTES ? 0 : bytes.getInt(0);
     return bytes.getInt(4) == crc(salt, durable) ? durable : 0;

@@ -1,6 +1,7 @@
 package aitta.server.persistence.journal.segment;
 
 import aitta.core.codec.Hashes;
+import aitta.server.support.io.ReadableFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -38,7 +39,7 @@ public record SegmentHeader(
    *
    * @throws JournalException if the header is intact but has another format
    */
-  public static Optional<SegmentHeader> read(Disk.Handle file, Path path) throws IOException {
+  public static Optional<SegmentHeader> read(ReadableFile file, Path path) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(BYTES);
     int read = file.read(bytes, 0);
     if (read < BYTES

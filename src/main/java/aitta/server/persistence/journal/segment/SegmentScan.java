@@ -1,7 +1,10 @@
 package aitta.server.persistence.journal.segment;
 
+import aitta.server.support.io.ReadableFile;
+import aitta.server.support.io.UncachedFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
@@ -33,7 +36,7 @@ public final class SegmentScan {
   private static final int WINDOW_BYTES = 1 << 20;
   private static final int UNKNOWN = -1;
 
-  private final Disk.Handle file;
+  private final ReadableFile file;
   private final RecordCodec codec;
   private final CRC32C crc = new CRC32C();
   private final ByteBuffer window = ByteBuffer.allocate(WINDOW_BYTES).limit(0);
@@ -50,7 +53,7 @@ public final class SegmentScan {
    *
    * @param end the segment's end offset if it is known, or -1 to find it by scanning
    */
-  public SegmentScan(Disk.Handle file, SegmentHeader header, int end) throws IOException {
+  public SegmentScan(ReadableFile file, SegmentHeader header, int end) throws IOException {
     this.file = file;
     this.codec = new RecordCodec(header.salt());
     int size = (int) Math.min(file.size(), Integer.MAX_VALUE);
@@ -58,6 +61,27 @@ public final class SegmentScan {
     this.mark = Math.max(header.headEnd(), DurableMark.read(file, header.salt()));
     this.end = end == UNKNOWN ? Math.max(size, mark) : end;
     this.readable = Math.min(size, this.end);
+  }
+
+  /**
+   * Returns whether the header and all records before offset {@code end} are intact on the disk.
+   */
+  public static boolean isIntact(Path segment, int end) throws IOException {
+    try (UncachedFile file = new UncachedFile(segment)) {
+      SegmentHeader header = SegmentHeader.read(file, segment).orElse(null);
+      if (header == null) {
+        return false;
+      }
+      SegmentScan scan = new SegmentScan(file, header, end);
+      for (int offset = SegmentHeader.FIRST_RECORD; offset < end; ) {
+        RecordHeader record = scan.headerAt(offset);
+        if (record == null || !scan.bodyIsIntact(record, offset)) {
+          return false;
+        }
+        offset += record.totalBytes();
+      }
+      return true;
+    }
   }
 
   /** Scans the segment and returns where it ends. */

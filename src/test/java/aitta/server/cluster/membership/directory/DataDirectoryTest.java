@@ -9,16 +9,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
+import aitta.testing.FileDamage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class DataDirectoryTest {
   @TempDir Path home;
@@ -211,26 +216,55 @@ class DataDirectoryTest {
   }
 
   @Test
-  void anyCorruptByteInTheRingFileIsDetected() throws IOException {
+  void ringFileSurvivesAnyCorruptByteInOneHalfAndDetectsItInBoth() throws IOException {
     try (DataDirectory directory = open()) {
       directory.keepRing(ring());
       Path file = directory.path().resolve("ring");
       byte[] whole = Files.readAllBytes(file);
-      for (int i = 0; i < whole.length; i++) {
-        byte[] damaged = whole.clone();
-        damaged[i] ^= 0x10;
-        Files.write(file, damaged);
+      int half = whole.length / 2;
+      int used = half;
+      while (whole[used - 1] == 0) {
+        used--;
+      }
+      for (int i = 0; i < used; i++) {
+        Files.write(file, whole);
+        FileDamage.FLIPPED_BIT.apply(file, i);
+        assertThat(directory.ring()).as("byte %d", i).contains(ring());
+        FileDamage.FLIPPED_BIT.apply(file, half + i);
         assertThatThrownBy(directory::ring)
             .as("byte %d", i)
             .isInstanceOf(DataDirectoryException.class)
             .hasMessageContaining(file.toString());
-      }
-      for (int length = 0; length < whole.length; length++) {
-        Files.write(file, Arrays.copyOf(whole, length));
+        Files.write(file, Arrays.copyOf(whole, i));
         assertThatThrownBy(directory::ring)
-            .as("%d bytes", length)
-            .isInstanceOf(DataDirectoryException.class)
+            .as("%d bytes", i)
             .hasMessageContaining("restore the data directory from a backup");
+      }
+      Files.write(file, new byte[0]);
+      assertThat(directory.scrub("ring", FeatureLevel.NEWEST)).isFalse();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void damagedMetadataIsStillReadAndTheScrubRestoresIt(FileDamage damage) throws IOException {
+    Map<String, byte[]> files = new HashMap<>();
+    try (DataDirectory directory = open()) {
+      directory.keepSettings(new byte[] {7});
+      for (String name : directory.metadataFiles()) {
+        files.put(name, Files.readAllBytes(directory.path().resolve(name)));
+        damage.apply(directory.path().resolve(name), damage == FileDamage.TRUNCATED ? 1000 : 20);
+      }
+    }
+    assertThat(files).containsOnlyKeys("identity", "birthmark", "settings");
+    for (boolean isRestored : List.of(false, true)) {
+      try (DataDirectory directory = open()) {
+        assertThat(directory.isTrusted()).isTrue();
+        assertThat(directory.settings()).hasValue(new byte[] {7});
+        for (String name : files.keySet()) {
+          assertThat(directory.scrub(name, FeatureLevel.SECOND)).isEqualTo(isRestored);
+          assertThat(directory.path().resolve(name)).hasBinaryContent(files.get(name));
+        }
       }
     }
   }
@@ -299,9 +333,10 @@ class DataDirectoryTest {
       }
       assertThat(directory.peers()).isEmpty();
       assertThat(directory.vote()).isEmpty();
-      assertThat(directory.settings()).isEmpty();
+      // Until the settings had arrived, the keys of strong buckets would read as absent.
+      assertThatThrownBy(directory::settings).hasMessageContaining("settings is damaged");
       assertThat(directory.peerPositions()).isEmpty();
-      for (String name : List.of("peers", "vote", "settings", "heard")) {
+      for (String name : List.of("peers", "vote", "heard")) {
         assertThat(directory.path().resolve(name)).doesNotExist();
         assertThat(directory.path().resolve(name + ".damaged")).exists();
       }

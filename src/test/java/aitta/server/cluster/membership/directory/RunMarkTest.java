@@ -16,6 +16,16 @@ class RunMarkTest {
   }
 
   @Test
+  void journalCountsAsAppliedOnlyDirectlyAfterAShutdownThatSaidSo() throws IOException {
+    RunMark.begin(folder, false, "boot-1", false).close(true);
+    assertThat(begin("boot-1", false).wasJournalApplied()).isTrue();
+    RunMark afterCrash = begin("boot-1", false);
+    assertThat(afterCrash.wasJournalApplied()).isFalse();
+    afterCrash.close(false);
+    assertThat(begin("boot-1", false).wasJournalApplied()).isFalse();
+  }
+
+  @Test
   void startupAssumesNoDataLossInANewDataDirectory() throws IOException {
     assertThat(RunMark.begin(folder, false, "boot-1", true).isSuspect()).isFalse();
   }
@@ -43,14 +53,14 @@ class RunMarkTest {
   void startupAssumesNoDataLossAfterARebootIfAllWritesWereFsynced() throws IOException {
     RunMark.begin(folder, false, "boot-1", false);
     assertThat(begin("boot-2", true).isSuspect()).isFalse();
-    begin("boot-2", true).close();
+    begin("boot-2", true).close(true);
     assertThat(begin("boot-3", true).isSuspect()).isFalse();
   }
 
   @Test
   void possibleDataLossFlagPersistsAcrossRestartsUntilItIsCleared() throws IOException {
     RunMark.begin(folder, false, "boot-1", true);
-    begin("boot-2", true).close();
+    begin("boot-2", true).close(true);
     RunMark again = begin("boot-2", false);
     assertThat(again.isSuspect()).isTrue();
     again.clear();
