@@ -94,6 +94,7 @@ public record ClusterReport(
    *     data that has not been freed yet; null if the node has not reported it
    * @param freeBytes the free space on the node's disk; null if {@code usedBytes} is
    * @param region the node's region in the replication plan; null if no region matches its zone
+   * @param lastScrub when the node last completed a scrub, in RFC 3339 format, or null
    */
   public record Node(
       String id,
@@ -115,7 +116,8 @@ public record ClusterReport(
       String start,
       Long usedBytes,
       Long freeBytes,
-      String region) {
+      String region,
+      String lastScrub) {
     public Node {
       hintsFor = Collections.unmodifiableMap(new TreeMap<>(hintsFor)); // Sort by node id.
     }

@@ -96,6 +96,7 @@ public final class AittaCommand implements Runnable {
               "Operate a cluster",
               OkToStopCommand.class,
               RepairCommand.class,
+              ScrubCommand.class,
               BackupCommand.class,
               RestoreCommand.class,
               ReplicasCommand.class,

@@ -105,7 +105,8 @@ final class StatusCommand extends ClientSubcommand {
                         node.commit(),
                         size(node.usedBytes(), forPeople),
                         size(node.freeBytes(), forPeople),
-                        node.region()))
+                        node.region(),
+                        node.lastScrub()))
             .toList();
     return new Report(
         List.of(
@@ -124,7 +125,8 @@ final class StatusCommand extends ClientSubcommand {
             "COMMIT",
             "USED",
             "FREE",
-            "REGION"),
+            "REGION",
+            "LAST-SCRUB"),
         rows,
         report);
   }

@@ -13,6 +13,7 @@ import aitta.api.RepairReport;
 import aitta.api.ReplicationReport;
 import aitta.api.RestoreReport;
 import aitta.api.RingReport;
+import aitta.api.ScrubReport;
 import aitta.api.SlowReport;
 import aitta.api.StopReport;
 import aitta.api.TopReport;
@@ -98,6 +99,17 @@ public final class Cluster {
     HttpCall call =
         HttpCall.read(member(node, "ok-to-stop").toString()).withDefaultTimeout(CHANGE_TIMEOUT);
     return sent(call, StopReport.class);
+  }
+
+  /** Returns the state and the findings of each node's scrub. This needs the role {@code admin}. */
+  public ScrubReport scrubs() {
+    return report(TargetBuilder.at("/v1/cluster/scrub"), ScrubReport.class);
+  }
+
+  /** Makes all reachable nodes verify their files. Use {@link #scrubs} to follow the progress. */
+  public ScrubReport scrub() {
+    HttpCall call = HttpCall.change("POST", "/v1/cluster/scrub", RetrySafety.HARMLESS);
+    return sent(call.withDefaultTimeout(CHANGE_TIMEOUT), ScrubReport.class);
   }
 
   /** Returns the anti-entropy status of each range. */

@@ -125,7 +125,7 @@ class ClusterSubcommandsTest {
         .containsPattern("n2 .* 1.1.0 +abc1")
         .containsPattern("n3 .* 1.2.0 +abc2");
     assertThat(aitta.run("status -o raw")).isZero();
-    assertThat(aitta.out().lines()).hasSize(3).allMatch(line -> line.split("\t").length == 16);
+    assertThat(aitta.out().lines()).hasSize(3).allMatch(line -> line.split("\t").length == 17);
     assertThat(aitta.run("status -o json")).isZero();
     assertThat(Json.MAPPER.readValue(aitta.out(), ClusterReport.class).nodes()).hasSize(3);
   }
@@ -175,7 +175,7 @@ class ClusterSubcommandsTest {
     aitta.run("status");
     assertThat(aitta.out())
         .containsPattern(
-            "DISK +HTTP +VERSION +COMMIT +USED +FREE +REGION\n"
+            "DISK +HTTP +VERSION +COMMIT +USED +FREE +REGION +LAST-SCRUB\n"
                 + "n1 .* 7 for n2, 2 for n3 .* full +here .* 2.0 KiB +512 B");
   }
 

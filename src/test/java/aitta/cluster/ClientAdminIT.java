@@ -110,6 +110,8 @@ class ClientAdminIT {
 
   @Test
   void callsRepairMembershipAndBackupOperations() {
+    assertThat(client.cluster().scrub().nodes()).isNotEmpty();
+    assertThat(client.cluster().scrubs().nodes()).allMatch(node -> node.found().isEmpty());
     assertThat(client.cluster().finalizeUpgrade()).isEqualTo(client.cluster().status().upgrade());
     client.cluster().repair(3);
     assertThat(client.cluster().lostRanges().ranges()).isEmpty();

@@ -3,7 +3,6 @@ package aitta.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -12,15 +11,11 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.List;
-import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * A copy of the data directory of a stopped node, with helpers to restore or corrupt the original
- * directory.
+ * A copy of the data directory of a stopped node, with helpers to restore the original directory.
  */
 final class DataDirectoryCopy {
   private final TestNode node;
@@ -110,35 +105,5 @@ final class DataDirectoryCopy {
             return FileVisitResult.CONTINUE;
           }
         });
-  }
-
-  /** Returns the non-empty files in the data directory of a stopped node, sorted by path. */
-  static List<Path> filesOf(TestNode node) {
-    try (Stream<Path> below = Files.walk(node.dataDir())) {
-      List<Path> files = new ArrayList<>();
-      for (Path file : below.sorted().toList()) {
-        if (Files.isRegularFile(file) && Files.size(file) > 0) {
-          files.add(file);
-        }
-      }
-      return files;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  /** Flips {@code count} randomly chosen bits in the file. */
-  static void flipBits(Path file, int count, RandomGenerator random) {
-    try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
-      for (int i = 0; i < count; i++) {
-        long offset = random.nextLong(bytes.length());
-        bytes.seek(offset);
-        int old = bytes.read();
-        bytes.seek(offset);
-        bytes.write(old ^ 1 << random.nextInt(8));
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

@@ -212,4 +212,11 @@ class SubcommandsIT {
     assertThat(aitta.out()).isEmpty(); // The report is empty because no data would be lost.
     assertThat(run("repair --range 3 --accept-loss --no-wait")).isZero();
   }
+
+  @Test
+  void scrubFindsNothingOnHealthyNodes() {
+    assertThat(run("scrub --wait 3m")).as(aitta.err()).isZero();
+    assertThat(aitta.out()).containsPattern("n1 +no +\\S+Z +- +-");
+    assertThat(run("scrub --no-wait")).isZero();
+  }
 }

@@ -169,7 +169,8 @@ final class SimulatedListings {
             0,
             0,
             0,
-            List.of());
+            List.of(),
+            0);
     for (NodeId other : node.view().peers().keySet()) {
       if (node.view().isReachable(other)) {
         shared.peers().ask(other, report, 0);

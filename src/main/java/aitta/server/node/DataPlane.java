@@ -17,7 +17,10 @@ import aitta.server.store.ClusterStore;
 import aitta.server.store.activity.Activity;
 import aitta.server.store.admin.ClusterAdministration;
 import aitta.server.store.admin.NodeReports;
+import aitta.server.store.scrub.DataFiles;
+import aitta.server.store.scrub.Scrubber;
 import aitta.server.support.clock.NodeClock;
+import aitta.server.support.concurrent.Daemons;
 import aitta.server.support.config.Settings;
 import aitta.server.support.security.Credentials;
 import java.time.Duration;
@@ -27,6 +30,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -61,6 +68,9 @@ public final class DataPlane implements Part {
   private final AtomicReference<ClusterAdministration.Services> adminServices =
       new AtomicReference<>();
   private final AtomicReference<Channels> channels = new AtomicReference<>();
+  private final ScheduledExecutorService scrubThread =
+      new ScheduledThreadPoolExecutor(
+          1, Daemons.named("aitta-scrub"), new ThreadPoolExecutor.DiscardPolicy());
   private DataWiring.Network network;
   private volatile DataWiring actors;
   private List<Cancellable> timers = List.of();
@@ -103,14 +113,29 @@ public final class DataPlane implements Part {
   public CompletionStage<Done> start(ActorContext<?> guardian, NodeContext context) {
     ActorSystem<?> system = guardian.getSystem();
     storage.disk().checkFreeSpace();
+    JournalMonitor journal = JournalMonitor.get(system);
+    Checkpointer checkpointer = new Checkpointer(storage.store(), journal, this::maxJournalBytes);
+    DataFiles files =
+        new DataFiles(
+            context.directory(),
+            () -> context.view().get().level(),
+            storage.store(),
+            storage.manifest(),
+            journal,
+            checkpointer);
+    Scrubber scrubber =
+        new Scrubber(
+            context.directory(),
+            files,
+            settings.storage().scrubInterval(),
+            settings.storage().scrubBytesPerSecond(),
+            clock::ownMillis);
     DataWiring started =
-        new DataWiring(guardian, context, network, storage, clock, activity, metrics);
+        new DataWiring(guardian, context, network, storage, clock, activity, scrubber, metrics);
     actors = started;
     storeServices.set(started.storeServices());
     adminServices.set(started.adminServices());
     channels.set(started.channels());
-    JournalMonitor journal = JournalMonitor.get(system);
-    Checkpointer checkpointer = new Checkpointer(storage.store(), journal, this::maxJournalBytes);
     space =
         new SpaceKeeper(
             storage.store(),
@@ -140,6 +165,7 @@ public final class DataPlane implements Part {
             done -> {
               started.replay().end();
               started.backups().start();
+              scrubThread.scheduleWithFixedDelay(scrubber::step, 0, 1, TimeUnit.SECONDS);
               return done;
             });
   }
@@ -149,6 +175,7 @@ public final class DataPlane implements Part {
     String self = settings.node().id().value();
     List<Alert> alerts = new ArrayList<>(actors.backups().alerts());
     alerts.addAll(credentials.alerts(self, Instant.now()));
+    alerts.addAll(actors.scrubber().alerts());
     clock.alert(self).ifPresent(alerts::add);
     actors.report(context.view().get(), alerts);
   }
@@ -209,7 +236,7 @@ public final class DataPlane implements Part {
   @Override
   public CompletionStage<Done> stop() {
     timers.forEach(Cancellable::cancel);
-    stopReclaiming();
+    stopBackgroundWork();
     if (actors == null) {
       return CompletableFuture.completedFuture(Done.getInstance());
     }
@@ -217,7 +244,11 @@ public final class DataPlane implements Part {
     return actors.leadership().handOver();
   }
 
-  private void stopReclaiming() {
+  private void stopBackgroundWork() {
+    scrubThread.shutdown();
+    if (actors != null) {
+      actors.scrubber().stop();
+    }
     if (space != null) {
       space.stop();
     }
@@ -225,7 +256,7 @@ public final class DataPlane implements Part {
 
   @Override
   public void close() {
-    stopReclaiming();
+    stopBackgroundWork();
     storage.close(); // Closing the storage flushes all acknowledged writes.
     if (actors != null) {
       storage.savePeerPositions();

@@ -63,6 +63,8 @@ import aitta.server.store.feed.FeedService;
 import aitta.server.store.listing.ListingService;
 import aitta.server.store.listing.Listings;
 import aitta.server.store.listing.RowLister;
+import aitta.server.store.scrub.Scrubber;
+import aitta.server.store.scrub.Scrubs;
 import aitta.server.store.sharding.DeletionDispatcher;
 import aitta.server.store.sharding.DeletionRunner;
 import aitta.server.store.sharding.Deletions;
@@ -137,6 +139,7 @@ final class DataWiring {
   private final ReplicaReports replicaReports;
   private final ActivityReports activityReports;
   private final Backups backups;
+  private final Scrubs scrubs;
 
   /**
    * Creates and connects the components.
@@ -150,6 +153,7 @@ final class DataWiring {
       NodeStorage storage,
       NodeClock clock,
       Activity activity,
+      Scrubber scrubber,
       IntFunction<MetricsReport> metrics) {
     settings = node.settings();
     this.storage = storage;
@@ -228,6 +232,7 @@ final class DataWiring {
     deletions = startSharding(guardian, node);
     backups = createBackups(node, storage);
 
+    scrubs = new Scrubs(control, scrubber);
     detectStorageStalls();
     peerRequests.open(
         wiring.requestHandlers(
@@ -433,7 +438,8 @@ final class DataWiring {
             logSizes,
             storage.usedBytes(JournalMonitor.get(system)),
             storage.disk().usableBytes(),
-            alerts);
+            alerts,
+            scrubber().completedMillis());
     for (NodeId node : view.peers().keySet()) {
       if (view.isReachable(node)) {
         shared.peers().ask(node, report, 0);
@@ -477,6 +483,7 @@ final class DataWiring {
         replicaReports,
         activityReports,
         backups,
+        scrubs,
         metricsExchange);
   }
 
@@ -546,6 +553,10 @@ final class DataWiring {
   /** The engines start before the backups, and keep all their rounds until then. */
   private long backedUpRound(int range) {
     return backups == null ? 0 : backups.continuous().backedUpRound(range);
+  }
+
+  Scrubber scrubber() {
+    return scrubs.own();
   }
 
   Backups backups() {

@@ -197,7 +197,8 @@ public final class EventualWiring {
       RaftSizes logSizes,
       long usedBytes,
       long freeBytes,
-      List<Alert> alerts) {
+      List<Alert> alerts,
+      long scrubbedMillis) {
     Map<NodeId, Long> counted = hintStatistics.counts();
     ReplicaStatistics statistics = router.statistics();
     BucketSize strong = logSizes.measure(logs.running().keySet());
@@ -221,7 +222,8 @@ public final class EventualWiring {
         shared.peers().clusterClock().ownMillis(),
         usedBytes,
         freeBytes,
-        alerts);
+        alerts,
+        scrubbedMillis);
   }
 
   /** Returns a new map with the size of the live values of each replica and of the hint store. */

@@ -1,6 +1,7 @@
 package aitta.server.node;
 
 import aitta.api.ClusterReport;
+import aitta.api.ScrubReport;
 import aitta.core.ring.Ring;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.membership.view.ClusterView;
@@ -91,6 +92,7 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
     feeds(data.feeds().statistics());
     hints(data.local().hintStatistics());
     replicas(data.local().router().statistics());
+    scrub(data.scrubber().report(), data.scrubber().completedMillis());
     repair(data.repairs().own().join());
     rowCache(data.local().rowCache().statistics());
     transfers(data.repairWiring().transfers(), data.throttling().handoff().bytesPerSecond());
@@ -102,6 +104,13 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
         "aitta_backup_one_time_age_seconds",
         "Time since the start of the last complete one-time backup",
         seconds(data.backups().oneTime().age()));
+  }
+
+  private void scrub(ScrubReport.Node scrub, long completedMillis) {
+    gauge("aitta_scrub_last_pass_timestamp_seconds", "End of the last pass", completedMillis / 1e3);
+    counter("aitta_scrub_verified_bytes", "Bytes verified by the scrub", scrub.verifiedBytes());
+    gauge("aitta_scrub_findings", "Damaged files found by the latest pass", scrub.found().size());
+    gauge("aitta_storage_unreadable", "Files and tables to be repaired", scrub.unreadable().size());
   }
 
   private static double seconds(Duration age) {

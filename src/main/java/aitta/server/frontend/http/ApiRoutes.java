@@ -241,6 +241,12 @@ final class ApiRoutes extends ApiDirectives {
                     getOrHead(() -> asAdmin(cluster::repairs)),
                     post(() -> asAdmin(withoutBody(cluster::repair))))),
         path(
+            "scrub",
+            () ->
+                concat(
+                    getOrHead(() -> asAdmin(call -> cluster.scrub(call, false))),
+                    post(() -> asAdmin(withoutBody(call -> cluster.scrub(call, true)))))),
+        path(
             "settings",
             () ->
                 concat(

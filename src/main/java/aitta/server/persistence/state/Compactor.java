@@ -4,6 +4,7 @@ import aitta.server.persistence.state.StoreFiles.SortedFile;
 import aitta.server.persistence.state.StoreFiles.Span;
 import aitta.server.persistence.state.table.TableId;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
@@ -77,7 +78,7 @@ final class Compactor {
   /** Returns the size of each blob file by its number. A lower number means an older file. */
   NavigableMap<Long, Long> blobFiles() {
     NavigableMap<Long, Long> sizes = new TreeMap<>();
-    for (String live : call(() -> rocks.getLiveFiles(false)).files) {
+    for (String live : liveFiles()) {
       if (live.endsWith(".blob")) {
         String name = live.substring(live.lastIndexOf('/') + 1);
         long number = Long.parseLong(name.substring(0, name.indexOf('.')));
@@ -85,6 +86,11 @@ final class Compactor {
       }
     }
     return sizes;
+  }
+
+  /** Returns the names of the files in use. Any thread may call this. */
+  List<String> liveFiles() {
+    return call(() -> rocks.getLiveFiles(false)).files;
   }
 
   long sortedBytes() {

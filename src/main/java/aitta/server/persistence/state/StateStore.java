@@ -381,6 +381,10 @@ public final class StateStore implements RowStore, AutoCloseable {
     return compacts;
   }
 
+  TableCatalog catalog() {
+    return catalog;
+  }
+
   Compactor compactor() {
     return compactor;
   }

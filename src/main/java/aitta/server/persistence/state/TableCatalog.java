@@ -2,6 +2,8 @@ package aitta.server.persistence.state;
 
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.support.io.Folders;
+import aitta.server.support.io.UncachedFile;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -27,8 +29,9 @@ final class TableCatalog {
 
   TableCatalog(Path directory) {
     file = directory.resolve("TABLES");
-    try (InputStream raw = Files.newInputStream(file);
-        InputStream in = new GZIPInputStream(raw)) {
+    try (UncachedFile raw = new UncachedFile(file);
+        InputStream in =
+            new GZIPInputStream(new ByteArrayInputStream(raw.read(0, (int) raw.size())))) {
       String text = new String(in.readAllBytes(), StandardCharsets.US_ASCII);
       saved = Optional.of(text.lines().map(TableId::parse).collect(Collectors.toSet()));
     } catch (IOException e) {
@@ -39,6 +42,17 @@ final class TableCatalog {
   /** Returns the tables of the last flush, or empty if the file is missing or corrupt. */
   synchronized Optional<Set<TableId>> tables() {
     return saved;
+  }
+
+  /** Writes the file again if it is damaged, and returns whether it was intact. */
+  synchronized boolean scrub() throws RocksDBException {
+    Optional<Set<TableId>> known = saved;
+    if (known.isEmpty() || known.equals(new TableCatalog(file.getParent()).saved)) {
+      return true;
+    }
+    saved = Optional.empty();
+    save(known.get());
+    return false;
   }
 
   /** Durably replaces the file if the tables have changed. A failure counts as one of the flush. */

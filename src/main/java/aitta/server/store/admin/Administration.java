@@ -11,6 +11,7 @@ import aitta.api.MetricsReport;
 import aitta.api.RepairReport;
 import aitta.api.ReplicationReport;
 import aitta.api.RingReport;
+import aitta.api.ScrubReport;
 import aitta.api.SlowReport;
 import aitta.api.StopReport;
 import aitta.api.TopReport;
@@ -50,6 +51,9 @@ public interface Administration {
 
   /** Asks all nodes for their recent slow requests. */
   CompletionStage<NodeReply<SlowReport>> slowRequests();
+
+  /** Returns the state of each node's scrub. With {@code starts}, it first requests a pass. */
+  CompletionStage<NodeReply<ScrubReport>> scrub(boolean starts);
 
   /** Asks all nodes which Raft groups they lead, and how far their followers lag. */
   CompletionStage<NodeReply<LeaderReport>> leaders();

@@ -11,6 +11,7 @@ import aitta.api.MetricsReport;
 import aitta.api.RepairReport;
 import aitta.api.ReplicationReport;
 import aitta.api.RingReport;
+import aitta.api.ScrubReport;
 import aitta.api.SlowReport;
 import aitta.api.StopReport;
 import aitta.api.TopReport;
@@ -30,6 +31,7 @@ import aitta.server.store.backup.Backups;
 import aitta.server.store.backup.full.BackupCoordinator;
 import aitta.server.store.backup.restore.RestoreBatch;
 import aitta.server.store.backup.restore.RestoreIntake;
+import aitta.server.store.scrub.Scrubs;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -51,6 +53,7 @@ public final class ClusterAdministration implements Administration {
       ReplicaReports replicas,
       ActivityReports activity,
       Backups backups,
+      Scrubs scrubs,
       MetricsExchange metrics) {}
 
   private final NodeContext node;
@@ -126,6 +129,11 @@ public final class ClusterAdministration implements Administration {
   @Override
   public CompletionStage<NodeReply<SlowReport>> slowRequests() {
     return whenReady(() -> services.get().activity().slow());
+  }
+
+  @Override
+  public CompletionStage<NodeReply<ScrubReport>> scrub(boolean starts) {
+    return whenReady(() -> services.get().scrubs().ask(starts));
   }
 
   @Override

@@ -189,7 +189,10 @@ public final class Reports {
         status == ClusterReport.Status.UNREACHABLE ? starts.get(id.value()) : null,
         hasDisk ? report.usedBytes() : null,
         hasDisk ? report.freeBytes() : null,
-        regionName(ring, id));
+        regionName(ring, id),
+        report.scrubbedMillis() == 0
+            ? null
+            : Instant.ofEpochSecond(report.scrubbedMillis() / 1000).toString());
   }
 
   /** Returns the name of a node's region, or null if no region of the plan matches its zone. */

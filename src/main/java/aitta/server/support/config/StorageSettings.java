@@ -11,13 +11,16 @@ import java.util.OptionalLong;
  *     files
  * @param diskReserveBytes the free disk space below which the node rejects new versions
  * @param raftLogBytes the disk space for Raft entries that some owner lacks; empty for {@code auto}
+ * @param scrubInterval the time between the starts of two passes of the scrub
  */
 public record StorageSettings(
     Durability durability,
     Duration syncInterval,
     int blobThresholdBytes,
     long diskReserveBytes,
-    OptionalLong raftLogBytes) {
+    OptionalLong raftLogBytes,
+    Duration scrubInterval,
+    long scrubBytesPerSecond) {
   private static final String RAFT_LOG_SIZE = "aitta.storage.raft-log-size";
   private static final long LARGEST_AUTO_RAFT_LOG = 8L << 30;
 
@@ -29,7 +32,9 @@ public record StorageSettings(
         reader.size("aitta.storage.disk-reserve", "1MiB", "1TiB"),
         reader.isAuto(RAFT_LOG_SIZE)
             ? OptionalLong.empty()
-            : OptionalLong.of(reader.size(RAFT_LOG_SIZE, "1MiB", "1TiB")));
+            : OptionalLong.of(reader.size(RAFT_LOG_SIZE, "1MiB", "1TiB")),
+        reader.duration("aitta.storage.scrub-interval", "1h", "365d"),
+        reader.size("aitta.storage.scrub-rate", "64KiB", "10GiB"));
   }
 
   /** Returns the disk space for Raft entries on a volume of this size. */

@@ -20,30 +20,22 @@ public final class UncachedFile implements ReadableFile {
       ByteBuffer.allocateDirect(2 * WINDOW).alignedSlice(WINDOW);
 
   private final FileChannel channel;
-  private final boolean isDirect;
   private final ByteBuffer window = ByteBuffer.allocate(WINDOW);
   private long windowAt = -1;
 
   public UncachedFile(Path file) throws IOException {
-    FileChannel direct = openDirect(file);
-    isDirect = direct != null;
-    channel = isDirect ? direct : FileChannel.open(file);
+    channel = open(file);
   }
 
-  /** Returns whether the file system supports direct I/O. */
-  public boolean isDirect() {
-    return isDirect;
-  }
-
-  private static FileChannel openDirect(Path file) {
+  private static FileChannel open(Path file) throws IOException {
     try {
       // Naming this class in code would cause a compiler warning that cannot be suppressed.
       Object direct =
           Class.forName("com.sun.nio.file.ExtendedOpenOption").getField("DIRECT").get(null);
       boolean isAligned = WINDOW % Files.getFileStore(file).getBlockSize() == 0;
-      return isAligned ? FileChannel.open(file, (OpenOption) direct) : null;
+      return isAligned ? FileChannel.open(file, (OpenOption) direct) : FileChannel.open(file);
     } catch (IOException | ReflectiveOperationException | UnsupportedOperationException e) {
-      return null;
+      return FileChannel.open(file);
     }
   }
 

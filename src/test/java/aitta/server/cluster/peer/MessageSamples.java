@@ -102,7 +102,8 @@ final class MessageSamples {
             0,
             0,
             0,
-            List.of()));
+            List.of(),
+            0));
     writes()
         .forEach(
             (name, write) ->

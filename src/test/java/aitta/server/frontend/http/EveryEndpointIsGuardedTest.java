@@ -85,7 +85,7 @@ class EveryEndpointIsGuardedTest {
         return reads ? Role.READER : ofBucket ? Role.ADMIN : Role.WRITER;
       }
       boolean isOfAdmins =
-          template.matches("/v1/cluster/(top|slow|settings|repair|backup|backup/.*)");
+          template.matches("/v1/cluster/(top|slow|settings|repair|scrub|backup|backup/.*)");
       return reads && !isOfAdmins || template.equals("/v1/batch") ? null : Role.ADMIN;
     }
 

@@ -14,6 +14,7 @@ import aitta.api.MovePlan;
 import aitta.api.RepairReport;
 import aitta.api.ReplicationReport;
 import aitta.api.RingReport;
+import aitta.api.ScrubReport;
 import aitta.api.SlowReport;
 import aitta.api.StopReport;
 import aitta.api.TopReport;
@@ -86,7 +87,8 @@ public final class FakeAdministration implements Administration {
             null,
             null,
             null,
-            "*");
+            "*",
+            null);
     return given(
         new ClusterReport(
             "n1",
@@ -144,6 +146,14 @@ public final class FakeAdministration implements Administration {
   @Override
   public CompletionStage<NodeReply<SlowReport>> slowRequests() {
     return given(new SlowReport(store.activity().slow().entries(), List.of()));
+  }
+
+  @Override
+  public CompletionStage<NodeReply<ScrubReport>> scrub(boolean starts) {
+    return given(
+        new ScrubReport(
+            List.of(new ScrubReport.Node("n1", starts, null, 1, List.of("ring"), List.of())),
+            List.of()));
   }
 
   @Override

@@ -51,7 +51,7 @@ class NodeReportsTest {
     reports.put(
         from,
         new NodeReport(
-            0, 0, 0, hints, toCompare, 0, false, 0, List.of(), 0, "", "", 0, 0, 0, List.of()));
+            0, 0, 0, hints, toCompare, 0, false, 0, List.of(), 0, "", "", 0, 0, 0, List.of(), 0));
   }
 
   @Test

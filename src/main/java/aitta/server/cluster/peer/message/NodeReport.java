@@ -24,6 +24,7 @@ import java.util.Map;
  * @param usedBytes the size of the node's RocksDB files and event journal; 0 if it is unknown
  * @param freeBytes the free space on the node's disk; valid only if {@code usedBytes} is not 0
  * @param alerts the conditions that only the node itself can detect; empty before release 2.0.0
+ * @param scrubbedMillis when the last pass of the scrub ended, in epoch milliseconds, or 0
  */
 public record NodeReport(
     long id,
@@ -41,7 +42,8 @@ public record NodeReport(
     long wallMillis,
     long usedBytes,
     long freeBytes,
-    List<Alert> alerts)
+    List<Alert> alerts,
+    long scrubbedMillis)
     implements PeerMessage.PeerRequest {
   static final int MAX_TRANSFERS = 64;
 

@@ -83,6 +83,11 @@ public record ClusterHandlers(Administration admin, IntSupplier ranges, StoreCal
         : Responses.ok(report);
   }
 
+  public CompletionStage<HttpResponse> scrub(ApiCall call, boolean starts) throws Refusal {
+    call.query(List.of());
+    return report(starts ? 202 : 200, () -> admin.scrub(starts));
+  }
+
   public CompletionStage<HttpResponse> repairs(ApiCall call) throws Refusal {
     call.query(List.of());
     return report(admin::repairs);
