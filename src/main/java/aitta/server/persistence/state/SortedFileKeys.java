@@ -3,6 +3,7 @@ package aitta.server.persistence.state;
 import static java.util.Arrays.compareUnsigned;
 
 import aitta.server.persistence.state.StoreFiles.SortedFile;
+import aitta.server.persistence.state.table.RowChange;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Set;
@@ -85,7 +86,7 @@ record SortedFileKeys(Path directory, SortedFile file) {
    * the bounds of its blocks, so this method probes: first with ever shorter keys until it has
    * passed the block, and then byte by byte towards the block's last key.
    */
-  private static byte[] endOfGap(byte[] start, Predicate<byte[]> isReadable) {
+  static byte[] endOfGap(byte[] start, Predicate<byte[]> isReadable) {
     byte[] key = start;
     for (byte[] next = increment(key); !isReadable.test(next); next = increment(key)) {
       key = next;
@@ -95,6 +96,12 @@ record SortedFileKeys(Path directory, SortedFile file) {
         key = EmptyRanges.successor(key)) {
       while (key[key.length - 1] != (byte) 0xff && !isReadable.test(increment(key))) {
         key = increment(key);
+      }
+      // The index may give the block an exclusive bound. It then has no last key to converge on.
+      byte[] highest = Arrays.copyOf(key, Math.max(key.length, 2 * RowChange.MAX_ROW_BYTES));
+      Arrays.fill(highest, key.length, highest.length, (byte) 0xff);
+      if (key[key.length - 1] == (byte) 0xff && !isReadable.test(highest)) {
+        return increment(key);
       }
     }
     return key;
