@@ -1,13 +1,14 @@
 package aitta.server.cluster.peer;
 
 import aitta.core.model.NodeId;
+import aitta.server.cluster.peer.message.ListingMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import java.util.function.Consumer;
 
 /**
  * Takes the messages of a {@link PeerEndpoint}, which peers can reach before the node has opened
- * its data. Until then, a request for a leader is refused, because only a refusal allows its sender
- * to repeat a write elsewhere. Other messages are dropped. This class is thread-safe.
+ * its data. Until then, requests for which a client waits are refused, so that their senders turn
+ * to another node at once. Other messages are dropped. This class is thread-safe.
  */
 public final class PeerInbox implements Consumer<Envelope> {
   private volatile Consumer<Envelope> receiver;
@@ -16,7 +17,8 @@ public final class PeerInbox implements Consumer<Envelope> {
   public PeerInbox(NodeId self, PeerTransport transport) {
     receiver =
         envelope -> {
-          if (envelope.message() instanceof PeerMessage.ForwardToLeader request) {
+          PeerMessage request = envelope.message();
+          if (request.id() != 0 && servesClient(request)) {
             PeerMessage refusal =
                 new PeerMessage.Refused(
                     request.id(), PeerMessage.Reason.STARTING, "node " + self + " is starting");
@@ -24,6 +26,14 @@ public final class PeerInbox implements Consumer<Envelope> {
             transport.send(envelope.from(), new Envelope(self, 0, 0, 0, refusal));
           }
         };
+  }
+
+  private static boolean servesClient(PeerMessage message) {
+    return message instanceof PeerMessage.ForwardToLeader
+        || message instanceof PeerMessage.Forward
+        || message instanceof PeerMessage.ReplicaRequest
+        || message instanceof PeerMessage.HintRequest
+        || message instanceof ListingMessage.ListRows;
   }
 
   /** Passes all later messages to {@code next}. */

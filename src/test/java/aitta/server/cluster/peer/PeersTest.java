@@ -109,7 +109,7 @@ class PeersTest {
   }
 
   @Test
-  void startingNodeRefusesOnlyRequestsForALeaderAndNeverExecutesThem() {
+  void startingNodeRefusesOnlyRequestsOfClientsAndNeverExecutesThem() {
     PeerInbox inbox =
         new PeerInbox(
             B,
@@ -121,18 +121,22 @@ class PeersTest {
     List<PeerMessage.PeerResponse> replies = new ArrayList<>();
     long id = peers.open((from, reply) -> replies.add(reply));
     peers.ask(B, new PeerMessage.ForwardToLeader(id, 0, MessageSamples.writeWithContent()), 100);
+    peers.ask(B, forward(id), 100);
     peers.ask(B, request(id), 100);
+    peers.ask(B, new PeerMessage.FetchHint(id, forward(id).write().key(), List.of(A), true), 100);
+    peers.ask(B, new PeerMessage.Greet(id, 2), 100);
     List<Envelope> requests = List.copyOf(sent);
     requests.forEach(inbox);
     assertThat(replies)
-        .containsExactly(
+        .hasSize(4)
+        .containsOnly(
             new PeerMessage.Refused(id, PeerMessage.Reason.STARTING, "node b is starting"));
 
     List<Envelope> passed = new ArrayList<>();
     inbox.open(passed::add);
     requests.forEach(inbox);
     assertThat(passed).isEqualTo(requests);
-    assertThat(replies).hasSize(1);
+    assertThat(replies).hasSize(4);
   }
 
   @Test
