@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -87,18 +89,35 @@ class JoiningIT {
     if (!node.isRunning()) {
       start(List.of(node));
     } else if (paused.remove(node)) {
+      progress("resuming " + node);
       node.resume();
     } else {
       switch (random.nextInt(5)) {
-        case 0 -> cluster.network().cutOff(index);
-        case 1 -> cluster.network().heal();
+        case 0 -> {
+          progress("cutting off " + node);
+          cluster.network().cutOff(index);
+          awaitNoticed(node);
+        }
+        case 1 -> {
+          progress("healing the network");
+          cluster.network().heal();
+        }
         case 2 -> {
+          progress("pausing " + node);
           node.pause();
           paused.add(node);
+          awaitNoticed(node);
         }
         default -> kill(List.of(node));
       }
     }
+  }
+
+  /** Lets a fault last until the failure detectors have reacted to it. */
+  private void awaitNoticed(TestNode silent) {
+    clients.keySet().stream()
+        .filter(node -> node != silent && !paused.contains(node))
+        .forEach(node -> TestCluster.awaitUnreachable(node, List.of(silent)));
   }
 
   private void create(String name, int size) throws IOException {
@@ -114,19 +133,39 @@ class JoiningIT {
 
   /** Ends all faults, and waits until all nodes are up in one Pekko cluster. */
   private void recover() throws IOException {
+    progress("ending all faults");
     cluster.network().heal();
     paused.forEach(TestNode::resume);
     paused.clear();
     start(cluster.nodes().stream().filter(node -> !node.isRunning()).toList());
     cluster.awaitAllUp();
-    await("one Pekko cluster").until(cluster::hasNoOutsiders);
+    progress("all nodes reach each other");
+    PekkoMembers.awaitOneCluster(cluster, this::restart);
+    await("all members to be up").until(() -> PekkoMembers.of(cluster), PekkoMembers::areAllUp);
+    progress("all nodes are up in one Pekko cluster");
     expectServing();
   }
 
+  private void restart(TestNode node) {
+    try {
+      kill(List.of(node));
+      start(List.of(node));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    cluster.awaitAllUp();
+  }
+
+  private static void progress(String step) {
+    System.out.println(Instant.now() + " " + step);
+  }
+
   private void start(List<TestNode> nodes) throws IOException {
+    progress("starting " + nodes);
     nodes.forEach(TestNode::start);
     for (TestNode node : nodes) {
       node.awaitReady();
+      progress(node + " is ready");
       clients.put(node, node.connect());
     }
     expectServing();
@@ -134,6 +173,7 @@ class JoiningIT {
 
   private void kill(List<TestNode> nodes) throws IOException {
     for (TestNode node : nodes) {
+      progress("killing " + node);
       clients.remove(node).close();
       node.kill();
     }

@@ -3,10 +3,8 @@ package aitta.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
@@ -99,25 +97,16 @@ final class FaultInjection implements ParameterResolver, AfterEachCallback {
     }
     try {
       faults.repair();
-      dropIfStranded(faults);
+      PekkoMembers.awaitOneCluster(
+          faults.cluster(),
+          stranded -> {
+            stranded.kill();
+            faults.repair();
+          });
     } catch (RuntimeException | Error e) {
       ShowLogs.print("repairing the cluster after " + context.getDisplayName());
       ClusterPool.drop(faults);
       throw e;
-    }
-  }
-
-  /**
-   * A kill during a join can strand a node as an outsider. The next test then gets a new cluster.
-   */
-  private static void dropIfStranded(Faults faults) {
-    try {
-      await()
-          .pollDelay(Duration.ZERO)
-          .atMost(Duration.ofSeconds(20))
-          .until(faults.cluster()::hasNoOutsiders);
-    } catch (ConditionTimeoutException e) {
-      ClusterPool.drop(faults);
     }
   }
 }

@@ -72,7 +72,7 @@ final class MemberWatch {
     return member.isSameSystem(self.at(), self.uid());
   }
 
-  private Optional<ObservedMember> ownEntry() {
+  Optional<ObservedMember> ownEntry() {
     return members.stream().filter(this::isSelf).findFirst();
   }
 

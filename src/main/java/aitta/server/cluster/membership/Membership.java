@@ -14,6 +14,7 @@ import aitta.server.cluster.membership.view.Founders;
 import aitta.server.cluster.membership.view.Gossip;
 import aitta.server.cluster.membership.view.LocalNode;
 import aitta.server.cluster.membership.view.MemberDirectory;
+import aitta.server.cluster.membership.view.MemberStage;
 import aitta.server.cluster.membership.view.NodeStatus;
 import aitta.server.cluster.membership.view.ObservedMember;
 import aitta.server.cluster.membership.view.Readiness;
@@ -146,6 +147,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   private boolean hasListened; // The cluster has responded, or has had enough time to.
   private boolean serving;
   private boolean hasFormed;
+  private long admitter; // The uid of the actor system that was last asked to admit this one.
+  private MemberStage loggedStage = MemberStage.OUTSIDE;
   private boolean settled;
   private boolean ringExists;
   private boolean ended;
@@ -255,10 +258,23 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
           .getLog()
           .info("Forming the Pekko cluster, because no node of the ring is in one");
       hasFormed = true;
-      gossip.join(self.at());
+      joinThrough(own);
       updateStatus();
     } else {
-      plan.admitter().ifPresent(gossip::join);
+      plan.admitter().ifPresent(this::joinThrough);
+    }
+  }
+
+  private void joinThrough(NodeStatus member) {
+    admitter = member.uid();
+    gossip.join(member.at());
+  }
+
+  private void logStage(MemberStage stage) {
+    if (stage != loggedStage) {
+      loggedStage = stage;
+      String format = "Actor system {} is {} in the Pekko cluster; it joined through {}";
+      getContext().getLog().info(format, self.uid(), stage, admitter);
     }
   }
 
@@ -396,6 +412,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
       end(ExitReason.restart("the other nodes removed this node's actor system from the cluster"));
       return this;
     }
+    watch.ownEntry().map(ObservedMember::status).ifPresent(this::logStage);
     updateStatus();
     JoinPlan plan = new JoinPlan(own, probes.accepted(own));
     boolean hasWaited = nowMillis() - startedAtMillis >= listeningMillis();

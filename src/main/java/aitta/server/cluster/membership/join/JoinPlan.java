@@ -60,15 +60,14 @@ public record JoinPlan(NodeStatus own, List<NodeStatus> peers) {
   }
 
   /** Returns a member of the largest Pekko cluster that responds. */
-  public Optional<HostPort> admitter() {
+  public Optional<NodeStatus> admitter() {
     return peers.stream()
         .filter(peer -> own.sharesRingWith(peer) && peer.isMemberOf(peer))
         .max(
             Comparator.comparingLong(this::clusterSize)
                 .thenComparing(NodeStatus::joined)
                 .thenComparing(peer -> peer.members().stream().noneMatch(this::blocksAdmission))
-                .thenComparing(NodeStatus::node, Comparator.reverseOrder()))
-        .map(NodeStatus::at);
+                .thenComparing(NodeStatus::node, Comparator.reverseOrder()));
   }
 
   /** Counts the peers that list this member. A stranded node's own list would be misleading. */

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.server.cluster.membership.MembershipSamples.StatusBuilder;
 import aitta.server.cluster.membership.directory.MemberRoles;
 import aitta.server.cluster.membership.view.MemberStage;
+import aitta.server.cluster.membership.view.NodeStatus;
 import aitta.server.cluster.membership.view.ObservedMember;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -44,21 +45,27 @@ class JoinPlanTest {
                     node(1).joined(up(1)),
                     node(2).joined(up(2), up(3)),
                     node(3).joined(up(2), up(3)))
-                .admitter())
+                .admitter()
+                .map(NodeStatus::at))
         .contains(at(2));
-    assertThat(plan(node(3), node(1), node(2)).admitter()).isEmpty();
-    assertThat(plan(node(3).inRing(""), node(1).joined(up(1))).admitter()).isEmpty();
+    assertThat(plan(node(3), node(1), node(2)).admitter().map(NodeStatus::at)).isEmpty();
+    assertThat(plan(node(3).inRing(""), node(1).joined(up(1))).admitter().map(NodeStatus::at))
+        .isEmpty();
   }
 
   @Test
   void nodeDoesNotJoinThroughAStrandedNode() {
     ObservedMember earlier =
         new ObservedMember(roles(2, 0, ""), at(2), 99, MemberStage.UP, 0, false);
-    assertThat(plan(node(3), node(1).joined(up(1), earlier), node(2).joined(up(2))).admitter())
+    assertThat(
+            plan(node(3), node(1).joined(up(1), earlier), node(2).joined(up(2)))
+                .admitter()
+                .map(NodeStatus::at))
         .contains(at(2));
     assertThat(
             plan(node(3), node(1).joined(up(1), up(2), gone(3)), node(2).joined(up(2), gone(3)))
-                .admitter())
+                .admitter()
+                .map(NodeStatus::at))
         .contains(at(2));
   }
 
