@@ -105,6 +105,8 @@ final class Election {
     if (raft.lossAcceptedIn == members.epoch()) {
       heard = new HashSet<>(voters);
       heard.addAll(members.departed());
+    } else if (!raft.hasEntryOfCurrentEpoch() && members.hasLostMajority()) {
+      return false;
     }
     return members.hasMajority(voters)
         && members.intersectsAllMajorities(heard, raft.hasEntryOfCurrentEpoch());

@@ -20,6 +20,9 @@ import java.util.Set;
  * becomes {B}, B has every committed entry. An epoch removes at most one owner, so the remaining
  * owners can always elect a leader without the removed one.
  *
+ * <p>Only an operator can remove more owners at once. If half of them survive, the same rule asks
+ * for the votes of all survivors. For fewer survivors, see {@link #hasLostMajority}.
+ *
  * @param owners the current owners, in order of preference for leadership
  * @param previousOwners the owners of the previous epoch; empty in the first epoch
  * @param departed the previous owners that have left the cluster. Unlike a node that is down, they
@@ -41,8 +44,23 @@ public record Members(
   /** Returns all voters: the current owners, followed by the owners of the previous epoch. */
   public Set<NodeId> all() {
     Set<NodeId> all = new LinkedHashSet<>(owners);
-    all.addAll(previousOwners);
+    all.addAll(formerVoters());
     return all;
+  }
+
+  /** Returns the owners of the previous epoch, unless an operator has given most of them up. */
+  List<NodeId> formerVoters() {
+    return hasLostMajority() ? List.of() : previousOwners;
+  }
+
+  /**
+   * Returns whether an operator has removed a majority of the previous owners by force. No votes
+   * can then prove that a candidate has the newest entries, so the first election waits until the
+   * operator accepts the loss. A new node with the name of a removed owner is no voter.
+   */
+  boolean hasLostMajority() {
+    long kept = previousOwners.stream().filter(owners::contains).count();
+    return 2 * kept < previousOwners.size();
   }
 
   /** Returns whether a majority of the previous epoch's owners are still owners. */

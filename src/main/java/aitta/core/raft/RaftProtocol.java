@@ -574,7 +574,7 @@ public final class RaftProtocol {
 
   boolean isOther(NodeId node) {
     return !node.equals(self)
-        && (members.owners().contains(node) || members.previousOwners().contains(node));
+        && (members.owners().contains(node) || members.formerVoters().contains(node));
   }
 
   boolean isUnreachable(NodeId peer) {

@@ -41,7 +41,7 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
    * reached. When that owner returns, it must follow the new leader even if it still holds the lost
    * entries.
    */
-  private static final int TERM_BITS = 40;
+  static final int TERM_BITS = 40;
 
   /**
    * Number of request rounds, half a second each, after which an unresponsive peer counts as
@@ -177,7 +177,8 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
             raft.state.recovered(raft.state.term(), raft.state.vote(), raft.newest(), Table.WHOLE));
       }
     } else if (isAccepted) {
-      if (isHeard) {
+      // No timeout applies, because a slow peer may hold the only copy of the newest entries.
+      if (raft.others().allMatch(peer -> responses.containsKey(peer) || raft.isUnreachable(peer))) {
         accept(raft);
       }
     } else if (raft.state.isLost()) {

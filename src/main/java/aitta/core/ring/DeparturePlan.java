@@ -21,7 +21,7 @@ public final class DeparturePlan {
    * owners may have decided later epochs that no surviving node knows. The gap keeps the forced
    * epoch from colliding with those.
    */
-  static final int FORCED_EPOCH_GAP = 16;
+  public static final int FORCED_EPOCH_GAP = 16;
 
   private DeparturePlan() {}
 
@@ -165,22 +165,9 @@ public final class DeparturePlan {
               replicaSet.range(),
               replicaSet.epoch() + FORCED_EPOCH_GAP,
               left.isEmpty() ? target.get(replicaSet.range()) : left,
-              predecessorsOf(replicaSet, left)));
+              replicaSet.owners()));
     }
     return next.withForced(forced);
-  }
-
-  /**
-   * Returns the previous owners of a forced replica set, whose majorities its first Raft election
-   * must intersect.
-   *
-   * <p>If half of the owners survive, they have every committed entry, but only together. For
-   * example, an entry is on A, B, C and D of six owners, and D, E and F survive. E and F must not
-   * elect a leader without D, so the lost owners still count. Fewer survivors cannot intersect
-   * every majority, and a sole survivor has no other log to consider.
-   */
-  private static List<NodeId> predecessorsOf(ReplicaSet lost, List<NodeId> survivors) {
-    return survivors.size() > 1 && 2 * survivors.size() == lost.n() ? lost.owners() : survivors;
   }
 
   /**

@@ -9,6 +9,7 @@ import aitta.core.raft.Message.RequestVote;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -131,6 +132,28 @@ class RecoveringTest {
 
     raft.on(Fact.Signal.LOSS_ACCEPTED, 0);
     assertThat(raft.hasIntactStateMachine()).isTrue();
+  }
+
+  /** A, B and C survive of seven owners. Only C has entries, and it responds slowly. */
+  @Test
+  void survivorOfAForcedRemovalWaitsForAnOperatorAndThenForEveryReachableOwner() {
+    List<NodeId> seven = Stream.of("a", "b", "c", "d", "e", "f", "g").map(NodeId::new).toList();
+    Members members = new Members(2, List.of(A, B, C), seven);
+    RaftProtocol raft =
+        LoadsAll.start(A, members, PersistentState.of(HardState.fresh()), () -> 1L << 33);
+    raft.on(Fact.Signal.TICK, 0);
+    assertThat(raft.isBlockedByDataLoss()).isTrue();
+    assertThat(Election.canWin(raft, Set.copyOf(seven))).isFalse();
+
+    raft.on(Fact.Signal.LOSS_ACCEPTED, 0);
+    long id = ((Recovering) raft.role).id();
+    receive(raft, B, new RecoveryResponse(id, Position.START, Position.START, false, false));
+    for (int round = 0; round < 10; round++) {
+      raft.on(Fact.Signal.TICK, raft.wakeAt);
+    }
+    Position newest = new Position(1, 1, 200);
+    receive(raft, C, new RecoveryResponse(id, newest, newest, false, false));
+    assertThat(raft.newest()).as("the oldest log for which A votes").isEqualTo(newest);
   }
 
   private static RaftProtocol emptyAmongEmptyOwners() {

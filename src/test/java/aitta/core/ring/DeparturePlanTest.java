@@ -173,15 +173,6 @@ class DeparturePlanTest {
   }
 
   @Test
-  void forcedReplicaSetKeepsAllPreviousOwnersIfHalfOfThemSurvive() {
-    Ring six = ring(6, 6);
-    ReplicaSet forced =
-        DeparturePlan.removedByForce(six.withoutMember(N1).withoutMember(N2), N3).replicaSetOf(0);
-    assertThat(forced.owners()).hasSize(3);
-    assertThat(forced.before()).isEqualTo(six.replicaSetOf(0).owners());
-  }
-
-  @Test
   void unforcedNodeRemovalDoesNotImmediatelyChangeAnyReplicaSet() {
     Ring before = ring(4, 3);
     assertThat(DeparturePlan.removed(before, N1).replicaSets()).isEqualTo(before.replicaSets());
@@ -227,6 +218,7 @@ class DeparturePlanTest {
         } else {
           assertThat(now.epoch()).as("seed %d", seed).isGreaterThan(old.epoch() + 10);
           assertThat(after.forced()).as("seed %d", seed).contains(range);
+          assertThat(now.before()).as("seed %d", seed).isEqualTo(old.owners());
           assertThat(members).as("seed %d", seed).containsAll(now.owners());
           assertThat(now.owners())
               .as("seed %d", seed)

@@ -228,6 +228,10 @@ final class ActiveRaftReplica {
   /** Starts the Raft protocol, and notifies it of the owners that are currently unreachable. */
   void begin() {
     step(Fact.Signal.TICK);
+    reportUnreachableVoters();
+  }
+
+  private void reportUnreachableVoters() {
     for (NodeId owner : setup.members().apply(range).all()) {
       if (!reachable.contains(owner)) {
         step(new Fact.PeerGone(owner));
@@ -280,6 +284,7 @@ final class ActiveRaftReplica {
       step(Fact.Signal.HAND_OVER);
     } else if (command == AcceptLoss.INSTANCE) {
       filler.acceptLoss();
+      reportUnreachableVoters(); // The replica will wait for all other voters.
       step(Fact.Signal.LOSS_ACCEPTED);
     } else if (command instanceof RaftReplica.FetchRows fetch) {
       learnCommit(RaftFormat.readPosition(new Input(fetch.request().applied())));

@@ -208,7 +208,7 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
   private void hold(int range, RaftReplica.Command command) {
     boolean isRequest =
         command instanceof RaftReplica.Execute || command instanceof RaftReplica.AwaitApplied;
-    if (!isRequest && !(command instanceof RaftReplica.RaftMessage)) {
+    if (!isRequest && !outlastsHold(command)) {
       RaftReplica.refuse(command);
       return;
     }
@@ -227,8 +227,13 @@ public final class RaftSupervisor extends AbstractBehavior<RaftSupervisor.Comman
   private Behavior<Command> onHoldExpired(HoldExpired expired) {
     List<RaftReplica.Command> held = heldFor(expired.range());
     held.forEach(RaftReplica::refuse);
-    held.removeIf(command -> !(command instanceof RaftReplica.RaftMessage));
+    held.removeIf(command -> !outlastsHold(command));
     return this;
+  }
+
+  /** A forced removal starts the replicas of unused ranges just before their loss is accepted. */
+  private static boolean outlastsHold(RaftReplica.Command command) {
+    return command instanceof RaftReplica.RaftMessage || command == RaftReplica.AcceptLoss.INSTANCE;
   }
 
   private void refuseHeld(int range) {
