@@ -1,5 +1,7 @@
 package aitta.core.raft;
 
+import aitta.core.ring.DeparturePlan;
+
 /**
  * The epoch, term and index of a log entry. Of two logs, the one with the greater last position is
  * more up to date. Ongaro, section 3.6.1.
@@ -20,6 +22,20 @@ public record Position(int epoch, long term, long index) implements Comparable<P
       return Integer.compare(epoch, other.epoch);
     }
     return term != other.term ? Long.compare(term, other.term) : Long.compare(index, other.index);
+  }
+
+  /**
+   * Returns a number for the epoch and the accepted losses that precede this entry. An index is
+   * committed again only in a higher era, so era and index order all committed entries.
+   */
+  public long era() {
+    return (long) epoch << Integer.SIZE | term >> Recovering.TERM_BITS;
+  }
+
+  /** Returns whether no operator can have given up committed entries since an earlier era. */
+  public static boolean continues(long era, long earlier) {
+    boolean hasSameLosses = (int) era == (int) earlier;
+    return hasSameLosses && (era - earlier) >>> Integer.SIZE < DeparturePlan.FORCED_EPOCH_GAP;
   }
 
   static Position newer(Position one, Position other) {

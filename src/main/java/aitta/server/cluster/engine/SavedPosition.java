@@ -6,7 +6,8 @@ package aitta.server.cluster.engine;
  * @param part identifies the range and the storage engine; see {@link #part(int, boolean)}
  * @param taken identifies the replica's table; see {@link
  *     aitta.server.persistence.state.table.TableId}
- * @param start identifies the run of the replica, between two restarts, that numbered the changes
+ * @param start identifies the run of the replica, between two restarts, that numbered the changes.
+ *     For a Raft replica, it is the {@link aitta.core.raft.Position#era} of the last applied entry
  * @param next the sequence number of the next change to save
  * @param collections the number of rounds of tombstone garbage collection that the replica had
  *     applied

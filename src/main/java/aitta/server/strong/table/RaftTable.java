@@ -85,6 +85,15 @@ public final class RaftTable {
         promises == null ? Map.of() : RaftFormat.readPromises(new Input(promises)));
   }
 
+  /** Returns the position of an applied entry, or the log's base if the entry is compacted. */
+  Position positionOf(long index) {
+    byte[] entry = store.get(table, row(index));
+    Position base = base(); // The running replica may compact the entry at any time.
+    return entry == null || index <= base.index()
+        ? base
+        : RaftFormat.readEntry(new Input(entry)).at();
+  }
+
   public HardState hardState() {
     byte[] row = store.get(table, STATE);
     return row == null ? HardState.fresh() : RaftFormat.readState(new Input(row));

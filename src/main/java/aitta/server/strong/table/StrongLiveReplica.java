@@ -1,5 +1,6 @@
 package aitta.server.strong.table;
 
+import aitta.core.raft.Position;
 import aitta.core.strong.SavedObjects;
 import aitta.server.cluster.engine.ChangedRows;
 import aitta.server.cluster.engine.LiveReplica;
@@ -31,7 +32,8 @@ public final class StrongLiveReplica implements LiveReplica {
   public static StrongLiveReplica open(
       RowStore store, TableId table, TableMark mark, SavedPosition saved) {
     int part = SavedPosition.part(table.range(), true);
-    SavedPosition now = new SavedPosition(part, table.taken(), 0, TableObjects.next(mark), 0);
+    long era = new RaftTable(table, store).positionOf(RaftTable.appliedAt(mark)).era();
+    SavedPosition now = new SavedPosition(part, table.taken(), era, TableObjects.next(mark), 0);
     return now.equals(saved) || !TableObjects.isWhole(store, table)
         ? null
         : new StrongLiveReplica(now, new TableObjects(store, table));
@@ -49,7 +51,9 @@ public final class StrongLiveReplica implements LiveReplica {
 
   @Override
   public Iterable<byte[]> changedSince(SavedPosition saved) {
-    if (saved.next() > position.next() || !objects.hasChangesSince(saved.next())) {
+    if (!Position.continues(position.start(), saved.start())
+        || saved.next() > position.next()
+        || !objects.hasChangesSince(saved.next())) {
       return null;
     }
     return ChangedRows.of(

@@ -21,12 +21,20 @@ import java.util.function.Consumer;
 public final class WrittenRaftLog {
   private final RaftTableWriter writer;
   private final CommittedRows decided;
+  private int epoch = 1;
+  private long term = 1;
   private long last; // index of the last entry
 
   public WrittenRaftLog(StateStore store, int range) {
     TableId table = TableId.log(range);
     this.writer = new RaftTableWriter(store, table);
     this.decided = new CommittedRows(new StoredRows(table, store), 0);
+  }
+
+  /** Sets the epoch and the term of the following entries. */
+  public void continueIn(int nextEpoch, long nextTerm) {
+    epoch = nextEpoch;
+    term = nextTerm;
   }
 
   /** Appends an entry without applying it. */
@@ -43,7 +51,7 @@ public final class WrittenRaftLog {
     Transaction entry = new Transaction(decided, last + 1, 1_000, Dot.FIRST_RANDOM);
     change.accept(new ObjectStore(entry));
     EntryEffects effects = entry.effects();
-    Position at = new Position(1, 1, last + 1);
+    Position at = new Position(epoch, term, last + 1);
     Write write =
         new Write(1, state, Position.START, last, List.of(new Entry(at, new Change(effects))));
     long applied = last;

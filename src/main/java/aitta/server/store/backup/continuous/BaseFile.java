@@ -76,7 +76,7 @@ public final class BaseFile {
 
   private void writeHints(int range) throws IOException {
     writer.begin(
-        new Section(SavedPosition.part(range, false), false, 0, List.of(), Section.Kind.HINTS));
+        new Section(SavedPosition.part(range, false), false, 0, List.of(), Section.Kind.HINTS, 0));
     data.hints(range, (key, siblings) -> write(RowNames.of(key), siblings));
     writer.end();
   }

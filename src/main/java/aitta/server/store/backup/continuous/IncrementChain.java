@@ -36,6 +36,11 @@ final class IncrementChain implements AutoCloseable {
     }
 
     @Override
+    public long era() {
+      return section.era();
+    }
+
+    @Override
     public String toString() {
       return folder + ": range " + section.part() / 2;
     }
@@ -116,13 +121,15 @@ final class IncrementChain implements AutoCloseable {
       return null;
     }
     long collections = found.get(0).section().collections();
+    long era = found.get(0).section().era();
     SavedRows rows =
         new MergedRows(
             found.stream().map(IncrementReader::rows).toList(),
             SavedPosition.isStrong(part) ? SavedObjects::newer : MergedRows::newestFirst);
     return new Replica(
         folder,
-        new Section(part, isWhole, collections, rounds.keysOf(collections)),
+        new Section(
+            part, isWhole, collections, rounds.keysOf(collections), Section.Kind.REPLICA, era),
         rounds,
         isWhole && SavedPosition.isStrong(part) ? new StrongRows(rows) : rows);
   }

@@ -40,8 +40,10 @@ record IncrementHeader(Manifest manifest, ClusterSecrets secrets, Contents conte
    *     applied. A Raft replica has no such rounds, and stores the id of its next change here
    *     instead, or 0 in a one-time backup
    * @param forgotten the keys that the last round removed; empty if an earlier file lists them
+   * @param era see {@link aitta.server.store.backup.format.SavedReplica#era}
    */
-  record Section(int part, boolean isWhole, long collections, List<DeadKey> forgotten, Kind kind) {
+  record Section(
+      int part, boolean isWhole, long collections, List<DeadKey> forgotten, Kind kind, long era) {
     /** What a section holds. The section of a replica is the last one of its part. */
     enum Kind {
       REPLICA,
@@ -59,7 +61,7 @@ record IncrementHeader(Manifest manifest, ClusterSecrets secrets, Contents conte
 
     /** Creates the header of a replica's section. */
     Section(int part, boolean isWhole, long collections, List<DeadKey> forgotten) {
-      this(part, isWhole, collections, forgotten, Kind.REPLICA);
+      this(part, isWhole, collections, forgotten, Kind.REPLICA, 0);
     }
   }
 

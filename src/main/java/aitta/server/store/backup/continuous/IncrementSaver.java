@@ -357,7 +357,9 @@ final class IncrementSaver {
       return null;
     }
     long state = SavedPosition.isStrong(now.part()) ? now.next() : now.collections();
-    Section section = new Section(now.part(), names == null, state, forgotten);
+    long era = SavedPosition.isStrong(now.part()) ? now.start() : 0;
+    Section section =
+        new Section(now.part(), names == null, state, forgotten, Section.Kind.REPLICA, era);
     return new Change(replica, section, names == null ? null : saved, savedRound);
   }
 

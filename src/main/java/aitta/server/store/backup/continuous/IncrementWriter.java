@@ -85,7 +85,8 @@ final class IncrementWriter implements AutoCloseable {
         number++) {
       if (!rounds.keysOf(number).isEmpty()) {
         begin(
-            new Section(section.part(), false, number, rounds.keysOf(number), Section.Kind.ROUND));
+            new Section(
+                section.part(), false, number, rounds.keysOf(number), Section.Kind.ROUND, 0));
         end();
       }
     }

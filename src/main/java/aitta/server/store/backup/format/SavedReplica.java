@@ -7,6 +7,11 @@ public interface SavedReplica {
   /** Returns the number of rounds of tombstone garbage collection that the replica has applied. */
   long collections();
 
+  /** Returns a Raft replica's {@link aitta.core.raft.Position#era}, or 0 if none was saved. */
+  default long era() {
+    return 0;
+  }
+
   /** Returns those of the rounds whose keys were saved. */
   SavedRounds rounds();
 

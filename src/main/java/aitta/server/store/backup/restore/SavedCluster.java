@@ -282,8 +282,12 @@ public final class SavedCluster implements AutoCloseable {
         new SavedRange(replicas(SavedPosition.part(range, false)), warnings).rows(hints),
         RowNames::keyOf,
         (key, siblings) -> visitor.visit(new RestoreBatch.Entry(key, siblings)));
+    List<SavedReplica> strong = replicas(SavedPosition.part(range, true));
+    long era = strong.stream().mapToLong(SavedReplica::era).max().orElse(0);
+    // An owner that was given up may have a longer log. Release 1.1.0 saved no era.
     List<SavedReplica> newest =
-        replicas(SavedPosition.part(range, true)).stream()
+        strong.stream()
+            .filter(replica -> replica.era() == era || replica.era() == 0)
             .sorted(Comparator.comparingLong(SavedReplica::collections).reversed())
             .limit(1)
             .toList();

@@ -30,6 +30,7 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -152,6 +153,37 @@ class StrongIncrementTest {
       assertThat(reader.section().isWhole()).isFalse();
     }
     assertThat(restored(now.plusSeconds(60))).hasSize(51_001);
+  }
+
+  /**
+   * An operator gives up the entries of n1, by a forced removal or an accepted loss. Either n2
+   * continues with a shorter log, or n1 returns and adopts a log that has outgrown its own.
+   */
+  @ParameterizedTest
+  @CsvSource({"17, 0, n2, 2", "1, 1, n2, 2", "17, 0, n1, 8", "1, 1, n1, 8"})
+  void restoreReturnsTheWritesThatFollowedALoss(int epoch, long losses, String survivor, int writes)
+      throws IOException {
+    Instant now = Instant.parse("2026-12-21T10:00:00Z");
+    try (SavedNode lost = new SavedNode(home.resolve("lost"), home, "n1", Clock.systemUTC());
+        SavedNode node = new SavedNode(home, home, survivor, Clock.systemUTC())) {
+      write(new WrittenRaftLog(lost.store(), RANGE), "lost", 6);
+      save(lost, now);
+      objects.clear();
+      WrittenRaftLog log = new WrittenRaftLog(node.store(), RANGE);
+      log.continueIn(epoch, (losses << 40) + 1);
+      write(log, "kept", writes);
+      save(node, now.plusSeconds(60));
+    }
+    assertThat(restored(null)).isEqualTo(objects);
+  }
+
+  private void write(WrittenRaftLog log, String value, int count) {
+    for (int i = 0; i < count; i++) {
+      Key key = Key.of("strong", value + i);
+      objects.put(key, value);
+      log.append(store -> store.setValue(key, bytes(value), ObjectStore.NEVER));
+    }
+    log.append(store -> {});
   }
 
   private Consumer<ObjectStore> change(RandomGenerator random) {
