@@ -7,7 +7,7 @@ package aitta.simulation;
 enum Exemption {
   /**
    * A version has too few copies because the missing copies were on a disk that was lost, rolled
-   * back or removed.
+   * back or removed. The version itself may be missing only if no surviving disk held it.
    */
   LOST_COPY,
   /**
@@ -52,7 +52,7 @@ enum Exemption {
    * are gone.
    */
   OPERATOR_ACCEPTS_LOG,
-  /** A version was missing from a replica for which an operator accepted data loss. */
+  /** An operator has given up strong writes that the Raft log of no surviving owner held. */
   ACCEPTED_LOSS,
   /** A change feed delivered a version, and then the only disk that held the version was lost. */
   FEED_OF_LOST_VERSION,

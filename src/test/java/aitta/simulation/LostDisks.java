@@ -4,6 +4,7 @@ import aitta.core.model.Key;
 import aitta.core.version.Dot;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The disks whose contents the cluster has lost. Checks use them to find out whether a missing
@@ -14,14 +15,20 @@ final class LostDisks {
    * A lost disk.
    *
    * @param backup the backup that replaced {@code disk}, or null if no backup was restored
+   * @param survivors a copy of each other disk at the time of the loss
    */
-  private record Loss(SimulatedDisk disk, SimulatedDisk backup) {}
+  private record Loss(SimulatedDisk disk, SimulatedDisk backup, List<SimulatedDisk> survivors) {}
 
   private final List<Loss> losses = new ArrayList<>();
+  private final List<SimulatedNode> nodes;
+
+  LostDisks(List<SimulatedNode> nodes) {
+    this.nodes = nodes;
+  }
 
   /** Records that a disk has failed, or that an operator removes its node. */
   void lost(SimulatedDisk disk) {
-    losses.add(new Loss(disk, null));
+    replaced(disk, null);
   }
 
   /**
@@ -29,7 +36,20 @@ final class LostDisks {
    * the backup's hints.
    */
   void replaced(SimulatedDisk disk, SimulatedDisk backup) {
-    losses.add(new Loss(disk, backup));
+    List<SimulatedDisk> survivors =
+        nodes.stream()
+            .filter(node -> !node.isAbsent())
+            .map(SimulatedNode::disk)
+            .filter(other -> other != disk && !contains(other))
+            .map(SimulatedDisk::copy)
+            .toList();
+    losses.add(new Loss(disk, backup, survivors));
+  }
+
+  /** Whether some loss took a version of which no surviving disk held a replica. */
+  boolean tookLastCopy(Key key, Dot dot) {
+    return lossesOf(key, dot)
+        .anyMatch(loss -> loss.survivors().stream().noneMatch(disk -> disk.holds(key, dot, false)));
   }
 
   boolean contains(SimulatedDisk disk) {
@@ -41,10 +61,12 @@ final class LostDisks {
    * replaced the given one.
    */
   int copiesOf(Key key, Dot dot) {
-    return (int)
-        losses.stream()
-            .filter(loss -> loss.disk().holds(key, dot, true))
-            .filter(loss -> loss.backup() == null || !loss.backup().holds(key, dot, false))
-            .count();
+    return (int) lossesOf(key, dot).count();
+  }
+
+  private Stream<Loss> lossesOf(Key key, Dot dot) {
+    return losses.stream()
+        .filter(loss -> loss.disk().holds(key, dot, true))
+        .filter(loss -> loss.backup() == null || !loss.backup().holds(key, dot, false));
   }
 }

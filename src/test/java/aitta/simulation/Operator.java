@@ -68,6 +68,22 @@ final class Operator {
           .timeline()
           .after(millis * MILLI, () -> declareGone(node, asked, asked::believesReachable, force));
     }
+    for (int range : cluster.ranges()) {
+      List<SimulatedNode> owners = cluster.ownersOf(range);
+      if (2 * owners.stream().filter(region::contains).count() > owners.size()) {
+        // Responses from the region have arrived by then, and no survivor can lead yet.
+        cluster.timeline().after(5_000 * MILLI, () -> strong.acceptLoss(range));
+        long accepted = millis + random.nextLong(6_000);
+        cluster.timeline().after(accepted * MILLI, () -> acceptLoss(range));
+      }
+    }
+  }
+
+  /** Accepts the loss of a range on all running nodes. */
+  void acceptLoss(int range) {
+    cluster.nodes().stream()
+        .filter(SimulatedNode::isUp)
+        .forEach(node -> node.process().acceptLoss(range));
   }
 
   private void join() {

@@ -7,10 +7,8 @@ import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Checks throughout a run that quorums intersect. Any quorum of owners that could serve a strict
@@ -24,26 +22,10 @@ final class QuorumIntersectionCheck {
   private final WriteLedger ledger;
   private final Map<KeyVersion, Integer> least =
       new HashMap<>(); // smallest quorum size since the write
-  private final Set<KeyVersion> acceptedLosses = new HashSet<>();
 
   QuorumIntersectionCheck(SimulatedCluster cluster, WriteLedger ledger) {
     this.cluster = cluster;
     this.ledger = ledger;
-  }
-
-  /**
-   * Records which acknowledged versions a replica lacks at the moment when an operator accepts data
-   * loss for that replica.
-   */
-  void acceptLoss(SimulatedNode node, int range) {
-    for (Key key : ledger.keys()) {
-      if (key.range(SimulatedCluster.RANGES) == range) {
-        Context held = node.process().state().held(key).context();
-        ledger.strictlyAcknowledged(key).stream()
-            .filter(dot -> !held.covers(dot))
-            .forEach(dot -> acceptedLosses.add(new KeyVersion(key, dot)));
-      }
-    }
   }
 
   void checkAll() {
@@ -126,9 +108,7 @@ final class QuorumIntersectionCheck {
         Check.QUORUM_OVERLAP,
         unaware.size() <= replicaSet.n() / 2
             || isCollected(key, dot)
-            || !ledger.wasStrictlyAcknowledged(key, dot, Long.MAX_VALUE)
-            || audit.exempts(
-                Exemption.ACCEPTED_LOSS, acceptedLosses.contains(new KeyVersion(key, dot))),
+            || !ledger.wasStrictlyAcknowledged(key, dot, Long.MAX_VALUE),
         () ->
             "%s of %s was acknowledged, but %s of %s could serve a strict read without it"
                 .formatted(dot, key, unaware, replicaSet));

@@ -1,11 +1,16 @@
 package aitta.simulation;
 
 import aitta.core.codec.Input;
+import aitta.core.raft.HardState;
+import aitta.core.strong.row.Overlay;
 import aitta.core.strong.row.Rows;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.TableId;
+import aitta.server.strong.table.RaftTable;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.Objects;
+import java.util.stream.LongStream;
 
 /**
  * The rows of strong objects on one owner's disk, which reflect the Raft entries that the owner has
@@ -29,6 +34,22 @@ final class RaftRows implements Rows {
         .filter(mark -> mark.seqNr() > 0)
         .map(mark -> new Input(mark.note()).getVarint())
         .orElse(0L);
+  }
+
+  /** Returns the rows as they would be after the last entry of the owner's log. */
+  Rows withAllEntries() {
+    RaftTable log = new RaftTable(table, disk);
+    Overlay rows = new Overlay(this);
+    LongStream.rangeClosed(applied() + 1, log.read(applied()).log().last().index())
+        .mapToObj(log::effectsOf)
+        .filter(Objects::nonNull)
+        .forEach(rows::apply);
+    return rows;
+  }
+
+  /** Whether the rows are a complete state, and not part of a snapshot. */
+  boolean isWhole() {
+    return new RaftTable(table, disk).hardState().table() == HardState.Table.WHOLE;
   }
 
   /**

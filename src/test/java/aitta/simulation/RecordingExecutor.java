@@ -191,6 +191,10 @@ final class RecordingExecutor implements RequestExecutor {
     return outcome;
   }
 
+  Key historyKey() {
+    return history;
+  }
+
   String historyIn(ObjectStore objects) {
     byte[] writes = objects.value(history);
     return writes == null ? "" : new String(writes, StandardCharsets.US_ASCII);

@@ -130,6 +130,35 @@ final class RegionScenarios {
     return story.plan(seed, layout.then((dead == A1 ? "a=0,b=3" : "a=3,b=0") + third));
   }
 
+  /**
+   * Region A has four of seven owners and fails for good. Its last writes have reached one owner in
+   * B, or with an even seed none, so that its backups have a longer Raft log than the survivors.
+   */
+  static Plan lostMajority(long seed, SplittableRandom random) {
+    RegionScenarios story = new RegionScenarios(random, 1);
+    Script script = story.script;
+    Kind[] kinds = {Kind.STRICT_WRITE, Kind.STRICT_READ, Kind.STRONG, Kind.STRONG, Kind.STRONG};
+    int surviving = 4;
+    boolean isCut = seed % 2 == 0;
+    story.requests(8, 400, Plan.ANY, kinds);
+    if (isCut) {
+      script.add(Kind.CUT_REGION, 0, A1, 25_000);
+      story.requests(80, 200, A1, kinds);
+      script.after(8_000);
+    } else {
+      int first = random.nextInt(3);
+      for (int i = 0; i < 2; i++) {
+        script.add(Kind.LOSE_VERSIONS, 0, surviving + (first + i) % 3, 3_000);
+        script.add(Kind.LOSE_ENTRIES, 0, surviving + (first + i) % 3, 3_000);
+      }
+      story.requests(12, 200, A1, kinds);
+    }
+    script.add(Kind.EXPEL_REGION, 0, A1, 0);
+    script.add(Kind.SET_PLAN, 0, surviving, 0);
+    story.requests(32, 1_200, Plan.ANY, kinds);
+    return story.plan(seed, story.layout("aaaabbb", "a=4,b=3").then("a=0,b=3")).with(Option.BACKUP);
+  }
+
   private void requests(int count, int apartMillis, int owner, Kind... kinds) {
     for (int i = 0; i < count; i++) {
       script.add(kinds[random.nextInt(kinds.length)], 0, owner, 0);

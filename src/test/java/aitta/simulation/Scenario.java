@@ -189,7 +189,9 @@ enum Scenario {
    * Two regions of whole nodes remove each other by force, and then meet again. With an odd seed,
    * only one removes the other.
    */
-  MUTUAL_REMOVAL(WholeNodeScenarios::mutualRemoval);
+  MUTUAL_REMOVAL(WholeNodeScenarios::mutualRemoval),
+  /** An operator gives up the region that has most owners, while a continuous backup runs. */
+  LOST_MAJORITY(RegionScenarios::lostMajority);
 
   /** Builds a plan. Changing the order of its random draws changes what the recorded seeds run. */
   interface Planner {

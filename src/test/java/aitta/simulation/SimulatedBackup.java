@@ -37,6 +37,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 /**
  * Runs the production code for continuous backups on all nodes, writing real files. Each node saves
@@ -169,7 +170,7 @@ final class SimulatedBackup implements AutoCloseable {
    * Saves the remaining changes on all nodes but one, restores the backup, and compares the result
    * with the owners' data.
    */
-  void checkAtRest() {
+  void checkAtRest(StrongClients strong) {
     isAtRest = true;
     cluster.timeline().runUntil(cluster.timeline().now() + 2 * SECOND); // until every backup is due
     List<SimulatedNode> present = cluster.nodes().stream().filter(SimulatedNode::isUp).toList();
@@ -195,6 +196,9 @@ final class SimulatedBackup implements AutoCloseable {
         }
       }
       Map<Key, Siblings> restored = restore();
+      if (cluster.ownersOf(keys.get(0)).stream().anyMatch(owner -> owner != late)) {
+        strong.checkRestored(restored);
+      }
       for (Key key : keys) {
         if (cluster.ownersOf(key).stream().anyMatch(owner -> owner != late)) {
           check(key, restored.getOrDefault(key, Siblings.EMPTY));
@@ -213,7 +217,7 @@ final class SimulatedBackup implements AutoCloseable {
         int each = range;
         backup.visit(
             range,
-            warning -> checkIsOfFormerOwner(each, warning),
+            warning -> checkSkipped(each, warning),
             entry -> restored.put(entry.key(), entry.siblings()));
       }
     }
@@ -221,19 +225,30 @@ final class SimulatedBackup implements AutoCloseable {
   }
 
   /**
-   * Checks a warning from a restore: only the backups of former owners may be skipped. A current
-   * owner's backup is usable however old it is, because tombstones are not garbage-collected until
-   * that backup has saved them.
+   * Checks a warning that a restore skips a backup. A current owner's backup is usable however old
+   * it is, because the other owners save the rounds of tombstone collection that it lacks. They can
+   * save only the rounds that they applied, which excludes those from before they had a replica.
    */
-  private void checkIsOfFormerOwner(int range, String warning) {
+  private void checkSkipped(int range, String warning) {
     for (SimulatedNode owner : cluster.ownersOf(range)) {
       cluster
           .audit()
           .require(
               Check.BACKUP_RESTORES,
-              !warning.contains("/" + owner.id + ":"),
+              !warning.contains("/" + owner.id + ":") || isAloneWithUnsavedRound(owner, range),
               () -> "a restore skips the backup of a current owner: " + warning);
     }
+  }
+
+  private boolean isAloneWithUnsavedRound(SimulatedNode owner, int range) {
+    return LongStream.rangeClosed(
+            backedUpRound(owner, range) + 1, owner.process().ownReplica(range).collections())
+        .mapToObj(
+            round ->
+                cluster.ownersOf(range).stream()
+                    .filter(one -> one.hasApplied(range, round))
+                    .toList())
+        .anyMatch(List.of(owner)::equals);
   }
 
   private void check(Key key, Siblings restored) {

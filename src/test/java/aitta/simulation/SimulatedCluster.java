@@ -74,7 +74,7 @@ final class SimulatedCluster {
 
   private final List<EventTrace.TraceEntry> trace = new ArrayList<>();
   private final Audit audit = new Audit(this::log);
-  private final LostDisks lostDisks = new LostDisks();
+  private final LostDisks lostDisks = new LostDisks(nodes);
   private final WriteLedger ledger = new WriteLedger(audit, lostDisks, () -> timeline().now());
   private final CopiesOnDisk copies = new CopiesOnDisk(this);
   private final ExpectedQuorums quorums = new ExpectedQuorums(this);

@@ -32,6 +32,8 @@ final class SimulatedNode {
   private static final long MILLI = 1_000_000;
   private static final long EPOCH_MILLIS = 1_700_000_000_000L;
 
+  private record Round(int range, long number) {}
+
   final NodeId id;
   final NodeClock clock;
 
@@ -42,6 +44,7 @@ final class SimulatedNode {
   private final SplittableRandom random;
   private final LongUnaryOperator skewMillis;
   private final Set<NodeId> unreachable = new HashSet<>();
+  private final Set<Round> rounds = new HashSet<>();
   private RingRegister register; // the ring as known to the latest process
   private SimulatedDisk disk;
   private SimulatedDisk backup;
@@ -111,7 +114,19 @@ final class SimulatedNode {
           .keys()
           .forEach(
               one -> cluster.ledger().stored(one.key(), one.siblings(), this::hasMajorityReached));
+    } else if (event instanceof RangeReplica.TombstonesCollected collected) {
+      long number = collected.collection().number();
+      collected
+          .collection()
+          .keys()
+          .forEach(
+              dead -> rounds.add(new Round(dead.key().range(SimulatedCluster.RANGES), number)));
     }
+  }
+
+  /** Whether this node has applied a round of tombstone collection, and has not just skipped it. */
+  boolean hasApplied(int range, long round) {
+    return rounds.contains(new Round(range, round));
   }
 
   boolean isUp() {

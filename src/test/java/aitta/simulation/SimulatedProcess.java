@@ -13,6 +13,7 @@ import aitta.server.cluster.peer.PeerTransport;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.ReplicaStatus;
 import aitta.server.eventual.antientropy.RepairScheduler;
 import aitta.server.eventual.antientropy.TombstoneCollector;
@@ -427,8 +428,7 @@ final class SimulatedProcess {
             .filter(replica -> replica.recovery() != RecoveryState.CAUGHT_UP)
             .isPresent();
     if (cluster.audit().exempts(Exemption.OPERATOR_ACCEPTS_REPLICA, isWaiting)) {
-      cluster.watch().acceptLoss(node, range);
-      parts.repair().replicas().acceptLoss(range);
+      handleRequest(node.id, new RangeMessage.AcceptLoss(0, range), response -> {});
     }
   }
 

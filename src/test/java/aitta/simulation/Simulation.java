@@ -151,9 +151,7 @@ final class Simulation {
           acceptLossOfOnlyCopy(range);
         }
         if (steps >= MAX_REST_STEPS / 3 && hasTooFewVerifyingOwners(range)) {
-          present().stream()
-              .filter(SimulatedNode::isUp)
-              .forEach(node -> node.process().acceptLoss(range));
+          operator.acceptLoss(range);
         }
       }
       if (steps == MAX_REST_STEPS / 3 && cluster.changesOwners()) {
@@ -313,7 +311,7 @@ final class Simulation {
       clients.checkAtRest(key, held);
     }
     if (backup != null && cluster.audit().isClean()) {
-      backup.checkAtRest();
+      backup.checkAtRest(strong);
     }
     if (!cluster
         .isFullyConnected()) { // failure detectors must recover before a leader can be found

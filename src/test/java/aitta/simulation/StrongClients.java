@@ -11,6 +11,8 @@ import aitta.core.quorum.Request.Supersedes;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.row.Transaction;
 import aitta.core.version.Precondition;
+import aitta.core.version.Siblings;
+import aitta.core.version.Version;
 import aitta.simulation.StrongRequest.Kind;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -261,13 +263,42 @@ final class StrongClients {
     return null;
   }
 
-  /** Records that an operator has given up the only copy of a range's strong objects. */
+  /** Records that an operator has given up the strong writes that no surviving owner has. */
   void acceptLoss(int range) {
-    boolean hasObjects = range == sameRangeKey.range(SimulatedCluster.RANGES);
-    if (cluster.audit().exempts(Exemption.ACCEPTED_LOSS, hasObjects)) {
-      history.acceptLoss(executor.count());
+    if (range == sameRangeKey.range(SimulatedCluster.RANGES)) {
+      history.acceptLoss(
+          executor.count(),
+          cluster.ownersOf(range).stream()
+              .filter(owner -> !cluster.lostDisks().contains(owner.disk()))
+              .map(this::writesInLogOf)
+              .toList());
       seen.clear();
     }
+  }
+
+  private String writesInLogOf(SimulatedNode owner) {
+    OpenDisk disk = owner.isUp() ? owner.process().state().disk() : new OpenDisk(owner.disk());
+    RaftRows rows = new RaftRows(disk, sameRangeKey.range(SimulatedCluster.RANGES));
+    return rows.isWhole()
+        ? executor.historyIn(new ObjectStore(new Transaction(rows.withAllEntries(), 1L << 40, 0)))
+        : "";
+  }
+
+  /** Checks that a restore has exactly the writes that the responses have reported. */
+  void checkRestored(Map<Key, Siblings> restored) {
+    List<Version> saved = restored.getOrDefault(executor.historyKey(), Siblings.EMPTY).versions();
+    String writes =
+        saved.isEmpty() ? "" : new String(saved.get(0).value(), StandardCharsets.US_ASCII);
+    cluster
+        .audit()
+        .require(
+            Check.BACKUP_RESTORES,
+            writes.equals(history.writes()),
+            () ->
+                "a restore has the strong writes"
+                    + after(writes)
+                    + " instead of"
+                    + after(history.writes()));
   }
 
   private RaftRows rowsOf(SimulatedNode owner) {

@@ -92,13 +92,24 @@ final class StrongHistory {
   }
 
   /**
-   * Starts a new history, because an operator has accepted the loss of the only copy. Requests that
-   * are in flight may belong to either history.
+   * Forgets the writes that no survivor has, because an operator has accepted their loss. Requests
+   * that are in flight may belong to the history before or after the loss.
+   *
+   * @param surviving the order of writes in the Raft log of each survivor
    */
-  void acceptLoss(int lastRequest) {
-    longest = "";
-    known = new Known(0, 0);
+  void acceptLoss(int lastRequest, List<String> surviving) {
+    String all = longest;
+    while (!longest.isEmpty() && surviving.stream().noneMatch(log -> log.startsWith(longest))) {
+      longest = longest.substring(0, longest.lastIndexOf(' ', longest.length() - 2) + 1);
+    }
+    audit.exempts(Exemption.ACCEPTED_LOSS, !longest.equals(all));
+    known = new Known(check(longest).size(), 0);
     lastRequestBeforeLoss = lastRequest;
+  }
+
+  /** Returns the longest order of writes that has been reported. */
+  String writes() {
+    return longest;
   }
 
   Known known() {

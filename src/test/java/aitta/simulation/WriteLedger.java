@@ -418,10 +418,14 @@ final class WriteLedger {
 
   /**
    * Whether the number of lost copies of a version is at least the number of replicas that
-   * acknowledged the version. If so, counts {@link Exemption#LOST_COPY}.
+   * acknowledged the version, and no other copy survived. If so, counts {@link
+   * Exemption#LOST_COPY}.
    */
   private boolean isLost(Key key, Acknowledged one) {
-    return audit.exempts(Exemption.LOST_COPY, lostDisks.copiesOf(key, one.dot()) >= one.replicas());
+    return audit.exempts(
+        Exemption.LOST_COPY,
+        lostDisks.copiesOf(key, one.dot()) >= one.replicas()
+            && lostDisks.tookLastCopy(key, one.dot()));
   }
 
   /**

@@ -99,15 +99,6 @@ public final class Owners {
   }
 
   /**
-   * Returns whether this node is the range's only owner because an operator has removed the other
-   * owners by force. This node's replica may lack acknowledged writes, so it counts as up to date
-   * only after an operator has accepted that loss.
-   */
-  public boolean isSoleSurvivingOwner(int range) {
-    return othersOf(range).isEmpty() && isForced(replicaSet(range));
-  }
-
-  /**
    * Returns whether the replica set is the current one of its range and results from a forced
    * reconfiguration.
    */
@@ -128,12 +119,17 @@ public final class Owners {
 
   /**
    * Records a decided replica set and notifies the listener. A replica set that is not newer than
-   * the known one is ignored.
+   * the known one is ignored, and so is one that may have dropped this node by force.
    */
   public void learn(ReplicaSet replicaSet) {
     int range = replicaSet.range();
     if (range >= learned.length() || replicaSet.epoch() <= replicaSet(range).epoch()) {
       return;
+    }
+    if (owns(range)
+        && !replicaSet.isOwner(self)
+        && replicaSet.mayBeForcedAfter(replicaSet(range))) {
+      return; // Only the ring shows whether this node was removed, and must keep its replicas.
     }
     ReplicaSet before = learned.get(range);
     if ((before == null || before.epoch() < replicaSet.epoch())

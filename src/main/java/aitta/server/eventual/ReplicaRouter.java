@@ -212,13 +212,8 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
   }
 
   @Override
-  public void acceptLoss(int range) {
-    of(range)
-        .ifPresent(
-            replica ->
-                tell(
-                    range,
-                    new RangeReplica.ApplyVerdict(Verdict.LOSS_ACCEPTED, replica.incarnation())));
+  public void acceptLoss(int range, long incarnation) {
+    tell(range, new RangeReplica.ApplyVerdict(Verdict.LOSS_ACCEPTED, incarnation));
   }
 
   @Override

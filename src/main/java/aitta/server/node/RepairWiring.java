@@ -67,21 +67,23 @@ public final class RepairWiring {
                     limits.interval())),
             "repairs",
             Props.empty());
-    setup.spawn(
-        RecoverySupervisor.create(
-            shared,
-            new RecoverySupervisor.Setup(
-                replicas, disk::isSuspect, disk::isCopied, repairs, disk::trustDirectory)),
-        "recovery",
-        STORAGE);
+    ActorRef<RecoverySupervisor.Command> recovery =
+        setup.spawn(
+            RecoverySupervisor.create(
+                shared,
+                new RecoverySupervisor.Setup(
+                    replicas, disk::isSuspect, disk::isCopied, repairs, disk::trustDirectory)),
+            "recovery",
+            STORAGE);
     ActorRef<TombstoneCollector.Command> collector = startCollection(setup);
     answers =
         new RepairRequestHandler(
             repairs,
             collector,
+            recovery,
             replicas,
             sharedTransfers,
-            shared.self(),
+            shared.owners(),
             router.peerPositions(),
             logs);
     ownerAnswers = startHandoff(setup, local, logs);

@@ -48,6 +48,13 @@ class OwnersTest {
   }
 
   @Test
+  void ownerLearnsOnlyFromTheRingThatItWasDroppedByForce() {
+    int range = ring.rangesOwnedBy(A).get(0);
+    owners.learn(DeparturePlan.removedByForce(ring, A).replicaSetOf(range));
+    assertThat(owners.owns(range)).isTrue();
+  }
+
+  @Test
   void replicaSetOfAnUnknownRangeIsIgnored() {
     owners.learn(new ReplicaSet(16, 2, List.of(A)));
     assertThat(owners.learnedCount()).isZero();

@@ -229,7 +229,7 @@ public final class ExchangeRound {
   private void catchUp(ExchangeSide behind, long applied, ReplicaStatus ahead) {
     if (!ahead.hasRoundsAfter(applied)) {
       requests.end(
-          ahead.isCatchingUp()
+          ahead.isCatchingUp() && behind == ExchangeSide.OWN
               ? new ExchangeStep.Failed(
                   "one replica must first get rounds of tombstone garbage collection from another owner")
               : oldReplica(behind));

@@ -55,7 +55,7 @@ public interface LocalReplicas {
    * Marks a replica as caught up although it may lack writes, because an operator has accepted
    * their loss.
    */
-  void acceptLoss(int range);
+  void acceptLoss(int range, long incarnation);
 
   /**
    * Replaces a replica with an empty one, because it has missed rounds of tombstone garbage

@@ -220,6 +220,11 @@ final class RecoveryExchanges {
     add(range, new Needs(incarnation, others, previous, null, Copied.NO));
   }
 
+  /** Adds a replica whose loss is accepted. It needs all survivors, caught up or not. */
+  void addAccepted(int range, long incarnation, List<NodeId> survivors) {
+    add(range, new Needs(incarnation, List.of(), survivors, null, Copied.NO));
+  }
+
   private void add(int range, Needs needs) {
     Replica known = replicas.get(range);
     if (known == null || !known.needs.equals(needs)) {

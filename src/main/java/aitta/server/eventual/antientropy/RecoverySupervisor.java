@@ -43,6 +43,12 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 public final class RecoverySupervisor extends AbstractBehavior<RecoverySupervisor.Command> {
   public sealed interface Command {}
 
+  /**
+   * Reports that an operator accepts the loss of a range's writes that no reachable member has. The
+   * replica counts as caught up once it has the data of all reachable members.
+   */
+  public record AcceptLoss(int range) implements Command {}
+
   private enum Tick implements Command {
     INSTANCE
   }
@@ -95,6 +101,8 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
   private final Map<Long, PendingVerification> open = new HashMap<>();
   private final Map<NodeId, Long> askedNanos = new HashMap<>();
   private final Map<Task, Attempt> attempts = new HashMap<>();
+  // For each range, the incarnation of the recovering replica whose loss an operator has accepted.
+  private final Map<Integer, Long> accepted = new HashMap<>();
   private final RecoveryLog log;
   private final Map<Integer, Probe> probes = new HashMap<>();
   private boolean wasIdle; // True if no replica was recovering at the previous tick.
@@ -132,6 +140,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessageEquals(Tick.INSTANCE, this::onTick)
+        .onMessage(AcceptLoss.class, this::onAcceptLoss)
         .onMessage(Confirmed.class, this::onConfirmed)
         .onMessage(Probed.class, this::onProbed)
         .onMessage(ExchangeEnded.class, message -> onExchangeEnded(message.ended()))
@@ -146,6 +155,11 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
    */
   private long millis() {
     return TimeUnit.NANOSECONDS.toMillis(shared.clock().nanos());
+  }
+
+  private Behavior<Command> onAcceptLoss(AcceptLoss accept) {
+    replicas.of(accept.range()).ifPresent(one -> accepted.put(accept.range(), one.incarnation()));
+    return onTick();
   }
 
   private Behavior<Command> onTick() {
@@ -164,6 +178,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
         catchingUp.put(range, replica);
       } else {
         caughtUp++;
+        accepted.remove(range);
       }
     }
     if (log.note(ranges.size(), caughtUp, unverified.size(), catchingUp.size(), millis())) {
@@ -172,9 +187,12 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
     boolean isIdle = unverified.isEmpty() && catchingUp.isEmpty() && open.isEmpty();
     if (!isIdle || !wasIdle) {
       confirm(unverified);
-      if (setup.copied().getAsBoolean()) {
-        catchingUp.putAll(unverified);
+      if (!setup.copied().getAsBoolean()) {
+        unverified
+            .entrySet()
+            .removeIf(one -> !isAccepted(one.getKey(), one.getValue().incarnation()));
       }
+      catchingUp.putAll(unverified);
       catchUp(catchingUp);
     }
     closeProbes(probe -> shared.clock().nanos() - probe.askedNanos() > RESPONSE_TIMEOUT.toNanos());
@@ -291,16 +309,35 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
         });
   }
 
-  private void catchUp(Map<Integer, ReplicaSummary> all) {
-    Map<Integer, ReplicaSummary> catchingUp = new HashMap<>(all);
-    catchingUp.keySet().removeIf(owners::isSoleSurvivingOwner);
+  private boolean isAccepted(int range, long incarnation) {
+    return Long.valueOf(incarnation).equals(accepted.get(range));
+  }
+
+  /**
+   * Returns whether a sole owner must not count as caught up by itself. Either its other owners
+   * were removed by force, or it has lost data that a future owner may have copied.
+   */
+  private boolean awaitsOperator(int range, ReplicaSummary replica) {
+    ReplicaSet set = owners.replicaSet(range);
+    boolean isMoving = !owners.ring().target().get(range).equals(set.owners());
+    return set.n() == 1
+        && !isAccepted(range, replica.incarnation())
+        && (owners.isForced(set) || isMoving && replica.recovery() == RecoveryState.CATCHING_UP);
+  }
+
+  private void catchUp(Map<Integer, ReplicaSummary> catchingUp) {
+    catchingUp.entrySet().removeIf(one -> awaitsOperator(one.getKey(), one.getValue()));
     exchanges.retain(catchingUp.keySet());
     catchingUp.forEach(
         (range, replica) -> {
           List<NodeId> others = owners.localFirst(owners.othersOf(range));
           ReplicaSet set = owners.replicaSet(range);
           boolean isNewcomer = replica.canVerifyPeer() || replica.predecessor() != null;
-          if (replica.recovery() == RecoveryState.UNVERIFIED) {
+          if (isAccepted(range, replica.incarnation())) {
+            List<NodeId> survivors =
+                owners.otherMembers().stream().filter(owners::isReachable).toList();
+            exchanges.addAccepted(range, replica.incarnation(), survivors);
+          } else if (replica.recovery() == RecoveryState.UNVERIFIED) {
             exchanges.addCopied(range, replica.incarnation(), others);
           } else if (setup.copied().getAsBoolean() && set.isNewOwner(owners.self())) {
             exchanges.addCopiedNewOwner(
@@ -318,7 +355,9 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
           boolean isVerified =
               replica.recovery() == RecoveryState.CATCHING_UP
                   || verification.verdict(range, owners::isReachable) == Verdict.CONFIRMED;
-          if (isVerified && exchanges.hasCaughtUp(range)) {
+          if (isAccepted(range, replica.incarnation()) && exchanges.hasCaughtUp(range)) {
+            replicas.acceptLoss(range, replica.incarnation());
+          } else if (isVerified && exchanges.hasCaughtUp(range)) {
             replicas.caughtUp(range, replica.incarnation());
           } else if (replica.recovery() == RecoveryState.CATCHING_UP
               && exchanges.hasGathered(range)) {
@@ -389,7 +428,11 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
   }
 
   private RecoveryExchanges.Gain gainOf(Attempt attempt, ExchangeStep.End end) {
-    if (end instanceof ExchangeStep.NoReplica) {
+    // The data of an outdated peer can never be merged, so an accepted loss does not wait for it.
+    boolean isOutdated =
+        end instanceof ExchangeStep.OldReplica old && old.side() == ExchangeSide.PEER;
+    if (end instanceof ExchangeStep.NoReplica
+        || isOutdated && isAccepted(attempt.range(), attempt.incarnation())) {
       return RecoveryExchanges.Gain.ALL;
     }
     if (!(end instanceof ExchangeStep.Completed completed)

@@ -31,7 +31,8 @@
  *       intersect every quorum, so together they hold every acknowledged write. If a disk was lost
  *       and the range has just shrunk, all previous owners are asked as well, because an owner may
  *       have left with a write that the others lack. After a forced reconfiguration, it is possible
- *       that no node has all writes, and an operator must accept the loss.
+ *       that no node has all writes, and an operator must accept the loss. The replica then still
+ *       exchanges with every reachable member first.
  *   <li>A restarted replica is <em>unverified</em> until every reachable other owner, and at least
  *       one, has confirmed that it never saw a later state of the replica. Writes that an
  *       unverified replica stores are not counted in this check, even after another restart. A disk

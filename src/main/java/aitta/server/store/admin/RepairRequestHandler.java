@@ -1,10 +1,12 @@
 package aitta.server.store.admin;
 
 import aitta.core.model.NodeId;
+import aitta.core.ring.Owners;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.antientropy.LocalReplicas;
+import aitta.server.eventual.antientropy.RecoverySupervisor;
 import aitta.server.eventual.antientropy.RepairScheduler;
 import aitta.server.eventual.antientropy.SharedTransfers;
 import aitta.server.eventual.antientropy.TombstoneCollector;
@@ -28,9 +30,10 @@ import org.slf4j.LoggerFactory;
 public record RepairRequestHandler(
     ActorRef<RepairScheduler.Command> repairs,
     ActorRef<TombstoneCollector.Command> collector,
+    ActorRef<RecoverySupervisor.Command> supervisor,
     LocalReplicas replicas,
     SharedTransfers transfers,
-    NodeId self,
+    Owners owners,
     PeerPositions positions,
     RaftRouter logs) {
   private static final Logger LOG = LoggerFactory.getLogger(RepairRequestHandler.class);
@@ -49,7 +52,12 @@ public record RepairRequestHandler(
       repairs.tell(new RepairScheduler.Begin(start.range()));
       replyTo.tell(new RangeMessage.Started(start.id()));
     } else if (request instanceof RangeMessage.Compare compare
-        && !from.equals(self)
+        && owners.ring().isRemoved(from)
+        && !owners.of(compare.range()).contains(from)) {
+      // An exchange could make that node drop its replica, as handed off or as outdated.
+      replyTo.tell(new PeerMessage.Refused(compare.id(), Reason.UNAWARE, from + " was removed"));
+    } else if (request instanceof RangeMessage.Compare compare
+        && !from.equals(owners.self())
         && transfers.isRedundant(compare)) {
       String detail = "this node is fetching range " + compare.range() + " itself";
       replyTo.tell(new PeerMessage.Refused(compare.id(), Reason.STARTING, detail));
@@ -92,9 +100,9 @@ public record RepairRequestHandler(
     }
     if (!is(range, RecoveryState.CAUGHT_UP)) {
       LOG.warn(
-          "range {}: an operator has accepted data loss; the range resumes with the data on this node",
+          "range {}: an operator has accepted data loss; the range resumes with the data of the reachable nodes",
           range);
-      replicas.acceptLoss(range);
+      supervisor.tell(new RecoverySupervisor.AcceptLoss(range));
     }
     return new RangeMessage.Started(accept.id());
   }

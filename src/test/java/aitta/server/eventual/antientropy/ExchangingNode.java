@@ -82,8 +82,9 @@ final class ExchangingNode implements LocalHandlers {
         }
 
         @Override
-        public void acceptLoss(int range) {
+        public void acceptLoss(int range, long incarnation) {
           events.add("accepted " + range);
+          be(range, RecoveryState.CAUGHT_UP);
         }
 
         @Override
@@ -133,6 +134,7 @@ final class ExchangingNode implements LocalHandlers {
   final AtomicInteger expiredPages = new AtomicInteger();
   volatile int[] hints = new int[0];
   private Ring ring; // The ring is cached until the epoch changes.
+  volatile int ownerCount = Integer.MAX_VALUE; // The remaining nodes are future owners.
   volatile boolean silent;
   volatile int epoch = FIRST_EPOCH; // All ranges have the same epoch.
   volatile int busy; // number of requests to refuse as overloaded
@@ -248,6 +250,7 @@ final class ExchangingNode implements LocalHandlers {
   private synchronized Ring ring() {
     if (ring == null || ring.replicaSetOf(RANGE).epoch() != epoch) {
       List<NodeId> all = cluster.owners();
+      List<NodeId> owners = all.stream().limit(ownerCount).toList();
       List<NodeId> others = all.stream().filter(node -> !node.equals(id)).toList();
       ring =
           Ring.create("ring", all.stream().map(n -> new RingMember(n, "z", 1)).toList(), RANGES, 3)
@@ -255,7 +258,8 @@ final class ExchangingNode implements LocalHandlers {
                   IntStream.range(0, RANGES)
                       .mapToObj(
                           range ->
-                              new ReplicaSet(range, epoch, notOwned.contains(range) ? others : all))
+                              new ReplicaSet(
+                                  range, epoch, notOwned.contains(range) ? others : owners))
                       .toList());
     }
     return ring;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
+import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.replica.PeerPositions.PeerPosition;
 import aitta.server.eventual.replica.Writes;
@@ -13,6 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class RecoverySupervisorTest {
   private static final int RANGE = ExchangingNode.RANGE;
@@ -77,6 +80,51 @@ class RecoverySupervisorTest {
     passUntil("caught up 3");
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"CATCHING_UP", "UNVERIFIED"})
+  void acceptedLossTakesEffectOnlyWithTheDataOfEveryReachableOwner(RecoveryState state) {
+    ExchangingNode slow = cluster.node("n2");
+    own.be(RANGE, state);
+    own.unreachable.add(new NodeId("n3"));
+    slow.be(RANGE, RecoveryState.CATCHING_UP);
+    slow.replica.join(Key.of("b", "two"), Writes.set(9, 1, "v"));
+    slow.silent = true;
+    start().tell(new RecoverySupervisor.AcceptLoss(RANGE));
+    expectNoVerdict();
+
+    slow.silent = false;
+    passUntil("accepted 3");
+    assertThat(own.replica.contents).hasSize(1);
+  }
+
+  @Test
+  void acceptedLossDoesNotWaitForOwnersThatMissedTombstoneCollections() {
+    own.be(RANGE, RecoveryState.CATCHING_UP);
+    own.replica.collections = 5;
+    start().tell(new RecoverySupervisor.AcceptLoss(RANGE));
+    passUntil("accepted 3");
+  }
+
+  @Test
+  void soleOwnerThatLosesItsDiskDuringGrowthWaitsForAnOperatorAndFetchesTheFutureOwnersCopy() {
+    own.ownerCount = 1;
+    own.be(RANGE, RecoveryState.CATCHING_UP);
+    cluster.node("n2").be(RANGE, RecoveryState.CATCHING_UP);
+    cluster.node("n2").replica.join(Key.of("b", "copied"), Writes.set(9, 1, "v"));
+    ActorRef<RecoverySupervisor.Command> supervisor = start();
+    expectNoVerdict();
+
+    supervisor.tell(new RecoverySupervisor.AcceptLoss(RANGE));
+    passUntil("accepted 3");
+    assertThat(own.replica.contents).hasSize(1);
+  }
+
+  private void expectNoVerdict() {
+    cluster.pass(Duration.ofSeconds(5));
+    cluster.settle();
+    assertThat(own.events).isEmpty();
+  }
+
   private long compared(String node) {
     return cluster.node(node).asked.stream().filter(RangeMessage.Compare.class::isInstance).count();
   }
@@ -110,7 +158,7 @@ class RecoverySupervisorTest {
             });
   }
 
-  private void start() {
+  private ActorRef<RecoverySupervisor.Command> start() {
     ActorRef<RepairScheduler.Command> repairs =
         cluster.spawn(
             RepairScheduler.create(
@@ -122,7 +170,7 @@ class RecoverySupervisorTest {
                     new ComparedEpochs(),
                     cluster.transfers(),
                     Duration.ofHours(1))));
-    cluster.spawn(
+    return cluster.spawn(
         RecoverySupervisor.create(
             own.shared(),
             new RecoverySupervisor.Setup(
