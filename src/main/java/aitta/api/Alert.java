@@ -10,6 +10,9 @@ package aitta.api;
  * @param message says what is wrong and what to do. Every client may read it.
  */
 public record Alert(String kind, String severity, String node, String message) {
+  /** The kind of alert for a disk that is much slower than those of other nodes. */
+  public static final String DISK_SLOW = "disk-slow";
+
   /** Creates an alert for a condition in which requests fail or data is at risk. */
   public static Alert critical(String kind, String node, String message) {
     return new Alert(kind, "critical", node, message);

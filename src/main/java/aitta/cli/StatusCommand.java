@@ -2,6 +2,7 @@ package aitta.cli;
 
 import static aitta.cli.output.Report.row;
 
+import aitta.api.Alert;
 import aitta.api.ClusterReport;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.output.Amounts;
@@ -84,6 +85,11 @@ final class StatusCommand extends ClientSubcommand {
     return bytes != null && forPeople ? Amounts.bytes(bytes) : bytes;
   }
 
+  private static boolean hasSlowDisk(ClusterReport report, ClusterReport.Node node) {
+    return report.alerts().stream()
+        .anyMatch(alert -> alert.kind().equals(Alert.DISK_SLOW) && alert.node().equals(node.id()));
+  }
+
   private static Report nodes(ClusterReport report, boolean forPeople) {
     List<List<String>> rows =
         report.nodes().stream()
@@ -99,7 +105,7 @@ final class StatusCommand extends ClientSubcommand {
                         size(node.bytes(), forPeople),
                         forPeople ? hints(node) : node.hintsHeld(),
                         node.catchingUp(),
-                        node.diskFull() ? "full" : "ok",
+                        node.diskFull() ? "full" : hasSlowDisk(report, node) ? "slow" : "ok",
                         node.http(),
                         node.version(),
                         node.commit(),

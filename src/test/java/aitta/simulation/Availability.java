@@ -10,8 +10,8 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
- * Injects the network faults under which requests must still succeed, and verifies that the
- * requests do succeed. A plan that contains one of these faults contains no other fault.
+ * Injects the network and disk faults under which requests must still succeed, and verifies that
+ * the requests do succeed. A plan that contains one of these faults contains no other fault.
  */
 final class Availability {
   /** How long each fault lasts, unless the plan ends earlier. */
@@ -25,10 +25,15 @@ final class Availability {
   private static final long BYPASSED_NANOS = 10_000 * MILLI;
 
   /**
-   * An availability requirement: every request that {@code covers} matches must succeed, or {@code
-   * check} fails.
+   * An availability requirement: every request that {@code covers} matches must succeed within
+   * {@code maxNanos}, or {@code check} fails.
    */
-  private record Requirement(Check check, BiPredicate<SimulatedNode, Request> covers) {}
+  private record Requirement(
+      Check check, BiPredicate<SimulatedNode, Request> covers, long maxNanos) {
+    Requirement(Check check, BiPredicate<SimulatedNode, Request> covers) {
+      this(check, covers, Long.MAX_VALUE);
+    }
+  }
 
   private final SimulatedCluster cluster;
   private Requirement requirement; // null while no requirement is in force
@@ -46,7 +51,9 @@ final class Availability {
     if (active == null || !active.covers().test(node, request)) {
       return outcome -> {};
     }
+    long begunNanos = cluster.timeline().now();
     return outcome -> {
+      long nanos = cluster.timeline().now() - begunNanos;
       if (requirement == active) {
         boolean isServed =
             outcome instanceof Outcome.ReadDone
@@ -56,8 +63,15 @@ final class Availability {
             .audit()
             .require(
                 active.check(),
-                isServed,
-                () -> node.id + " failed a request for " + request.key() + ": " + outcome);
+                isServed && nanos <= active.maxNanos(),
+                () ->
+                    node.id
+                        + " ended a request for "
+                        + request.key()
+                        + " after "
+                        + nanos / MILLI
+                        + " ms: "
+                        + outcome);
       }
     };
   }
@@ -90,6 +104,16 @@ final class Availability {
         BYPASSED_NANOS,
         new Requirement(
             Check.SERVES_DESPITE_FAILED_LINKS, (node, any) -> !suspicious.contains(node)));
+  }
+
+  /** Makes the disk of one owner, usually the leader, take 0.8 s for each fsync or hang. */
+  void slowDownOneDisk(int range, SplittableRandom random) {
+    List<SimulatedNode> owners = cluster.ownersOf(range);
+    SimulatedNode sick = owners.get(random.nextBoolean() ? 0 : random.nextInt(owners.size()));
+    sick.process().slowDownDisk(random.nextBoolean() ? 800 : FAULT_MILLIS, FAULT_MILLIS);
+    requireAfter(
+        5_000 * MILLI,
+        new Requirement(Check.SERVES_DESPITE_SICK_DISK, (node, any) -> true, 600 * MILLI));
   }
 
   private boolean keepsMajority(

@@ -32,6 +32,15 @@ final class AvailabilityBugs {
     };
   }
 
+  static BugHooks noDiskWatch() {
+    return new BugHooks() {
+      @Override
+      boolean watchesDisks() {
+        return false;
+      }
+    };
+  }
+
   static BugHooks noRelay() {
     return new BugHooks() {
       @Override

@@ -30,6 +30,44 @@ final class AvailabilityScenarios {
         .with(Option.NARROW_LIMITS, false);
   }
 
+  static Plan sickDisk(long seed, SplittableRandom random) {
+    List<Key> keys = List.of(Plan.keys(random).get(0));
+    Script script = new Script(random, keys);
+    int nodes = 3 + random.nextInt(3);
+    requests(script, random, 2_000, Kind.STRONG);
+    script.add(Kind.LONE_SICK_DISK, 0, Plan.ANY, 0);
+    script.add(Kind.REQUIRED_WRITE, 0, Plan.ANY, 0);
+    requests(
+        script,
+        random,
+        Availability.FAULT_MILLIS + 4_000,
+        Kind.STRONG,
+        Kind.STRONG,
+        Kind.REQUIRED_WRITE,
+        Kind.STRICT_WRITE,
+        Kind.STRICT_READ);
+    return new Plan(seed, nodes, nodes, 3, keys, script.actions())
+        .with(Option.DISK_WATCH)
+        .with(Option.STRONG_BUCKET)
+        .with(Option.NARROW_LIMITS, false);
+  }
+
+  static Plan sickDisksUnderFaults(long seed, SplittableRandom random) {
+    List<Key> keys = List.of(Plan.keys(random).get(0));
+    Script script = new Script(random, keys);
+    int nodes = 3 + random.nextInt(2);
+    Kind[] faults = {Kind.SICK_DISK, Kind.CRASH, Kind.FREEZE, Kind.DISTURB};
+    for (int i = 0; i < 8; i++) {
+      script.add(faults[i % 2 * random.nextInt(faults.length)], 0, Plan.ANY, 0);
+      requests(
+          script, random, random.nextLong(5_000), Kind.STRONG, Kind.STRONG, Kind.WRITE, Kind.READ);
+    }
+    return new Plan(seed, nodes, nodes, 3, keys, script.actions())
+        .with(Option.DISK_WATCH)
+        .with(Option.STRONG_BUCKET)
+        .with(Option.HTTP_WRITES, random.nextBoolean());
+  }
+
   static Plan lastingSeal(long seed, SplittableRandom random) {
     String bucket = List.of("plain", "beside", "latest").get(random.nextInt(3));
     List<Key> keys = List.of(Key.of(bucket, "k" + random.nextInt(24)));

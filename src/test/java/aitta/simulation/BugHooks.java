@@ -157,6 +157,10 @@ class BugHooks {
     return true;
   }
 
+  boolean watchesDisks() {
+    return true;
+  }
+
   /** Whether replicas remember deletions until the continuous backup has saved them. */
   boolean savesDeletesFirst() {
     return true;

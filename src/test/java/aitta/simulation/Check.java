@@ -50,6 +50,8 @@ enum Check {
    * Ten seconds after links fail, a node that reaches a majority of the owners serves all requests.
    */
   SERVES_DESPITE_FAILED_LINKS(Guarantee.ALWAYS_WRITABLE, Guarantee.LINEARIZABILITY),
+  /** Five seconds after one disk becomes slow or hangs, quorum requests succeed without it. */
+  SERVES_DESPITE_SICK_DISK(Guarantee.ALWAYS_WRITABLE, Guarantee.LINEARIZABILITY),
   /**
    * Default requests succeed and find existing keys while a region is cut off or has lost its
    * owners.

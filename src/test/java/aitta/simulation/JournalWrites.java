@@ -29,6 +29,9 @@ final class JournalWrites {
   private final LongSupplier latencyNanos;
   private final Consumer<Object> observer; // sees each event when its write begins
   private final Map<Long, List<PersistentRepr>> pending = new TreeMap<>();
+  private long fsyncNanos;
+  private long slowUntilNanos = Long.MIN_VALUE / 2;
+  private long busyUntilNanos;
   private long number;
   private boolean closed;
   private Failure next;
@@ -52,12 +55,39 @@ final class JournalWrites {
     events.forEach(event -> observer.accept(event.payload()));
     timeline.after(
         latencyNanos.getAsLong(),
-        () -> {
-          if (!closed && pending.remove(key) != null) {
-            finish(events, writes, done);
-          }
-        });
+        () ->
+            afterFsync(
+                () -> {
+                  if (!closed && pending.remove(key) != null) {
+                    finish(events, writes, done);
+                  }
+                }));
     return done.future();
+  }
+
+  /** Makes each fsync take this much longer, but at most until the time {@code untilNanos}. */
+  void slowDown(long nanos, long untilNanos) {
+    fsyncNanos = nanos;
+    slowUntilNanos = untilNanos;
+  }
+
+  /** Models group commit: a write that arrives during an fsync waits for the next one. */
+  private void afterFsync(Runnable action) {
+    long now = timeline.now();
+    if (now >= slowUntilNanos) {
+      action.run();
+      return;
+    }
+    if (busyUntilNanos - fsyncNanos <= now) {
+      busyUntilNanos = Math.max(busyUntilNanos, now) + fsyncNanos;
+    }
+    timeline.after(Math.min(busyUntilNanos, slowUntilNanos) - now, action);
+  }
+
+  /** Returns how long a probe of the disk takes if it begins now. */
+  long probeNanos(boolean withFsync) {
+    long end = Math.max(busyUntilNanos, timeline.now() + (withFsync ? fsyncNanos : 0));
+    return Math.max(0, Math.min(end, slowUntilNanos) - timeline.now());
   }
 
   private void finish(

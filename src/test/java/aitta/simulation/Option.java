@@ -36,6 +36,8 @@ enum Option {
    * controls which nodes communicate.
    */
   RELAYS,
+  /** The nodes watch for slow disks. Other runs omit the frequent timer that this needs. */
+  DISK_WATCH,
   /** All nodes save a continuous backup. */
   BACKUP,
   /**

@@ -99,6 +99,10 @@ record Plan(
     LOSE_VERSIONS(0),
     /** Links fail, but every node still reaches a majority of the owners. */
     CUT_LINKS(0),
+    /** The disk of one node is slow or hangs. */
+    SICK_DISK(0),
+    /** Like {@link #SICK_DISK} on an owner, as the only fault, so requests must succeed. */
+    LONE_SICK_DISK(0),
     /** Cuts the region of a node off from all other regions. */
     CUT_REGION(0),
     /** All nodes in the region of a node restart with empty disks. */

@@ -95,6 +95,8 @@ enum PlantedBug implements Supplier<BugHooks> {
    */
   GOSSIP_BELIEVED(
       AvailabilityBugs::gossipBelieved, Check.SERVES_DESPITE_FAILED_LINKS, "failed-links:1"),
+  /** A node with a slow disk keeps leading ranges and coordinating writes. */
+  NO_DISK_WATCH(AvailabilityBugs::noDiskWatch, Check.SERVES_DESPITE_SICK_DISK, "sick-disk:1"),
   /** A node that cannot reach the leader does not relay its messages through a node that can. */
   NO_RELAY(AvailabilityBugs::noRelay, Check.SERVES_DESPITE_FAILED_LINKS, "failed-links:1"),
   /**

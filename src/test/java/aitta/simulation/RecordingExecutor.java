@@ -92,7 +92,7 @@ final class RecordingExecutor implements RequestExecutor {
    * #register}.
    */
   StrongRequest requestIn(Request message) {
-    if (message instanceof Request.Write write) {
+    if (message instanceof Request.Write write && write.key().equals(history)) {
       return request(
           Integer.parseInt(new String(write.content().value(), StandardCharsets.US_ASCII)));
     }
@@ -160,7 +160,9 @@ final class RecordingExecutor implements RequestExecutor {
 
       @Override
       public List<Request> split(Request request) {
-        return requestIn(request) == null ? RedisCommandExecutor.split(request) : List.of(request);
+        return request instanceof Request.RunCommands && requestIn(request) == null
+            ? RedisCommandExecutor.split(request)
+            : List.of(request);
       }
     };
   }

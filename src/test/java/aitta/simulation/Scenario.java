@@ -127,6 +127,10 @@ enum Scenario {
    * Links fail in one or both directions, but every node still reaches a majority of the owners.
    */
   FAILED_LINKS(AvailabilityScenarios::failedLinks),
+  /** The disk of one owner is slow or hangs. */
+  SICK_DISK(AvailabilityScenarios::sickDisk),
+  /** Disks are slow while nodes crash and freeze, and messages are lost. */
+  SICK_DISKS_UNDER_FAULTS(AvailabilityScenarios::sickDisksUnderFaults),
   /**
    * A partition keeps an owner that has voted for a new replica set from learning the result, so
    * the owner's replica stays sealed (closed to strict requests).

@@ -47,6 +47,16 @@ final class SimulatedFaults {
           cutFromNext(node, cluster.keyOf(action, random), lasts(action, random));
         }
       }
+      case SICK_DISK -> {
+        if (node.process() != null) {
+          node.process().slowDownDisk(random.nextLong(300, 5_000), random.nextLong(1_000, 8_000));
+        }
+      }
+      case LONE_SICK_DISK ->
+          cluster
+              .availability()
+              .slowDownOneDisk(
+                  cluster.keyOf(action, random).range(SimulatedCluster.RANGES), random);
       case CUT_LINKS ->
           cluster
               .availability()

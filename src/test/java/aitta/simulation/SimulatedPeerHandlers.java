@@ -2,7 +2,9 @@ package aitta.simulation;
 
 import aitta.core.model.NodeId;
 import aitta.core.raft.Message;
+import aitta.server.cluster.control.ControlPlane;
 import aitta.server.cluster.peer.LocalHandlers;
+import aitta.server.cluster.peer.message.ControlMessage;
 import aitta.server.cluster.peer.message.FeedMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.store.PeerRequests;
@@ -20,6 +22,7 @@ final class SimulatedPeerHandlers implements LocalHandlers {
   private final SimulatedCluster cluster;
   private final BooleanSupplier dead;
   private SimulatedListings listings; // null in runs without listings
+  private ControlPlane control; // null in runs in which no node sends it requests
   private final PeerRequests all = new PeerRequests();
 
   SimulatedPeerHandlers(SimulatedNode node, SimulatedCluster cluster, BooleanSupplier dead) {
@@ -34,6 +37,10 @@ final class SimulatedPeerHandlers implements LocalHandlers {
     all.open(parts, this::answerOther);
   }
 
+  void by(ControlPlane plane) {
+    control = plane;
+  }
+
   private void answerOther(
       NodeId from,
       PeerMessage.PeerRequest request,
@@ -41,6 +48,8 @@ final class SimulatedPeerHandlers implements LocalHandlers {
       ActorRef<PeerMessage.PeerResponse> reply) {
     if (request instanceof FeedMessage.Watch watch) {
       node.process().watchers().answer(from, watch, reply);
+    } else if (request instanceof ControlMessage.ControlRequest ask) {
+      control.answer(ask, reply);
     } else if (listings != null) {
       listings.answer(from, request, deadlineNanos, reply);
     }

@@ -7,6 +7,8 @@ import aitta.core.quorum.ListRequest;
 import aitta.core.quorum.Outcome;
 import aitta.core.quorum.Request;
 import aitta.core.ring.Owners;
+import aitta.server.cluster.control.ControlPlane;
+import aitta.server.cluster.control.DiskWatch;
 import aitta.server.cluster.handoff.StrongHandoff;
 import aitta.server.cluster.peer.Envelope;
 import aitta.server.cluster.peer.PeerTransport;
@@ -25,8 +27,10 @@ import aitta.server.store.RequestScope;
 import aitta.server.store.feed.Feeds;
 import aitta.server.store.feed.Watchers;
 import aitta.server.store.sharding.RangeSteward;
+import aitta.server.support.config.TimeFactor;
 import aitta.testing.DirectRef;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -187,6 +191,19 @@ final class SimulatedProcess {
                   SimulatedFeeds.feedsOf(node, shared, parts.accounts().feeds())),
               watchers);
     }
+    if (cluster.has(Option.DISK_WATCH) && cluster.bug().watchesDisks()) {
+      ControlPlane control = new ControlPlane(shared, TimeFactor.ONE);
+      answers.by(control);
+      tick(
+          new DiskWatch(
+              peers,
+              control,
+              this::probeDisk,
+              slow -> {
+                cluster.log(() -> node.id + " avoids the disks of " + new TreeSet<>(slow));
+                parts.logs().wakeAll();
+              }));
+    }
     answers.by(
         parts.requestHandlers(
             ScaledLimits.unthrottled(node.clock),
@@ -199,6 +216,31 @@ final class SimulatedProcess {
         .onSignal(ChildFailed.class, failed -> failed(failed.cause()))
         .onSignal(Terminated.class, ended -> Behaviors.same())
         .build();
+  }
+
+  private void tick(DiskWatch watch) {
+    if (!dead) {
+      watch.tick();
+      cluster.timeline().after(DiskWatch.INTERVAL.toNanos(), () -> node.run(() -> tick(watch)));
+    }
+  }
+
+  private CompletableFuture<?> probeDisk(boolean withFsync) {
+    CompletableFuture<?> done = new CompletableFuture<>();
+    cluster
+        .timeline()
+        .after(writes.probeNanos(withFsync), () -> node.run(() -> done.complete(null)));
+    return done;
+  }
+
+  /** Delays each fsync for a period, or until this process ends. */
+  void slowDownDisk(long fsyncMillis, long periodMillis) {
+    cluster.log(() -> "each fsync of " + node.id + " takes " + fsyncMillis + " ms");
+    writes.slowDown(fsyncMillis * 1_000_000, cluster.timeline().now() + periodMillis * 1_000_000);
+  }
+
+  boolean leads(int range) {
+    return parts.logStatistics().led().contains(range);
   }
 
   /** Starts the actors that Cluster Sharding would place on this node. */

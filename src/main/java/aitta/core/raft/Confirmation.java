@@ -1,5 +1,7 @@
 package aitta.core.raft;
 
+import java.util.Optional;
+
 /**
  * A follower's confirmation that, at some moment, it followed the leader of this term and knew of
  * no newer term or epoch.
@@ -25,5 +27,16 @@ public record Confirmation(int epoch, long term) {
   public Message responseTo(Message request) {
     long read = ((Message.Confirm) request.body()).read();
     return new Message(epoch, term, new Message.Confirmed(read));
+  }
+
+  /**
+   * Returns an immediate response if {@code request} is a probe of this leader. It confirms no
+   * read, but keeps the leader from stepping down while its followers merely wait for their disks.
+   */
+  public Optional<Message> signOfLife(Message request) {
+    boolean isProbe = request.body() instanceof Message.Append append && append.entries().isEmpty();
+    return isProbe && request.epoch() == epoch && request.term() == term
+        ? Optional.of(new Message(epoch, term, new Message.Confirmed(0)))
+        : Optional.empty();
   }
 }

@@ -110,7 +110,7 @@ record Leader(
       }
       FollowerProgress peer = progress(owner);
       boolean isClose = peer.matchIndex() >= first && peer.nextIndex() > raft.entries.lastIndex();
-      if (isClose && peer.isWorthAPause() && !raft.isUnreachable(owner)) {
+      if (isClose && peer.isWorthAPause() && raft.maySucceed(owner)) {
         return owner;
       }
     }
@@ -326,7 +326,7 @@ record Leader(
       }
       FollowerProgress peer = progress(owner);
       boolean hasAll = peer.matchIndex() == raft.entries.lastIndex() && peer.misses() == 0;
-      if (hasAll && !peer.wasOffered() && !raft.isUnreachable(owner)) {
+      if (hasAll && !peer.wasOffered() && raft.maySucceed(owner)) {
         offer(raft, owner);
         // An entry that is proposed before the owner's request for votes arrives would defeat it.
         raft.wakeIn(RaftProtocol.RESPONSE_TIMEOUT_MILLIS);

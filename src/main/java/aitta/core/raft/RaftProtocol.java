@@ -78,6 +78,7 @@ public final class RaftProtocol {
   private int termsWithoutCommit; // consecutive terms, including the current one
   private Set<NodeId> unreachable = Set.of();
   private boolean avoidsLeadership;
+  private Set<NodeId> passedOver = Set.of();
   private DeferredResponses held = DeferredResponses.NONE;
   private @Nullable EffectsBuilder
       reaction; // effects of the input being processed; null between inputs
@@ -233,6 +234,23 @@ public final class RaftProtocol {
    */
   public void keepAfter(long index) {
     snapshotIndex = index;
+  }
+
+  /** Sets the nodes to which a leader does not yield even if they are preferred owners. */
+  public void passOver(Set<NodeId> nodes) {
+    passedOver = nodes;
+  }
+
+  boolean maySucceed(NodeId owner) {
+    return !isUnreachable(owner) && !passedOver.contains(owner);
+  }
+
+  /**
+   * Returns whether an entry of the log is committed. A majority of followers can commit it before
+   * it is on the leader's disk, and so before it is applied. Ongaro, section 10.2.1.
+   */
+  public boolean isCommitted(Position at) {
+    return at.index() <= commitIndex && entries.has(at);
   }
 
   /** Returns whether any current owner of the range is unreachable. */

@@ -11,6 +11,7 @@ import aitta.core.ring.Owners;
 import aitta.core.ring.Ring;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.control.ControlPlane;
+import aitta.server.cluster.control.DiskWatch;
 import aitta.server.cluster.handoff.StrongHandoff;
 import aitta.server.cluster.membership.Membership;
 import aitta.server.cluster.membership.view.ClusterView;
@@ -37,6 +38,7 @@ import aitta.server.frontend.redis.channel.Channels;
 import aitta.server.frontend.redis.execution.CombinedExecutor;
 import aitta.server.frontend.redis.execution.RedisCommandExecutor;
 import aitta.server.frontend.redis.script.LuaScripts;
+import aitta.server.persistence.DiskMonitor;
 import aitta.server.persistence.journal.JournalMonitor;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.store.ClusterStore;
@@ -83,12 +85,14 @@ import aitta.server.support.concurrent.StallDetector;
 import aitta.server.support.concurrent.Supervision;
 import aitta.server.support.config.Settings;
 import aitta.server.support.throttle.HeapPressure;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -225,7 +229,12 @@ final class DataWiring {
             control,
             owners,
             new ReplicaReports.Sources(
-                node.readiness(), storage::isFull, local.router(), local.hintStatistics(), logs),
+                node.readiness(),
+                storage::isFull,
+                peers::isOwnDiskSlow,
+                local.router(),
+                local.hintStatistics(),
+                logs),
             blocking);
     activityReports =
         new ActivityReports(control, activity, key -> routes.of(key).range(), blocking);
@@ -234,6 +243,7 @@ final class DataWiring {
 
     scrubs = new Scrubs(control, scrubber);
     detectStorageStalls();
+    watchDisks(node.directory().path(), blocking);
     peerRequests.open(
         wiring.requestHandlers(
             throttling.served(), throttling::countRequest, backups::needsTombstones),
@@ -275,6 +285,29 @@ final class DataWiring {
         restarting(PeerEndpoint.createBulk(bulk, clock, node.accounts().storing())),
         PeerEndpoint.BULK_NAME);
     return new Network(transport, ordinary, bulk);
+  }
+
+  private void watchDisks(Path directory, Executor blocking) {
+    JournalMonitor journal = JournalMonitor.get(system);
+    DiskWatch watch =
+        new DiskWatch(
+            shared.peers(),
+            control,
+            withFsync ->
+                withFsync
+                    ? CompletableFuture.allOf(
+                        journal.probe(),
+                        CompletableFuture.runAsync(() -> DiskMonitor.fsyncIn(directory), blocking))
+                    : journal.probe(),
+            slow -> {
+              reports.setSlowDisks(slow);
+              logs.wakeAll();
+              system.log().warn("The nodes with a slow disk are now {}", slow);
+            });
+    Duration interval = control.timeFactor().dilate(DiskWatch.INTERVAL);
+    system
+        .scheduler()
+        .scheduleWithFixedDelay(interval, interval, watch::tick, system.executionContext());
   }
 
   private void detectStorageStalls() {
@@ -464,14 +497,7 @@ final class DataWiring {
 
   ClusterStore.Services storeServices() {
     return new ClusterStore.Services(
-        engines,
-        listings,
-        feeds,
-        deletions,
-        consistency,
-        explainer,
-        throttling,
-        shared.peers().clusterClock());
+        engines, listings, feeds, deletions, consistency, explainer, throttling, shared.peers());
   }
 
   ClusterAdministration.Services adminServices() {

@@ -1,7 +1,16 @@
 package aitta.server.persistence;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import aitta.server.persistence.state.table.DiskSpace;
 import aitta.server.persistence.state.table.StorageException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -82,6 +91,21 @@ public final class DiskMonitor implements BooleanSupplier {
           e.getMessage());
     }
     return failures == MAX_FAILURES;
+  }
+
+  /**
+   * Writes one byte to a temporary file, and blocks until it is on disk.
+   *
+   * @throws UncheckedIOException if that fails
+   */
+  public static void fsyncIn(Path directory) {
+    try (FileChannel file =
+        FileChannel.open(directory.resolve("disk-probe"), CREATE, WRITE, DELETE_ON_CLOSE)) {
+      file.write(ByteBuffer.allocate(1));
+      file.force(false);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Returns the free space that the last check found. */

@@ -13,7 +13,7 @@ import aitta.core.ring.Ring;
 import aitta.core.version.ContextTokens;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.membership.view.Readiness;
-import aitta.server.cluster.peer.ClusterClock;
+import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.cluster.settings.BucketUpdate;
@@ -49,7 +49,7 @@ public final class ClusterStore implements Store {
       ConsistencyChange consistency,
       KeyExplainer explainer,
       TransferRates throttling,
-      ClusterClock clock) {}
+      Peers peers) {}
 
   /**
    * The codecs that sign context tokens and feed cursors, cached until the ring's secrets change.
@@ -226,6 +226,12 @@ public final class ClusterStore implements Store {
   }
 
   @Override
+  public boolean isDiskSlow() {
+    Services started = services.get();
+    return started != null && started.peers().isOwnDiskSlow();
+  }
+
+  @Override
   public int ranges() {
     return node.settings().ring().ranges();
   }
@@ -233,7 +239,7 @@ public final class ClusterStore implements Store {
   @Override
   public long clusterMillis() {
     Services started = services.get();
-    return started == null ? System.currentTimeMillis() : started.clock().millis();
+    return started == null ? System.currentTimeMillis() : started.peers().clusterClock().millis();
   }
 
   @Override

@@ -98,6 +98,9 @@ public interface Store {
    */
   String notReadyBecause();
 
+  /** Returns whether this node's disk is slow. The node then serves through the other owners. */
+  boolean isDiskSlow();
+
   /** Returns the id of the cluster's ring, which is empty until this node has joined one. */
   Optional<String> clusterId();
 

@@ -1,7 +1,7 @@
 /**
  * Sends rare administrative requests between nodes, as JSON documents with a topic. Backups,
- * changes of a bucket's consistency and lookups of deletions use it. It is not part of the Dynamo
- * paper.
+ * changes of a bucket's consistency, lookups of deletions and the comparison of disks use it. It is
+ * not part of the Dynamo paper.
  *
  * <p>Invariants: a handler never blocks, so one topic cannot delay another. A node refuses a topic
  * that it does not know.

@@ -8,6 +8,7 @@ import aitta.server.support.clock.NodeClock;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -70,6 +71,7 @@ public final class Peers {
   private final Map<Long, Handler> open = new ConcurrentHashMap<>();
   // The requests that wait for room, by node and id. A repeated request replaces the earlier one.
   private final Map<NodeId, Map<Long, Envelope>> waiting = new ConcurrentHashMap<>();
+  private volatile Set<NodeId> slowDisks = Set.of();
   private final Map<NodeId, MessageDelayEstimate> delay = new ConcurrentHashMap<>();
 
   public Peers(
@@ -107,6 +109,19 @@ public final class Peers {
 
   public NodeId self() {
     return self;
+  }
+
+  /** Returns the nodes, possibly including this one, whose disks are much slower than others. */
+  public Set<NodeId> slowDisks() {
+    return slowDisks;
+  }
+
+  public void setSlowDisks(Set<NodeId> nodes) {
+    slowDisks = Set.copyOf(nodes);
+  }
+
+  public boolean isOwnDiskSlow() {
+    return slowDisks.contains(self);
   }
 
   public ClusterClock clusterClock() {

@@ -23,7 +23,8 @@ import aitta.server.eventual.replica.VersionRequester;
 record RoutedWrite(Request.Write request, ClientContext earlierAttempts, Route route) {
   /**
    * Starts a write with the current owners. This node coordinates the write if it is an owner. It
-   * forwards the write if it is not an owner, or if its replica cannot assign a version.
+   * forwards the write if it is not an owner, if its disk is slow, or if its replica cannot assign
+   * a version.
    */
   static Coordinator start(
       CoordinatorContext shared,
@@ -31,12 +32,15 @@ record RoutedWrite(Request.Write request, ClientContext earlierAttempts, Route r
       ClientContext earlierAttempts,
       RunningRequest running) {
     RoutedWrite task = new RoutedWrite(write, earlierAttempts, shared.routes().of(write.key()));
-    if (!task.route().isOwner(shared.self())) {
-      return WriteForwarder.create(shared, task, running);
-    }
+    return task.route().isOwner(shared.self()) && !shared.peers().isOwnDiskSlow()
+        ? task.coordinateAsOwner(shared, running)
+        : WriteForwarder.create(shared, task, running);
+  }
+
+  Coordinator coordinateAsOwner(CoordinatorContext shared, RunningRequest running) {
     return WriteCoordinator.create(
         shared,
-        task,
+        this,
         running,
         (latest, refused) -> latest.afterOwnRefusal(shared, running, refused));
   }

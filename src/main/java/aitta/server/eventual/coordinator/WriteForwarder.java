@@ -13,6 +13,7 @@ import aitta.server.eventual.replica.VersionRequester;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -121,8 +122,13 @@ final class WriteForwarder implements Coordinator {
   private List<NodeId> candidates() {
     List<NodeId> reachable = new ArrayList<>(route.owners());
     reachable.removeIf(node -> node.equals(shared.self()) || !route.reachable().contains(node));
-    return route.localFirst(
-        shared.health().order(reachable, route.first(shared.self()), shared.clock().nanos()));
+    Set<NodeId> slow = shared.peers().slowDisks();
+    return route
+        .localFirst(
+            shared.health().order(reachable, route.first(shared.self()), shared.clock().nanos()))
+        .stream()
+        .sorted(Comparator.comparing(slow::contains))
+        .toList();
   }
 
   private Coordinator next() {
@@ -175,13 +181,16 @@ final class WriteForwarder implements Coordinator {
   }
 
   /**
-   * Coordinates the write as a fallback node, because no owner is left to try. If this node is
-   * itself an owner, the write fails instead, unless its replica only has to wait for its disk.
+   * Coordinates the write as a fallback node, because no owner is left to try. If this node is an
+   * owner that has refused, the write fails instead, unless its replica only has to wait for its
+   * disk.
    */
   private Coordinator fallback() {
     running.close(id);
     if (!route.isOwner(shared.self())) {
       return WriteCoordinator.create(shared, task, running, this::afterOwnRefusal);
+    } else if (!refusals.containsKey(shared.self())) {
+      return task.coordinateAsOwner(shared, running); // A slow disk is better than none.
     }
     Coordinator retry =
         refusals.get(shared.self()) == PeerMessage.Reason.STALLED

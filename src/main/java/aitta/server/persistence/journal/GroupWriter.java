@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Implements group commit on the journal's only writer thread. Everything that was queued during
  * the previous fsync forms the next group, which is written, fsynced once and then acknowledged.
- * The writer never delays a group to let it grow.
+ * The writer delays a group only while it holds nothing but {@link DeferrableEvent}s.
  *
  * <p>After a failed write or fsync, the file's contents are unknown, and a second fsync could
  * falsely report success. The writer therefore ends the segment at its last successful fsync and
@@ -30,6 +30,9 @@ import org.slf4j.LoggerFactory;
 final class GroupWriter implements Runnable {
   private static final Logger log = LoggerFactory.getLogger(GroupWriter.class);
   private static final byte[] NO_BODY = new byte[0];
+
+  /** Covers the gap between two writes of a sequential client. */
+  private static final long DEFER_NANOS = 25_000_000;
 
   private final JournalPluginSettings settings;
   private final JournalIndex index;
@@ -71,7 +74,8 @@ final class GroupWriter implements Runnable {
   }
 
   private void step() throws InterruptedException {
-    for (Submission submission : queue.takeAll(active.maxWaitNanos())) {
+    for (Submission submission :
+        queue.takeAll(active.maxWaitNanos(), settings.isSync() ? DEFER_NANOS : 0)) {
       accept(submission);
     }
     boolean idle = !group.hasRecords();

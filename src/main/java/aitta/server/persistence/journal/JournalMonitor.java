@@ -163,7 +163,12 @@ public final class JournalMonitor implements Extension {
     return seqNr >= highestAtStartup.getOrDefault(persistenceId, 0L);
   }
 
-  private CompletionStage<Done> submit(Function<Submission.Outcome, Submission> submission) {
+  /** Returns a future that completes after all earlier submissions. It causes no disk write. */
+  public CompletableFuture<Done> probe() {
+    return submit(Submission.Probe::new);
+  }
+
+  private CompletableFuture<Done> submit(Function<Submission.Outcome, Submission> submission) {
     CompletableFuture<Done> done = new CompletableFuture<>();
     try {
       JournalStore store =

@@ -128,11 +128,17 @@ public final class SegmentJournal extends AsyncWriteJournal {
     List<Optional<Exception>> results = new ArrayList<>();
     boolean rejected = false;
     boolean mustSync = false;
+    boolean isDeferrable = true;
     for (AtomicWrite write : messages) {
       Optional<Exception> rejection = encode(write, journal.maxRecordBytes(), records);
       rejected |= rejection.isPresent();
       results.add(rejection);
       mustSync |= write.payload().exists(event -> event.payload() instanceof SyncedEvent);
+      isDeferrable &=
+          write
+              .payload()
+              .forall(
+                  event -> event.payload() instanceof DeferrableEvent one && one.isDeferrable());
     }
     // An empty list means that nothing was rejected.
     Promise<Iterable<Optional<Exception>>> promise = Futures.promise();
@@ -141,7 +147,7 @@ public final class SegmentJournal extends AsyncWriteJournal {
     if (records.isEmpty()) {
       outcome.done();
     } else {
-      journal.submit(new Submission.Write(records, mustSync, outcome));
+      journal.submit(new Submission.Write(records, mustSync, isDeferrable, outcome));
     }
     return promise.future();
   }

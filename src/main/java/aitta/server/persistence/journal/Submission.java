@@ -44,8 +44,10 @@ sealed interface Submission {
    * at all.
    *
    * @param mustSync whether the batch holds a {@link SyncedEvent}
+   * @param isDeferrable whether each event is a {@link DeferrableEvent} that may wait
    */
-  record Write(List<Events> records, boolean mustSync, Outcome outcome) implements Submission {
+  record Write(List<Events> records, boolean mustSync, boolean isDeferrable, Outcome outcome)
+      implements Submission {
     @Override
     public int bytes() {
       int bytes = 0;
@@ -69,4 +71,12 @@ sealed interface Submission {
    * or failed.
    */
   record Barrier(Outcome outcome) implements Submission {}
+
+  /** Like a {@link Barrier}, but it does not end the wait of deferrable writes. */
+  record Probe(Outcome outcome) implements Submission {}
+
+  /** Returns whether this submission may wait for another one. */
+  default boolean isDeferrable() {
+    return this instanceof Probe;
+  }
 }

@@ -19,6 +19,7 @@ final class SubmissionQueue {
   private final Condition arrived = lock.newCondition();
   private List<Submission> waiting = new ArrayList<>();
   private long waitingBytes;
+  private boolean isUrgent; // whether a waiting submission is not deferrable
   private String closedBecause;
 
   SubmissionQueue(Path dir, int maxCount, long maxBytes) {
@@ -62,7 +63,8 @@ final class SubmissionQueue {
       }
       waiting.add(submission);
       waitingBytes += bytes;
-      if (waiting.size() == 1) {
+      isUrgent |= !submission.isDeferrable();
+      if (waiting.size() == 1 || isUrgent) {
         arrived.signal();
       }
     } finally {
@@ -73,12 +75,18 @@ final class SubmissionQueue {
   /**
    * Removes and returns all submissions, waiting up to {@code maxWaitNanos} for the first one.
    * Returns an empty list on timeout, or if the queue is closed and drained.
+   *
+   * @param deferNanos how much longer to wait while all submissions are deferrable
    */
-  List<Submission> takeAll(long maxWaitNanos) throws InterruptedException {
+  List<Submission> takeAll(long maxWaitNanos, long deferNanos) throws InterruptedException {
     lock.lock();
     try {
       long left = maxWaitNanos;
       while (waiting.isEmpty() && closedBecause == null && left > 0) {
+        left = arrived.awaitNanos(left);
+      }
+      left = waiting.isEmpty() ? 0 : deferNanos;
+      while (!isUrgent && closedBecause == null && left > 0) {
         left = arrived.awaitNanos(left);
       }
       return takeNow();
@@ -97,6 +105,7 @@ final class SubmissionQueue {
       List<Submission> taken = waiting;
       waiting = new ArrayList<>(Math.max(16, taken.size()));
       waitingBytes = 0;
+      isUrgent = false;
       return taken;
     } finally {
       lock.unlock();

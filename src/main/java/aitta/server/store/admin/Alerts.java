@@ -38,6 +38,10 @@ final class Alerts {
       }
       if (isServing(view, id)) {
         addConditions(node, all);
+        if (reports.hasSlowDisk(id)) {
+          String text = "The disk of %s is slow or hangs, so other owners do its work. Check it.";
+          all.add(critical(Alert.DISK_SLOW, node.id(), text.formatted(id)));
+        }
         all.addAll(reports.of(id).alerts());
       }
     }

@@ -26,6 +26,7 @@ public final class NodeReports {
 
   private final LongSupplier nanos;
   private final Map<NodeId, Received> newest = new ConcurrentHashMap<>();
+  private volatile Set<NodeId> slowDisks = Set.of();
 
   /**
    * Creates an empty set of reports.
@@ -38,6 +39,15 @@ public final class NodeReports {
 
   public void put(NodeId node, NodeReport report) {
     newest.put(node, new Received(report, nanos.getAsLong()));
+  }
+
+  /** Records the nodes with a slow disk, which may be unable to build a report. */
+  public void setSlowDisks(Set<NodeId> nodes) {
+    slowDisks = nodes;
+  }
+
+  boolean hasSlowDisk(NodeId node) {
+    return slowDisks.contains(node);
   }
 
   /** Returns the latest report from a node, or an empty report if none has arrived. */

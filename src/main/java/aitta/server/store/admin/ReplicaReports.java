@@ -34,6 +34,7 @@ public final class ReplicaReports {
   public record Sources(
       Supplier<Readiness> readiness,
       BooleanSupplier isDiskFull,
+      BooleanSupplier isDiskSlow,
       ReplicaRouter replicas,
       HintStatistics hints,
       RaftRouter logs) {}
@@ -115,7 +116,9 @@ public final class ReplicaReports {
     } else if (local.isDiskFull().getAsBoolean()) {
       return "has a full disk";
     }
-    return local.replicas().storage().isStalled() ? "has a stalled disk" : null;
+    return local.isDiskSlow().getAsBoolean() || local.replicas().storage().isStalled()
+        ? "has a stalled disk"
+        : null;
   }
 
   /** A node that has not counted its hints yet may hold some for any other node. */

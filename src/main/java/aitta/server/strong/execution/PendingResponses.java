@@ -163,6 +163,17 @@ public final class PendingResponses {
     }
   }
 
+  /**
+   * Sends the responses of the proposed entry if it is committed. No later request can miss the
+   * entry, because a leader executes requests only after it has applied all its entries.
+   */
+  public void respondIf(Predicate<Position> isCommitted) {
+    if (!decided.isEmpty() && isCommitted.test(proposedAt)) {
+      sendAll(decided, proposedNanos);
+      decided = List.of();
+    }
+  }
+
   private void forgetProposal() {
     proposedAt = null;
     isUncertain = false;

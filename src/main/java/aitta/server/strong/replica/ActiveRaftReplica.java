@@ -142,7 +142,8 @@ final class ActiveRaftReplica {
   // a leader that has sent nothing since it was suspected of failure
   private @Nullable NodeId suspected;
   private @Nullable NodeId lastLeader;
-  private boolean isDiskFull;
+  private boolean isYielding;
+  private Set<NodeId> slowDisks = Set.of();
   private @Nullable Confirmation publishedConfirmation;
   private long lastLeadershipCheck;
   private long handOverAtMillis = Long.MIN_VALUE;
@@ -333,6 +334,11 @@ final class ActiveRaftReplica {
       }
     }
     step(new Fact.Received(from, message));
+    if (events.isInFlight() && publishedConfirmation != null) {
+      publishedConfirmation
+          .signOfLife(message)
+          .ifPresent(sign -> send(List.of(new Effects.OutgoingMessage(from, sign))));
+    }
   }
 
   private void onTimeout(Timeout timeout) {
@@ -341,7 +347,7 @@ final class ActiveRaftReplica {
         tickAtMillis = RaftProtocol.NEVER;
         step(Fact.Signal.TICK);
       }
-      case APPLY_COMMITTED -> events.applyCommitted();
+      case APPLY_COMMITTED -> events.applyWithNextFsync();
       case SNAPSHOT_CHUNK -> snapshotReceiver.onTimeout();
       case SNAPSHOT_IDLE -> {
         snapshotSender.endIdle(nowMillis());
@@ -457,6 +463,7 @@ final class ActiveRaftReplica {
     setup.statistics().committed(effects.committed().size());
     effects.committed().forEach(this::onCommitted);
     effects.notifications().forEach(this::onAnswer);
+    pending.respondIf(raft::isCommitted);
     setTick(effects.wakeAtMillis());
   }
 
@@ -557,7 +564,8 @@ final class ActiveRaftReplica {
    * @return the events to persist now; null if there are none, or if a batch is in flight
    */
   @Nullable EventBatch advance() {
-    yieldWhileDiskIsFull();
+    passOverSlowDisks();
+    yieldWhileDiskIsFullOrSlow();
     if (filler.advance(state.applied())) {
       committed.releaseScan();
       clock.committed(rows.lastMillis());
@@ -632,15 +640,35 @@ final class ActiveRaftReplica {
   }
 
   /**
-   * Tries to transfer the leadership while the local disk is full. The attempt is repeated
-   * periodically, because the other owners' disks may be full too.
+   * Follows the set of slow disks, and has the protocol contact each node that enters or leaves it.
    */
-  private void yieldWhileDiskIsFull() {
-    if (isDiskFull != setup.diskBudget().isDiskFull()) {
-      isDiskFull = !isDiskFull;
-      step(isDiskFull ? Fact.Signal.HAND_OVER : Fact.Signal.MAY_LEAD);
-    } else if (isDiskFull
-        && raft.nextProposalPosition().isPresent()
+  private void passOverSlowDisks() {
+    Set<NodeId> before = slowDisks;
+    slowDisks = setup.peers().slowDisks();
+    if (!slowDisks.equals(before)) {
+      raft.passOver(slowDisks);
+      for (NodeId voter : voters) {
+        if (before.contains(voter) != slowDisks.contains(voter)
+            && reachable.contains(voter)
+            && raft.leader().isPresent()) {
+          step(new Fact.PeerBack(voter));
+        }
+      }
+    }
+  }
+
+  /**
+   * Tries to transfer the leadership while the local disk is full or slow. The attempt is repeated
+   * periodically, because the other owners may decline. A slow leader may never become idle.
+   */
+  private void yieldWhileDiskIsFullOrSlow() {
+    boolean isSlow = slowDisks.contains(setup.self());
+    if (isYielding != (isSlow || setup.diskBudget().isDiskFull())) {
+      isYielding = !isYielding;
+      handOverAtMillis = isSlow ? nowMillis() + HAND_OVER_MILLIS : handOverAtMillis;
+      step(isYielding ? Fact.Signal.HAND_OVER : Fact.Signal.MAY_LEAD);
+    } else if (isYielding
+        && (isSlow ? isLeader() : raft.nextProposalPosition().isPresent())
         && nowMillis() >= handOverAtMillis) {
       handOverAtMillis = nowMillis() + HAND_OVER_MILLIS;
       step(Fact.Signal.HAND_OVER);

@@ -75,6 +75,7 @@ final class PendingEvents {
   private @Nullable InFlight inFlight;
   private boolean isDiscarding;
   private boolean isApplyDue;
+  private boolean isApplyAwaited;
 
   PendingEvents(TableId table, RowStore store, PersistentState stored) {
     this.table = table;
@@ -121,6 +122,12 @@ final class PendingEvents {
    * else to persist.
    */
   void applyCommitted() {
+    isApplyDue = true;
+    isApplyAwaited = true;
+  }
+
+  /** Like {@link #applyCommitted}, but the batch may wait for the fsync of another range. */
+  void applyWithNextFsync() {
     isApplyDue = true;
   }
 
@@ -213,8 +220,10 @@ final class PendingEvents {
     }
     inFlight = new InFlight(write, completed);
     write = null;
+    boolean isDeferrable = !isNeeded && !isApplyAwaited;
     isApplyDue = false;
-    return new EventBatch(events);
+    isApplyAwaited = false;
+    return new EventBatch(events, isDeferrable);
   }
 
   private List<byte[]> nextToDiscard() {

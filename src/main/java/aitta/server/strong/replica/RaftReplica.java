@@ -17,6 +17,7 @@ import aitta.core.strong.row.EntryEffects;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.persistence.Damage;
+import aitta.server.persistence.journal.DeferrableEvent;
 import aitta.server.persistence.journal.OfflineJournal;
 import aitta.server.persistence.journal.segment.JournalCorruptException;
 import aitta.server.persistence.state.table.CorruptionException;
@@ -137,8 +138,8 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   record StillWaiting(long confirmationId) implements Command {}
 
   /**
-   * Memory or a transfer slot for which the replica has waited is available, or its table has
-   * holes.
+   * Memory or a transfer slot for which the replica has waited is available, its table has holes,
+   * or the set of slow disks has changed.
    */
   enum Resume implements Command {
     INSTANCE
@@ -239,8 +240,14 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   /**
    * Events that are journalled and written to the table atomically. Backups read the table at any
    * moment, and must not find a log that is truncated but not yet appended to.
+   *
+   * @param isDeferrable whether no request waits for the batch. This flag is not stored
    */
-  public record EventBatch(List<Event> events) {
+  public record EventBatch(List<Event> events, boolean isDeferrable) implements DeferrableEvent {
+    public EventBatch(List<Event> events) {
+      this(events, false);
+    }
+
     public EventBatch {
       events = List.copyOf(events);
     }

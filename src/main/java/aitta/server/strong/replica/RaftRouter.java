@@ -123,6 +123,11 @@ public record RaftRouter(
     }
   }
 
+  /** Wakes all replicas, so that they notice a change in the set of slow disks. */
+  public void wakeAll() {
+    running.keySet().forEach(range -> tell(range, RaftReplica.Resume.INSTANCE));
+  }
+
   /** Transfers the leadership of a range to another owner, if one can take it. */
   public void handOver(int range) {
     if (running.containsKey(range)) {

@@ -120,9 +120,12 @@ final class LeaderCoordinator implements Coordinator {
     // an election.
     boolean isUsableLeader =
         leader == null
-            ? known != null && route.isOwner(known) && route.reachable().contains(known)
+            ? known != null
+                && route.isOwner(known)
+                && route.reachable().contains(known)
+                && !shared.peers().slowDisks().contains(known)
             : route.reachable().contains(leader) || mayAskAnother();
-    NodeId asked = isUsableLeader ? known : search.next(route, shared.health()::isSilent);
+    NodeId asked = isUsableLeader ? known : search.next(route, this::isAvoided);
     // The longer wait for a transfer does not allow a later attempt at a write.
     if (request.isRead() && phase instanceof Asking last && last.hasReported) {
       lastAttemptNanos =
@@ -154,6 +157,10 @@ final class LeaderCoordinator implements Coordinator {
     phase = new Asking(route, asked, isUsableLeader);
     deadlineNanos = lastAttemptNanos + transferNanos(asked);
     wakeAfter(CHECK_INTERVAL.toNanos());
+  }
+
+  private boolean isAvoided(NodeId owner) {
+    return shared.health().isSilent(owner) || shared.peers().slowDisks().contains(owner);
   }
 
   /** Returns the additional time for sending a large Redis command to another node. */

@@ -8,7 +8,7 @@ import java.time.Duration;
  * nested in another one still expires first.
  *
  * <p>Apply the factor only to a limit whose expiry fails a request or makes its response
- * incomplete. Intervals, retries and failure detection do not use it.
+ * incomplete, or makes a node unready. Retries and the detection of failed nodes do not use it.
  *
  * @param value the multiplier, from 1 to 100
  */

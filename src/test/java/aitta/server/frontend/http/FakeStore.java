@@ -70,6 +70,8 @@ public final class FakeStore implements Store {
   /** The caller of the most recent request. */
   public volatile RequestScope scope;
 
+  volatile boolean isDiskSlow;
+
   final Queue<String> repairs = new ConcurrentLinkedQueue<>();
   public final Queue<String> memberChanges = new ConcurrentLinkedQueue<>();
   public volatile Function<Request, CompletionStage<Outcome>> script;
@@ -337,6 +339,11 @@ public final class FakeStore implements Store {
   @Override
   public Set<String> configuredBuckets() {
     return properties.keySet();
+  }
+
+  @Override
+  public boolean isDiskSlow() {
+    return isDiskSlow;
   }
 
   @Override

@@ -46,6 +46,17 @@ class ReportRoutesTest {
   }
 
   @Test
+  void nodeWithASlowDiskFailsReadinessButKeepsServing() throws Exception {
+    http.backend.isDiskSlow = true;
+    try {
+      assertThat(http.send("GET /health/ready").text()).contains("503", "disk is slow");
+      assertThat(http.send("GET /v1/cluster/locate?key=k&bucket=b").status()).isEqualTo(200);
+    } finally {
+      http.backend.isDiskSlow = false;
+    }
+  }
+
+  @Test
   void unreadyNodePassesLivenessButFailsReadiness() throws Exception {
     assertThat(http.send("GET /health/live").status()).isEqualTo(200);
     assertThat(http.send("HEAD /health/ready").status()).isEqualTo(200);

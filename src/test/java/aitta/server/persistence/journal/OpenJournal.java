@@ -78,7 +78,7 @@ final class OpenJournal implements AutoCloseable {
 
   CompletableFuture<Void> writeLater(Submission.Events... records) {
     CompletableFuture<Void> future = new CompletableFuture<>();
-    store.submit(new Submission.Write(List.of(records), false, new FutureOutcome(future)));
+    store.submit(new Submission.Write(List.of(records), false, false, new FutureOutcome(future)));
     return future;
   }
 

@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.Address;
@@ -225,6 +226,10 @@ class ClusterReportTest {
   void alertsCombineTheViewOfTheClusterWithWhatReachableNodesReport() {
     NodeReports reports = new NodeReports(() -> 0);
     assertThat(alerts(view(FOUR, 1, 2, 3, 4), reports)).isEmpty();
+
+    reports.setSlowDisks(Set.of(id(3)));
+    assertThat(alerts(view(FOUR, 1, 2, 3, 4), reports)).containsExactly("disk-slow n3");
+    reports.setSlowDisks(Set.of());
 
     List<Alert> own = List.of(Alert.critical("backup-failing", "n2", "It fails."));
     reports.put(

@@ -46,6 +46,8 @@ public record NodeHandlers(Store store, Telemetry telemetry) {
     String reason = store.notReadyBecause();
     if (reason != null) {
       throw Problems.notReady(reason);
+    } else if (store.isDiskSlow()) {
+      throw Problems.notReady("its disk is slow or hangs; check the disk, and prefer other nodes");
     }
     return ok("ready");
   }

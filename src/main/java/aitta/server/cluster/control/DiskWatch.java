@@ -1,0 +1,158 @@
+package aitta.server.cluster.control;
+
+import aitta.api.Json;
+import aitta.core.model.NodeId;
+import aitta.server.cluster.peer.Peers;
+import aitta.server.cluster.peer.message.ControlMessage.ControlRequest;
+import aitta.server.cluster.peer.message.ControlMessage.ControlResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * Finds out whether this node's disk is much slower than those of its peers, announces that to all
+ * members, and maintains {@link Peers#slowDisks}. This class is thread-safe.
+ *
+ * <p>No duration can tell a slow disk from a slow or paused machine, so the disks race instead.
+ * While a probe waits in C's journal, C has A and B probe their disks, round after round. Each
+ * round that both finish adds to C's lag, and each probe that C finishes reduces it. Equally slow
+ * disks build up no lag, and a paused process starts no rounds.
+ */
+public final class DiskWatch {
+  /** The local disk. */
+  public interface Disk {
+    /**
+     * Returns a future that completes after the writes that the journal has begun or queued.
+     *
+     * @param withFsync whether it also waits for an fsync of its own, which tests an idle disk
+     */
+    CompletableFuture<?> probe(boolean withFsync);
+  }
+
+  /** The time between two calls of {@link #tick}. Each call starts at most one round. */
+  public static final Duration INTERVAL = Duration.ofMillis(100);
+
+  /** The rounds that a probe may take, because it can queue behind two fsyncs. */
+  private static final int ALLOWED_ROUNDS = 3;
+
+  /** The lag at which a disk is slow. A single hiccup of a second stays below it. */
+  private static final int MAX_LAG = 12;
+
+  private static final int ROUND_TIMEOUT_TICKS = 10;
+
+  /** How long an announcement holds. It ends first on the node itself, which may then lead. */
+  private static final int OWN_TICKS = 20;
+
+  private static final int PEER_TICKS = 30;
+  private static final int WITNESSES = 2;
+  private static final String PROBE = "probe-disk";
+  private static final String ANNOUNCE = "slow-disk";
+
+  private record Round(long id, long begunAt, Set<NodeId> finished) {}
+
+  private final Peers peers;
+  private final ControlPlane control;
+  private final Disk disk;
+  private final Consumer<Set<NodeId>> onChange;
+  private final Map<NodeId, Long> slowUntil = new HashMap<>(); // All times are in ticks.
+  private CompletableFuture<?> own = CompletableFuture.completedFuture(null);
+  private CompletableFuture<?> forPeer = own;
+  private Round round; // null between rounds
+  private long now;
+  private long probedAt;
+  private int lag;
+  private int rotation; // selects other witnesses after an unfinished round
+
+  /** Registers the handlers for other nodes' requests. {@code onChange} must not block. */
+  public DiskWatch(Peers peers, ControlPlane control, Disk disk, Consumer<Set<NodeId>> onChange) {
+    this.peers = peers;
+    this.control = control;
+    this.disk = disk;
+    this.onChange = onChange;
+    control.on(PROBE, any -> probeForPeer().thenApply(String::valueOf));
+    control.on(ANNOUNCE, node -> announced(new NodeId(Json.parse(node, String.class))));
+  }
+
+  /** Advances the race without blocking. */
+  public synchronized void tick() {
+    now++;
+    if (round != null) {
+      boolean isFinished = round.finished().size() == WITNESSES;
+      if (isFinished || own.isDone() || now - round.begunAt() >= ROUND_TIMEOUT_TICKS) {
+        lag = isFinished && !own.isDone() ? Math.min(lag + 1, MAX_LAG) : lag;
+        rotation += isFinished ? 0 : 1;
+        peers.close(round.id());
+        round = null;
+      }
+    }
+    if (own.isDone()) {
+      lag = Math.max(0, lag - ALLOWED_ROUNDS);
+      own = disk.probe(lag > 0);
+      probedAt = now;
+    }
+    if (round == null && (lag > 0 || now - probedAt >= ALLOWED_ROUNDS)) {
+      beginRound();
+    }
+    if (lag == MAX_LAG) {
+      slowUntil.put(peers.self(), now + OWN_TICKS);
+      ControlRequest notice = new ControlRequest(0, ANNOUNCE, Json.text(peers.self().value()));
+      others().forEach(node -> peers.ask(node, notice, 0));
+    }
+    slowUntil.values().removeIf(until -> until <= now);
+    publish();
+  }
+
+  private void beginRound() {
+    Set<NodeId> finished = ConcurrentHashMap.newKeySet();
+    long id =
+        peers.open(
+            (from, reply) -> {
+              if (reply.equals(new ControlResponse(reply.id(), "true"))) {
+                finished.add(from);
+              }
+            });
+    round = new Round(id, now, finished);
+    List<NodeId> others = others();
+    Collections.rotate(others, rotation);
+    others.stream()
+        .limit(WITNESSES)
+        .forEach(node -> peers.ask(node, new ControlRequest(id, PROBE, "{}"), 0));
+  }
+
+  private List<NodeId> others() {
+    List<NodeId> others = new ArrayList<>(new TreeSet<>(control.members()));
+    others.removeIf(node -> node.equals(peers.self()) || !control.isReachable(node));
+    return others;
+  }
+
+  /** Runs one probe at a time, so that requests cannot pile up behind a hung disk. */
+  private synchronized CompletionStage<Boolean> probeForPeer() {
+    if (!forPeer.isDone()) {
+      return CompletableFuture.completedStage(false);
+    }
+    forPeer = disk.probe(true);
+    return forPeer.handle((done, failure) -> failure == null);
+  }
+
+  private synchronized CompletionStage<String> announced(NodeId node) {
+    slowUntil.put(node, now + PEER_TICKS);
+    publish();
+    return CompletableFuture.completedStage("{}");
+  }
+
+  private void publish() {
+    if (!slowUntil.keySet().equals(peers.slowDisks())) {
+      peers.setSlowDisks(slowUntil.keySet());
+      onChange.accept(peers.slowDisks());
+    }
+  }
+}
