@@ -113,6 +113,15 @@ class FreeingSpaceTest extends ReplicaFixture {
   }
 
   @Test
+  void expiredValueWithALiveSiblingStaysAndNeedsNoRepair() {
+    Siblings value = expiring(PEER, 5000).join(expiring(PEER + 1, 0));
+    get(replica.store(KEY, value));
+    discardExpired(5000);
+    assertThat(replica.fetch(KEY)).isEqualTo(value);
+    assertThat(value.includes(value.withoutValuesExpiredBy(5000))).isTrue();
+  }
+
+  @Test
   void valueThatArrivesAfterItsExpiryIsFoundToo() {
     discardExpired(9000);
     get(replica.store(KEY, expiring(PEER, 5000)));
