@@ -1,5 +1,6 @@
 package aitta.core.version;
 
+import aitta.core.model.Invariant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -127,6 +128,17 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
   private static Siblings normal(Context context, List<Version> versions, Newest newest) {
     versions.removeIf(version -> version.latest() && !version.dot().equals(newest.dot()));
     versions.sort(BY_DOT);
+    Dot before = null;
+    for (Version version : versions) {
+      Dot dot = version.dot();
+      Invariant.check(!dot.equals(before), "two versions of a key have the dot %s", dot);
+      Invariant.check(
+          context.counterOf(dot.writer()) >= dot.counter(),
+          "version %s lacks its causal history in the context %s",
+          dot,
+          context);
+      before = dot;
+    }
     return new Siblings(context, versions, newest);
   }
 

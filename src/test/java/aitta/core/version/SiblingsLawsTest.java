@@ -1,7 +1,9 @@
 package aitta.core.version;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.HistoryRound;
 import java.util.ArrayList;
@@ -36,6 +38,19 @@ class SiblingsLawsTest {
     for (int i = 0; i < HISTORIES; i++) {
       histories.add(new ReachableStates(random.split(), STEPS));
     }
+  }
+
+  @Test
+  void reusedDotAndMissingHistoryViolateInvariants() {
+    Version version = Version.tombstone(new Dot(1 << 20, 2), 1, false);
+    assertThatThrownBy(() -> Siblings.of(version).write(Context.EMPTY, version))
+        .isInstanceOf(Invariant.Violation.class)
+        .hasMessageContaining("two versions");
+    Siblings alone = new Siblings(Context.ofDot(version.dot()), List.of(version), Newest.NONE);
+    Siblings other = Siblings.of(Version.tombstone(new Dot(2 << 20, 1), 1, false));
+    assertThatThrownBy(() -> alone.join(other))
+        .isInstanceOf(Invariant.Violation.class)
+        .hasMessageContaining("causal history");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package aitta.server.eventual.antientropy;
 
+import aitta.core.model.Invariant;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.eventual.antientropy.CollectionRound.End;
 import aitta.server.eventual.antientropy.CollectionRound.ListPage;
@@ -82,6 +83,14 @@ final class CollectionPass {
 
   /** Turns a step of the current round into the next step of the pass. */
   Step after(Step step) {
+    if (step instanceof CollectionRound.Apply apply) {
+      Invariant.check(isSettled, "round %s would remove tombstones before the settle time", number);
+      Invariant.check(
+          apply.number() == number,
+          "round %d would remove tombstones in place of round %d",
+          apply.number(),
+          number);
+    }
     if (step == Settle.INSTANCE) {
       return approved();
     }

@@ -1,5 +1,6 @@
 package aitta.server.eventual.antientropy;
 
+import aitta.core.model.Invariant;
 import aitta.server.cluster.peer.message.PeerMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -97,6 +98,11 @@ final class ExchangeRequests {
 
   void end(ExchangeStep.End end) {
     if (!ended) {
+      // A completed exchange lets a replica count as caught up.
+      Invariant.check(
+          open.isEmpty() || !(end instanceof ExchangeStep.Completed),
+          "an exchange would complete while its requests %s are unanswered",
+          open.keySet());
       ended = true;
       open.clear();
       steps.clear();

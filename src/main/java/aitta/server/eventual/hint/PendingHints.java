@@ -1,5 +1,6 @@
 package aitta.server.eventual.hint;
 
+import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
 import aitta.core.version.Digest;
 import aitta.core.version.Siblings;
@@ -69,6 +70,7 @@ final class PendingHints {
    * @param current the newest hint, pending or committed, or null if there is none
    */
   void store(HintId id, @Nullable Hint current, Siblings incoming, long nowMillis) {
+    checkIsNewest(id, current);
     if (current == null || current.isDeleted()) {
       if (!incoming.isEmpty()) { // A hint without siblings would be mistaken for a deletion.
         Hint hint = new Hint(nowMillis, incoming);
@@ -89,6 +91,7 @@ final class PendingHints {
    * @return false if the hint is kept or was already deleted
    */
   boolean delete(HintId id, @Nullable Hint current, Digest acknowledged) {
+    checkIsNewest(id, current);
     if (current == null
         || current.isDeleted()
         || !acknowledged.includes(current.siblings().digest())) {
@@ -98,6 +101,12 @@ final class PendingHints {
     writers.forget(id.key());
     add(id, Hint.DELETED, -current.sizeBound());
     return true;
+  }
+
+  private void checkIsNewest(HintId id, @Nullable Hint current) {
+    Hint pending = get(id);
+    Invariant.check(
+        pending == null || pending.equals(current), "hint %s would lose its pending change", id);
   }
 
   private void add(HintId id, Hint hint, long bytes) {
@@ -155,6 +164,10 @@ final class PendingHints {
 
   /** Sends the responses, now that all changes are durable. */
   void complete() {
+    Invariant.check(
+        changes.isEmpty(),
+        "%s hints would be acknowledged before they are durable",
+        changes.size());
     release().forEach(response -> response.send().accept(response.reply()));
   }
 

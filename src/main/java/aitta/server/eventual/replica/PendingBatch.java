@@ -1,5 +1,6 @@
 package aitta.server.eventual.replica;
 
+import aitta.core.model.Invariant;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Acceptor;
@@ -8,6 +9,7 @@ import aitta.core.version.SiblingsFormat;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
+import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.cluster.peer.message.RangeMessage.KeySiblings;
 import aitta.server.eventual.replica.PeerPositions.PeerPosition;
 import aitta.server.eventual.replica.RangeReplica.Event;
@@ -115,7 +117,11 @@ final class PendingBatch {
       changes.add(new Versions(new LinkedHashMap<>()));
     }
     Siblings replaced = ((Versions) changes.getLast()).byKey().put(key, siblings);
-    newest.put(key, siblings);
+    Siblings before = newest.put(key, siblings);
+    Invariant.check(
+        before == null || siblings.context().covers(before.context()),
+        "key %s would lose the causal history of a pending write",
+        key);
     long growth =
         SiblingsFormat.sizeBound(siblings)
             - (replaced == null ? 0 : SiblingsFormat.sizeBound(replaced));
@@ -142,7 +148,15 @@ final class PendingBatch {
    */
   void collect(TombstoneCollection collection, List<Key> deleted) {
     changes.add(new Collected(collection));
-    deleted.forEach(key -> newest.put(key, Siblings.EMPTY));
+    for (Key key : deleted) {
+      Siblings pending = newest.put(key, Siblings.EMPTY);
+      Invariant.check(
+          pending == null
+              || pending.isEmpty()
+              || collection.keys().contains(new DeadKey(key, pending.digest())),
+          "tombstone garbage collection would remove a pending write to key %s",
+          key);
+    }
   }
 
   /**

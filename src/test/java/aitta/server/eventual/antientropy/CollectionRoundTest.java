@@ -1,7 +1,9 @@
 package aitta.server.eventual.antientropy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import aitta.core.model.Invariant;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.version.Digest;
@@ -29,6 +31,19 @@ class CollectionRoundTest {
   private long proposals = 100;
   private final CollectionRound round =
       new CollectionRound(5, () -> ++proposals, Set.copyOf(OWNERS), Set.of(N1, N2, N3, N4), KEYS);
+
+  @Test
+  void roundThatSkipsTheSettleTimeOrANumberViolatesAnInvariant() {
+    CollectionPass pass = new CollectionPass(4, KEYS, null, (number, keys) -> round, () -> true);
+    round.startSettled();
+    noHints();
+    CollectionRound.Step apply = allApprove(0, 1, 2, 3);
+    assertThatThrownBy(() -> pass.after(apply))
+        .isInstanceOf(Invariant.Violation.class)
+        .hasMessageContaining("settle time");
+    pass.settled();
+    assertThatThrownBy(() -> pass.after(apply)).hasMessageContaining("in place of round 4");
+  }
 
   @Test
   void tombstoneIsRemovedWhenAllOwnersAgreeAndNoNodeHoldsAHintForItsKey() {

@@ -1,7 +1,9 @@
 package aitta.server.eventual.antientropy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import aitta.core.model.Invariant;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.AcceptorState;
@@ -10,6 +12,8 @@ import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
+import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.cluster.peer.message.ReplicaStatus;
 import aitta.server.eventual.replica.Writes;
 import java.util.HashMap;
 import java.util.List;
@@ -26,6 +30,16 @@ class ExchangeRoundTest {
   private final SimulatedReplica own = new SimulatedReplica();
   private final SimulatedReplica peer = new SimulatedReplica();
   private RandomGenerator random = RandomGenerator.of("L64X128MixRandom");
+
+  @Test
+  void completingWithAnUnansweredRepairViolatesAnInvariant() {
+    ExchangeRequests requests = new ExchangeRequests(() -> {});
+    ReplicaStatus status = ReplicaStatus.NONE;
+    requests.store(
+        ExchangeSide.OWN, id -> new RangeMessage.StoreSiblings(id, 0, status, List.of()), () -> {});
+    assertThatThrownBy(() -> requests.end(new ExchangeStep.Completed(status, status, true)))
+        .isInstanceOf(Invariant.Violation.class);
+  }
 
   @Test
   void antiEntropyBetweenIdenticalReplicasNeedsOnlyOneRequest() {
