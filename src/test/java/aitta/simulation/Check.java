@@ -133,7 +133,7 @@ enum Check {
   ONE_PEKKO_CLUSTER(Guarantee.EXPLICIT_MEMBERSHIP),
   /** At rest, all nodes are up in one Pekko cluster. */
   ALL_UP(Guarantee.EXPLICIT_MEMBERSHIP),
-  /** If the seeds have created a second ring, exactly one ring is served once the two meet. */
+  /** Seeds that have created a second ring stop serving once a member of the first reaches them. */
   SECOND_CLUSTER_STOPS(Guarantee.EXPLICIT_MEMBERSHIP),
   /** A removed node stops once it reaches its remover, and never runs on the same disk again. */
   REMOVED_STAYS_OUT(Guarantee.EXPLICIT_MEMBERSHIP),

@@ -391,15 +391,12 @@ final class WholeNodeRun {
 
   private void checkThatSecondClusterStops() {
     timeline.runUntil(timeline.now() + SECOND_CLUSTER_NANOS);
-    List<String> rings =
-        nodes.stream().filter(WholeNode::isReady).map(node -> node.ring().id()).distinct().toList();
-    audit.require(
-        Check.SECOND_CLUSTER_STOPS, rings.size() == 1, () -> "the nodes serve the rings " + rings);
-    if (nodes.size() == plan.founders() + 1) {
+    String first = servedRings.iterator().next();
+    for (WholeNode seed : nodes.subList(0, plan.founders())) {
       audit.require(
-          Check.NO_RESTART,
-          nodes.stream().limit(plan.founders()).noneMatch(WholeNode::isInSecondCluster),
-          () -> "a single old node has stopped the rebuilt cluster");
+          Check.SECOND_CLUSTER_STOPS,
+          !seed.isReady() || seed.ring().id().equals(first),
+          () -> seed.id + " still serves the second ring, although the first one counts it");
     }
   }
 

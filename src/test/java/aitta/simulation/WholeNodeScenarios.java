@@ -135,19 +135,12 @@ final class WholeNodeScenarios {
     return story.plan(seed);
   }
 
-  /** The survivors are a majority with an odd seed, and a single node with an even one. */
   static Plan secondCluster(long seed, SplittableRandom random) {
-    WholeNodeScenarios story =
-        seed % 2 == 0
-            ? new WholeNodeScenarios(random, 2 + random.nextInt(2), 1)
-            : new WholeNodeScenarios(random, 2, 3);
+    WholeNodeScenarios story = new WholeNodeScenarios(random, 2 + random.nextInt(2), 1);
     story.startAll(500);
     story.requests(12_000);
     long away = random.nextLong(5_000, 25_000);
-    Kind absence = random.nextBoolean() ? Kind.ISOLATE : Kind.CRASH;
-    for (int node = story.seeds; node < story.nodes; node++) {
-      story.add(absence, node, away);
-    }
+    story.add(random.nextBoolean() ? Kind.ISOLATE : Kind.CRASH, story.seeds, away);
     for (int node = 0; node < story.seeds; node++) {
       story.add(Kind.LOSE_DISK, node, random.nextLong(20, 3_000));
     }

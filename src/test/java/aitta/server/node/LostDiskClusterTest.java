@@ -82,34 +82,26 @@ class LostDiskClusterTest {
 
   @Tag("extended")
   @Test
-  void secondClusterOutlivesOneOldNodeButStopsForGoodIfItIsTheWeakerSide() throws IOException {
+  void secondClusterStopsForGoodWhenTheFirstOneReachesIt() throws IOException {
     try (InProcessCluster cluster = new InProcessCluster(home, 2).start()) {
       String ring = cluster.node(1).ring();
       InProcessNode survivor = cluster.addNode("n3").start();
-      InProcessNode other = cluster.addNode("n4").start();
       cluster.awaitConnected();
       survivor.stop();
-      other.stop();
       List<InProcessNode> seeds = cluster.nodes().subList(0, 2);
       seeds.forEach(LostDiskClusterTest::replaceDisk);
       seeds.forEach(InProcessNode::start);
       cluster.awaitConnected();
       assertThat(cluster.node(1).ring()).isNotEqualTo(ring);
 
-      assertThat(survivor.start().exit().reason()).contains("belongs to ring " + ring);
-      assertThat(seeds).allMatch(InProcessNode::isReady);
-
-      seeds.forEach(InProcessNode::stop);
       survivor.start();
-      other.start();
-      cluster.awaitConnected();
-      InProcessNode seed = cluster.node(1).start();
-      assertThat(seed.exit().code()).isEqualTo(2);
-      assertThat(seed.exit().reason()).contains(ring, "two clusters", "empty AITTA_DATA_DIR");
-      assertThat(List.of(survivor, other)).allMatch(InProcessNode::isReady);
+      for (InProcessNode seed : seeds) {
+        assertThat(seed.exit().code()).isEqualTo(2);
+        assertThat(seed.exit().reason()).contains(ring, "empty AITTA_DATA_DIR");
+      }
+      InProcessCluster.awaitReady(survivor);
 
       survivor.stop();
-      other.stop();
       assertThat(cluster.node(1).start().exit().reason()).contains(ring, "second-cluster");
       Files.delete(home.resolve("data-n1").resolve("second-cluster"));
       InProcessCluster.awaitReady(cluster.node(1).start());

@@ -48,8 +48,7 @@ public final class Refusals {
     if (joining.hasRing() && peer.hasRing() && !joining.ring().equals(peer.ring())) {
       return String.format(
           "node %s belongs to ring %s, but the cluster of node %s at %s has ring %s; correct"
-              + " AITTA_SEEDS, or start with an empty AITTA_DATA_DIR. If the seeds have lost their"
-              + " disks by accident, keep this data and stop them instead",
+              + " AITTA_SEEDS, or start with an empty AITTA_DATA_DIR",
           joining.node(), joining.ring(), peer.node(), peer.at(), peer.ring());
     }
     if (!joining.hasRing()
@@ -160,9 +159,9 @@ public final class Refusals {
    * That ring had a member with this node's id at this node's address, so this node has lost its
    * disk and helped to create a second cluster.
    *
-   * <p>The cluster may have been rebuilt on purpose, so only the weaker side stops. A lone node may
-   * run on a forgotten disk, and therefore stops no cluster of several members, not even one whose
-   * nodes are still starting. {@link #bySeeds} stops that node instead.
+   * <p>If each ring counts the other node, an old data directory has come back. Only the weaker
+   * side stops then, so that a single forgotten disk cannot stop a cluster that was rebuilt on
+   * purpose.
    *
    * @param missing the id of the member that {@code there} looks for at this node's configured
    *     address, or empty
@@ -173,8 +172,8 @@ public final class Refusals {
             && here.hasRing()
             && !here.ring().equals(there.ring())
             && here.compat().cluster().equals(there.compat().cluster());
-    boolean mayBeForgotten = there.running().size() <= 1 && here.ringMembers().size() > 1;
-    if (!counted || mayBeForgotten || !isWeaker(here, there)) {
+    boolean mutual = here.ringMembers().contains(there.node());
+    if (!counted || mutual && !isWeaker(here, there)) {
       return Optional.empty();
     }
     return Optional.of(

@@ -125,7 +125,7 @@ class RefusalsTest {
   @Test
   void nodeStopsOnlyIfAnotherRingLooksForItsIdAtItsAddress() {
     NodeStatus here = node(1).build();
-    NodeStatus survivor = node(4).inRing("q", 1, 4, 5).serving(outsider(4), outsider(5)).build();
+    NodeStatus survivor = node(4).inRing("q", 1, 4).build();
     assertThat(Refusals.secondCluster(here, survivor, "n1").orElseThrow())
         .contains("ring r", "ring q", "empty AITTA_DATA_DIR");
     assertThat(Refusals.secondCluster(here, survivor, "")).isEmpty();
@@ -140,20 +140,6 @@ class RefusalsTest {
     NodeStatus oldDisk = node(3).inRing("q", 1, 2, 3).serving(outsider(3)).build();
     assertThat(Refusals.secondCluster(rebuilt, oldDisk, "n1")).isEmpty();
     assertThat(Refusals.secondCluster(oldDisk, rebuilt, "n3")).isPresent();
-  }
-
-  @Test
-  void forgottenDisksOfOtherNodesStopThemselvesRatherThanARebuiltCluster() {
-    StatusBuilder rebuilt = node(1).serving(outsider(1), outsider(2), outsider(3));
-    StatusBuilder starting = node(4).inRing("q", 1, 2, 3, 4);
-    StatusBuilder alone = node(4).inRing("q", 1, 2, 3, 4).serving(outsider(4));
-    StatusBuilder pair = node(4).inRing("q", 1, 2, 3, 4, 5).serving(outsider(4), outsider(5));
-    for (StatusBuilder old : List.of(starting, alone, pair)) {
-      assertThat(Refusals.secondCluster(rebuilt.build(), old.build(), "n1")).isEmpty();
-      assertThat(bySeeds(old, rebuilt)).contains("belongs to ring q", "keep this data");
-    }
-    NodeStatus afterPowerFailure = node(1).serving(outsider(1)).build();
-    assertThat(Refusals.secondCluster(afterPowerFailure, alone.build(), "n1")).isEmpty();
   }
 
   @Test
