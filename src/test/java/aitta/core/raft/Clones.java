@@ -2,12 +2,13 @@ package aitta.core.raft;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Clones and hashes {@link RaftProtocol} instances for the model checker. Their fields hold only
+ * Clones and compares {@link RaftProtocol} instances for the model checker. Their fields hold only
  * immutable values, so a shallow copy is enough.
  */
 final class Clones {
@@ -16,24 +17,14 @@ final class Clones {
           .filter(field -> !Modifier.isStatic(field.getModifiers()))
           .peek(field -> field.setAccessible(true))
           .toList();
-  private static final List<Field> COMPARED =
-      FIELDS.stream()
-          .filter(
-              f ->
-                  !List.of(
-                          "random",
-                          "stored",
-                          "wakeAt",
-                          "trials",
-                          "termsWithoutCommit",
-                          "disk",
-                          "held",
-                          "reaction")
-                      .contains(f.getName()))
-          .toList();
+
+  /** Collaborators, and fields that only determine when the timer fires. */
+  private static final Set<String> IGNORED =
+      Set.of("random", "stored", "wakeAt", "trials", "termsWithoutCommit");
 
   private Clones() {}
 
+  /** Returns a clone whose timer, if it is set, is not due until the model fires it. */
   static RaftProtocol of(RaftProtocol log) {
     if (log == null) {
       return null;
@@ -45,34 +36,42 @@ final class Clones {
       for (Field field : FIELDS) {
         field.set(clone, field.get(log));
       }
+      clone.wakeAt = log.wakeAt == RaftProtocol.NEVER ? RaftProtocol.NEVER : 1;
       return clone;
     } catch (IllegalAccessException e) {
       throw new AssertionError(e);
     }
   }
 
-  /**
-   * Hashes all state that determines a replica's behaviour. The timer's deadline is left out,
-   * because the model lets a timer fire at any time.
-   */
-  static int hash(RaftProtocol log) {
+  /** Returns a value that is equal for two replicas only if they react alike to all inputs. */
+  static List<Object> stateOf(RaftProtocol log) {
     if (log == null) {
-      return 0;
+      return List.of();
     }
     try {
-      int hash = log.wakeAt == RaftProtocol.NEVER ? 1 : 2;
-      WriteProgress disk = log.disk; // The write number is left out of the hash below.
-      hash =
-          31 * hash
-              + new WriteProgress(
-                      0, disk.isBusy(), disk.state(), disk.submittedIndex(), disk.durableIndex())
-                  .hashCode();
-      for (Field field : COMPARED) {
-        hash = 31 * hash + Objects.hashCode(field.get(log));
+      List<Object> state = new ArrayList<>(List.of(log.wakeAt == RaftProtocol.NEVER));
+      for (Field field : FIELDS) {
+        if (!IGNORED.contains(field.getName())) {
+          state.add(withRelativeWriteNumbers(field.get(log), log.disk.number()));
+        }
       }
-      return hash;
+      return state;
     } catch (IllegalAccessException e) {
       throw new AssertionError(e);
     }
+  }
+
+  private static Object withRelativeWriteNumbers(Object value, long latest) {
+    if (value instanceof WriteProgress disk) {
+      return new WriteProgress(
+          0, disk.isBusy(), disk.state(), disk.submittedIndex(), disk.durableIndex());
+    }
+    if (value instanceof DeferredResponses held) {
+      List<Effects.OutgoingMessage> first = new ArrayList<>();
+      List<Effects.OutgoingMessage> later = new ArrayList<>();
+      held.release(latest, first).release(Long.MAX_VALUE, later);
+      return List.of(Set.copyOf(first), Set.copyOf(later));
+    }
+    return value;
   }
 }

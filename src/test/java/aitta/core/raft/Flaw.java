@@ -34,9 +34,12 @@ class Flaw {
     return now;
   }
 
-  /** Returns the position of the last entry that is visible to a read. */
+  /**
+   * Returns the position of the last entry that is visible to a read. A leader applies its
+   * committed entries before it executes a read.
+   */
   Position shown(RaftProtocol log) {
-    return log.applied();
+    return log.entries.at(log.commitIndex);
   }
 
   /** Returns whether a leader serves a forwarded read without asking for confirmations. */

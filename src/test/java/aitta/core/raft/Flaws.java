@@ -11,6 +11,7 @@ import java.util.TreeMap;
 final class Flaws {
   private Flaws() {}
 
+  /** Returns the bugs for the random walks. {@link RaftSearchTest} plants the others. */
   static Map<String, Flaw> all() {
     Map<String, Flaw> all = new TreeMap<>();
     all.put("the leader's own disk is enough", new OwnDiskIsEnough());
@@ -22,7 +23,6 @@ final class Flaws {
     all.put("an owner with a lost disk counts as a new one", new ForgetsLoss(false));
     all.put("an owner with a lost disk hears terms alone", new ForgetsLoss(true));
     all.put("an owner with an older disk counts as before", new ForgetsPromises());
-    all.put("an entry of an earlier term is counted", new CountsOldTerms());
     all.put("a proposal that may be decided is sent again", new SendsAgain());
     all.put("the owners before are not asked", new IgnoresPreviousOwners());
     all.put("two epochs begin without a leader between them", new ReconfiguresTooEarly());
@@ -36,7 +36,7 @@ final class Flaws {
         effects.write(), effects.messages(), committed, notifications, effects.wakeAtMillis());
   }
 
-  private static final class OwnDiskIsEnough extends Flaw {
+  static final class OwnDiskIsEnough extends Flaw {
     @Override
     Effects effects(RaftModel world, int node, Fact fact, Effects effects) {
       RaftProtocol log = world.logs[node];
@@ -93,7 +93,7 @@ final class Flaws {
     }
   }
 
-  private static final class ReadsFromMemory extends Flaw {
+  static final class ReadsFromMemory extends Flaw {
     @Override
     Effects effects(RaftModel world, int node, Fact fact, Effects effects) {
       RaftProtocol log = world.logs[node];
@@ -148,10 +148,10 @@ final class Flaws {
     }
   }
 
-  private static final class ForgetsLoss extends ForgetsPromises {
+  static final class ForgetsLoss extends ForgetsPromises {
     private final boolean knowsTerm;
 
-    private ForgetsLoss(boolean knowsTerm) {
+    ForgetsLoss(boolean knowsTerm) {
       this.knowsTerm = knowsTerm;
     }
 
@@ -172,7 +172,7 @@ final class Flaws {
    * Commits an entry of an earlier term by counting replicas, although it can still be overwritten.
    * Ongaro, figure 3.7.
    */
-  private static final class CountsOldTerms extends Flaw {
+  static final class CountsOldTerms extends Flaw {
     @Override
     Effects effects(RaftModel world, int node, Fact fact, Effects effects) {
       RaftProtocol log = world.logs[node];
@@ -194,7 +194,7 @@ final class Flaws {
     }
   }
 
-  private static final class IgnoresPreviousOwners extends Flaw {
+  static final class IgnoresPreviousOwners extends Flaw {
     @Override
     Members learnt(Members members) {
       return new Members(members.epoch(), members.owners(), List.of());
@@ -240,6 +240,32 @@ final class Flaws {
     @Override
     boolean isSentAgain(Effects.Notification notification) {
       return notification instanceof Effects.ProposalUncertain || super.isSentAgain(notification);
+    }
+  }
+
+  /** Lets the survivors of a forced removal act as if they had always been the only owners. */
+  static final class ForgetsRemovedOwners extends Flaw {
+    @Override
+    Members learnt(Members members) {
+      return members.departed().isEmpty()
+          ? members
+          : new Members(members.epoch(), members.owners(), members.owners());
+    }
+  }
+
+  /** Stops waiting for a slow survivor after an operator has accepted a loss. */
+  static final class GivesUpOnSlowSurvivors extends Flaw {
+    @Override
+    Effects effects(RaftModel world, int node, Fact fact, Effects effects) {
+      RaftProtocol log = world.logs[node];
+      if (log.role instanceof Recovering recovery
+          && recovery.isAccepted()
+          && recovery.rounds() > 1) {
+        log.others()
+            .filter(peer -> !recovery.responses().containsKey(peer))
+            .forEach(peer -> log.reachable(peer, false));
+      }
+      return effects;
     }
   }
 

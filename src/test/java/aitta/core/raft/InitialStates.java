@@ -73,6 +73,58 @@ final class InitialStates {
     return world;
   }
 
+  /**
+   * Returns the cluster of Ongaro's figure 3.7. As the leader of term 3, A has copied its entry of
+   * term 1 to B, and has restarted before it stored an entry of term 3. C has a conflicting entry
+   * of term 2, and cannot reach B.
+   */
+  static RaftModel oldEntryOnAMajority(Flaw flaw) {
+    RaftModel world = leader(3, flaw);
+    play(world, Step.Kind.CUT, A, C);
+    play(world, Step.Kind.PROPOSE, A, 0);
+    world.packets.clear();
+    play(world, Step.Kind.FIND_GONE, B, A);
+    play(world, Step.Kind.FIND_GONE, C, A);
+    elect(world, C);
+    world.packets.clear();
+    play(world, Step.Kind.CUT, C, B);
+    elect(world, A);
+    settle(world, false);
+    play(world, Step.Kind.WRITE, B, 0);
+    settle(world, false);
+    play(world, Step.Kind.HEAL, A, C);
+    play(world, Step.Kind.CRASH, A, 0);
+    play(world, Step.Kind.START, A, 0);
+    settle(world, true);
+    return world;
+  }
+
+  /** Runs an election, and stops before the winner has stored its first entry. */
+  private static void elect(RaftModel world, int winner) {
+    play(world, Step.Kind.WAKE, winner, 0);
+    for (int i = 0; i < 100 && !(world.logs[winner].role instanceof Leader); i++) {
+      for (int node = 0; node < world.logs.length; node++) {
+        play(world, Step.Kind.WRITE, node, 0);
+      }
+      play(world, Step.Kind.DELIVER, 0, 0);
+    }
+  }
+
+  /** Returns a cluster in which A leads, and one further node is not an owner yet. */
+  static RaftModel leaderAndSpare(int owners, Flaw flaw) {
+    return lead(begin(owners, owners + 1, flaw, FIXED_RANDOM));
+  }
+
+  /** Lets the leader A commit an entry that the {@code lagging} nodes do not receive. */
+  static RaftModel commitWithout(RaftModel world, int... lagging) {
+    play(world, Step.Kind.PROPOSE, A, 0);
+    for (int node : lagging) {
+      world.packets.removeIf(packet -> packet.to() == node);
+    }
+    settle(world, true);
+    return world;
+  }
+
   private static void play(RaftModel world, Step.Kind kind, int node, int other) {
     Step step = new Step(kind, node, other);
     if (world.allows(step)) {

@@ -5,14 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Collection;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Verifies the test harness itself: the model checker or a random walk must detect every
- * deliberately injected bug.
- */
+/** Verifies the test harness itself: a random walk must detect every deliberately injected bug. */
 @Tag("extended")
 class RaftFlawsTest {
   private static final int WALKS = Integer.getInteger("aitta.log.flaw-walks", 20_000);
@@ -20,17 +16,17 @@ class RaftFlawsTest {
   /** For each injected bug, a seed that is known to expose it and is tried first. */
   private static final Map<String, Long> KNOWN =
       Map.ofEntries(
-          Map.entry("a leader answers reads from memory", 1056L),
+          Map.entry("a leader accepts a confirmation of another term", 1576L),
+          Map.entry("a leader answers reads from memory", 5326L),
           Map.entry("a proposal that may be decided is sent again", 25L),
           Map.entry("a read shows what is not decided", 230L),
-          Map.entry("a sealed owner acknowledges an entry", 235L),
-          Map.entry("an entry of an earlier term is counted", 143L),
-          Map.entry("an owner acknowledges an entry after a gap", 226L),
-          Map.entry("an owner with a lost disk counts as a new one", 211L),
-          Map.entry("an owner with a lost disk hears terms alone", 346L),
+          Map.entry("a sealed owner acknowledges an entry", 1855L),
+          Map.entry("an owner acknowledges an entry after a gap", 3253L),
+          Map.entry("an owner with a lost disk counts as a new one", 265L),
+          Map.entry("an owner with a lost disk hears terms alone", 1L),
           Map.entry("the leader's own disk is enough", 31L),
           Map.entry("the owners before are not asked", 105L),
-          Map.entry("two epochs begin without a leader between them", 21975L));
+          Map.entry("two epochs begin without a leader between them", 184L));
 
   static Collection<String> names() {
     return Flaws.all().keySet();
@@ -45,13 +41,5 @@ class RaftFlawsTest {
       found = RaftRandomWalk.of(seed, 300, flaw);
     }
     assertThat(found).as(name).isNotEmpty();
-  }
-
-  @Test
-  void modelCheckerDetectsAVoteThatIsNotPersisted() {
-    RaftModel scene = InitialStates.twoCandidates(new Flaws.ForgetsVotes());
-    RaftModelChecker.Result result =
-        RaftModelChecker.from(scene, Map.of(Step.Kind.CRASH, 1), 100_000);
-    assertThat(result.wrong()).contains("two leaders in term 1");
   }
 }

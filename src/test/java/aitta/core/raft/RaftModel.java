@@ -1,13 +1,17 @@
 package aitta.core.raft;
 
 import aitta.core.model.NodeId;
+import aitta.core.ring.DeparturePlan;
+import aitta.core.ring.ReplicaSet;
+import aitta.core.ring.Ring;
+import aitta.core.ring.RingMember;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
@@ -20,7 +24,14 @@ final class RaftModel {
   private static final int MOST_BYTES = 4;
 
   /** A message in flight. */
-  record Packet(int from, int to, Message message) {}
+  record Packet(int from, int to, Message message) {
+    @Override
+    public String toString() {
+      return "%s -> %s epoch=%d term=%d %s"
+          .formatted(
+              name(from), name(to), message.epoch(), message.term(), Text.of(message.body()));
+    }
+  }
 
   /**
    * A read that has not been served yet.
@@ -42,7 +53,7 @@ final class RaftModel {
   // peers' votes and acknowledgements, per pending write
   private final List<Map<NodeId, Promise>> promised;
   private final StoredLog[] copies; // a backup of each node's disk
-  private int starts;
+  private final int[] starts;
   final List<Packet> packets;
   final int[] copying; // the source of each node's snapshot transfer; -1 if none
   final Position[] proposed;
@@ -50,7 +61,7 @@ final class RaftModel {
   private final List<Text> unsent; // proposals that clients will retry
   // For each node, the log position at which it was last allowed to propose an entry.
   final Position[] proposalPositions;
-  private final boolean[][] cut;
+  private final int[] cut; // for each node, a bit for each node that its messages do not reach
   private final RaftSafetyChecker promises;
   private final List<PendingRead> reads;
   private final ForwardedRead[] forwarded; // the latest read that each node could have forwarded
@@ -77,13 +88,14 @@ final class RaftModel {
     tables = new long[owners];
     promised = new ArrayList<>(Collections.nCopies(owners, Map.of()));
     copies = new StoredLog[owners];
+    starts = new int[owners];
     packets = new ArrayList<>();
     copying = new int[owners];
     proposed = new Position[owners];
     contents = new Text[owners];
     unsent = new ArrayList<>();
     proposalPositions = new Position[owners];
-    cut = new boolean[owners][owners];
+    cut = new int[owners];
     promises = new RaftSafetyChecker();
     reads = new ArrayList<>();
     forwarded = new ForwardedRead[owners];
@@ -93,29 +105,29 @@ final class RaftModel {
     IntStream.range(0, first).forEach(this::learn);
   }
 
+  /** Creates a copy at time 0 and without messages. The copy shares the replica objects. */
   RaftModel(RaftModel other) {
     flaw = other.flaw;
     random = other.random;
-    logs = Arrays.stream(other.logs).map(Clones::of).toArray(RaftProtocol[]::new);
+    logs = other.logs.clone();
     disks = other.disks.clone();
     writes = other.writes.clone();
     tables = other.tables.clone();
     promised = new ArrayList<>(other.promised);
     copies = other.copies.clone();
-    starts = other.starts;
-    packets = new ArrayList<>(other.packets);
+    starts = other.starts.clone();
+    packets = new ArrayList<>();
     copying = other.copying.clone();
     proposed = other.proposed.clone();
     contents = other.contents.clone();
     unsent = new ArrayList<>(other.unsent);
     proposalPositions = other.proposalPositions.clone();
-    cut = Arrays.stream(other.cut).map(boolean[]::clone).toArray(boolean[][]::new);
+    cut = other.cut.clone();
     promises = new RaftSafetyChecker(other.promises);
     reads = new ArrayList<>(other.reads);
     forwarded = other.forwarded.clone();
     proposals = other.proposals;
     readNumber = other.readNumber;
-    now = other.now;
     known = other.known.clone();
     newest = other.newest;
   }
@@ -159,7 +171,8 @@ final class RaftModel {
           !newest.all().contains(name(node))
               && newest.owners().contains(name(step.other()))
               && newest.hasMajority(voters());
-      case LEARN -> known[node] != newest && newest.all().contains(name(node));
+      case LEARN -> !newest.equals(known[node]) && newest.remaining().contains(name(node));
+      case ACCEPT_LOSS -> log != null && log.isBlockedByDataLoss();
       case LOSE_DISK -> logs.length > 1 && log != null && areOthersSound(node);
       case RESTORE_DISK ->
           logs.length > 1 && copies[node] != null && log != null && areOthersSound(node);
@@ -239,6 +252,7 @@ final class RaftModel {
         newest = new Members(newest.epoch() + 1, next, newest.owners());
       }
       case LEARN -> learn(node);
+      case ACCEPT_LOSS -> input(node, Fact.Signal.LOSS_ACCEPTED);
       case LOSE_DISK -> {
         stop(node);
         disks[node] = StoredLog.LOST;
@@ -250,8 +264,8 @@ final class RaftModel {
       case FIND_BACK -> input(node, new Fact.PeerBack(name(step.other())));
       case FIND_SILENT -> input(node, Fact.Signal.LEADER_SILENT);
       case HAND_OVER -> input(node, Fact.Signal.HAND_OVER);
-      case CUT -> cut[node][step.other()] = true;
-      case HEAL -> cut[node][step.other()] = false;
+      case CUT -> cut[node] |= 1 << step.other();
+      case HEAL -> cut[node] &= ~(1 << step.other());
     }
   }
 
@@ -310,7 +324,7 @@ final class RaftModel {
   /** Returns the nodes that would currently vote for another change of owners. */
   private List<NodeId> voters() {
     return IntStream.range(0, logs.length)
-        .filter(i -> logs[i] != null && known[i] == newest && flaw.canReconfigure(logs[i]))
+        .filter(i -> logs[i] != null && newest.equals(known[i]) && flaw.canReconfigure(logs[i]))
         .mapToObj(RaftModel::name)
         .toList();
   }
@@ -325,6 +339,32 @@ final class RaftModel {
     }
   }
 
+  /**
+   * Destroys the first {@code count} nodes, and removes them by force as an operator does. Only the
+   * committed entries that no surviving disk holds are excused.
+   */
+  void removeByForce(int count) {
+    List<RingMember> members =
+        newest.owners().stream().map(id -> new RingMember(id, "zone", 1)).toList();
+    Ring ring = Ring.create("ring", members, 16, members.size());
+    for (int node = 0; node < count; node++) {
+      stop(node);
+      known[node] = null;
+      disks[node] = StoredLog.EMPTY;
+      ring = DeparturePlan.removedByForce(ring, name(node));
+    }
+    Arrays.fill(cut, (1 << count) - 1);
+    ReplicaSet forced = ring.replicaSets().get(0);
+    Set<NodeId> departed = new HashSet<>(forced.before());
+    departed.removeAll(ring.members().keySet());
+    newest =
+        new Members(
+            forced.epoch(), forced.owners().stream().sorted().toList(), forced.before(), departed);
+    promises.excuseEntriesMissingFrom(
+        Arrays.stream(disks).map(disk -> disk.saved().log()).toList());
+    dropForwardedReads();
+  }
+
   /** Removes the replicas that are no longer voters in the newest epoch. */
   void drop() {
     for (int i = 0; i < logs.length; i++) {
@@ -336,7 +376,7 @@ final class RaftModel {
   }
 
   private void start(int node) {
-    int number = ++starts;
+    int number = ++starts[node];
     RandomGenerator nodeRandom =
         () -> random.nextLong() ^ number; // each start draws different numbers
     copying[node] = -1;
@@ -361,7 +401,7 @@ final class RaftModel {
     }
     for (Effects.OutgoingMessage sending : effects.messages()) {
       int to = number(sending.to());
-      if (!cut[node][to]) {
+      if ((cut[node] & 1 << to) == 0) {
         packets.add(new Packet(node, to, sending.message()));
       }
     }
@@ -373,22 +413,41 @@ final class RaftModel {
       }
     }
     effects.notifications().forEach(notification -> answered(node, notification));
+    // A leader responds as soon as its proposal is committed, even if its own disk lacks it.
+    if (proposed[node] != null && logs[node].isCommitted(proposed[node])) {
+      promises.applied(new Entry(proposed[node], contents[node]), logs[node].state.term());
+      promises.answered(proposed[node].index());
+    }
     logs[node].nextProposalPosition().ifPresent(position -> proposalPositions[node] = position);
-    promises.check(node, logs);
-    checkForwardedReads();
+    promises.checkLeader(node, logs[node]);
+    forwardReads();
+    checkAcrossNodes();
   }
 
-  /**
-   * Lets every follower forward a read now, and checks that no leader would serve a forwarded read
-   * from a stale state.
-   */
-  private void checkForwardedReads() {
+  /** Lets every follower forward a read now. */
+  void forwardReads() {
     for (int node = 0; node < logs.length; node++) {
-      Confirmation confirmation =
-          logs[node] == null ? null : logs[node].confirmation().orElse(null);
+      Confirmation confirmation = confirmationOf(node);
       if (confirmation != null) {
         forwarded[node] = new ForwardedRead(confirmation, new PendingRead(node, 0, promises.seen));
       }
+    }
+  }
+
+  void dropForwardedReads() {
+    Arrays.fill(forwarded, null);
+  }
+
+  private Confirmation confirmationOf(int node) {
+    return logs[node] == null ? null : logs[node].confirmation().orElse(null);
+  }
+
+  /**
+   * Checks that the logs match, and that no leader would serve a forwarded read from a stale state.
+   */
+  void checkAcrossNodes() {
+    RaftSafetyChecker.checkLogs(logs);
+    for (int node = 0; node < logs.length; node++) {
       ForwardedRead latest = forwarded[node];
       for (RaftProtocol log : logs) {
         if (latest != null
@@ -435,20 +494,43 @@ final class RaftModel {
         .allMatch(owner -> logs[number(owner)].applied().index() == length());
   }
 
-  long fingerprint() {
-    Map<Packet, Integer> bag = new HashMap<>();
-    packets.forEach(packet -> bag.merge(packet, 1, Integer::sum));
-    int first = 0;
-    int second =
-        bag.hashCode() + 31 * promises.hashCode() + 961 * reads.hashCode() + unsent.hashCode();
-    for (int i = 0; i < logs.length; i++) {
-      first = 31 * first + Clones.hash(logs[i]);
-      second = 31 * second + disks[i].hashCode();
-      second = 31 * second + Objects.hashCode(copies[i]);
-      second = 31 * second + (writes[i] == null ? 0 : (int) tables[i] + 1);
-      second = 31 * second + copying[i];
-      second = 31 * second + (known[i] == null ? 0 : known[i].epoch());
-    }
-    return ((long) first << 32) ^ second;
+  /** Returns the state of a node as a value. Only the node's own steps change it. */
+  Object stateOf(int node) {
+    Write write = writes[node];
+    return Arrays.asList(
+        node,
+        Clones.stateOf(logs[node]),
+        disks[node],
+        write == null ? null : disks[node].with(write, tables[node], promised.get(node)),
+        copies[node],
+        starts[node],
+        copying[node],
+        proposed[node],
+        proposed[node] == null ? null : contents[node],
+        cut[node],
+        confirmationOf(node) == null ? forwarded[node] : null,
+        known[node]);
+  }
+
+  /** Returns the state that belongs to no node as a value, without the messages. */
+  Object history() {
+    return List.of(promises.history(), reads, unsent, proposals, readNumber, newest);
+  }
+
+  /** Takes over the {@linkplain #stateOf state of a node} from another model. */
+  void adopt(int node, RaftModel from) {
+    logs[node] = from.logs[node];
+    disks[node] = from.disks[node];
+    writes[node] = from.writes[node];
+    tables[node] = from.tables[node];
+    copies[node] = from.copies[node];
+    starts[node] = from.starts[node];
+    copying[node] = from.copying[node];
+    proposed[node] = from.proposed[node];
+    contents[node] = from.contents[node];
+    cut[node] = from.cut[node];
+    forwarded[node] = from.forwarded[node];
+    known[node] = from.known[node];
+    promised.set(node, from.promised.get(node));
   }
 }

@@ -3,6 +3,7 @@ package aitta.core.raft;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -13,7 +14,9 @@ import java.util.stream.IntStream;
  * period in which the cluster must recover.
  */
 final class RaftRandomWalk {
-  private static final Step.Kind[] KINDS = Step.Kind.values();
+  /** A walk loses no committed entry, so it has no loss to accept. */
+  private static final Step.Kind[] KINDS =
+      EnumSet.complementOf(EnumSet.of(Step.Kind.ACCEPT_LOSS)).toArray(Step.Kind[]::new);
 
   private final Random random;
   private final int faults; // percentage of steps that are faults

@@ -86,8 +86,17 @@ final class RaftSafetyChecker {
     }
   }
 
-  void check(int node, RaftProtocol[] logs) {
-    RaftProtocol log = logs[node];
+  /** Forgets the last committed entries, as far as none of the logs has them. */
+  void excuseEntriesMissingFrom(List<LogOutline> logs) {
+    while (!chain.isEmpty()
+        && logs.stream().noneMatch(log -> isIn(chain.get(chain.size() - 1).at(), log))) {
+      chain.remove(chain.size() - 1);
+      terms.remove(terms.size() - 1);
+    }
+    seen = Math.min(seen, chain.size());
+  }
+
+  void checkLeader(int node, RaftProtocol log) {
     if (log.role instanceof Leader) {
       Integer other = leaders.putIfAbsent(log.state.term(), node);
       expect(other == null || other == node, "two leaders in term %s", log.state.term());
@@ -99,9 +108,14 @@ final class RaftSafetyChecker {
         }
       }
     }
-    for (RaftProtocol another : logs) {
-      if (another != null && another != log) {
-        checkMatch(log.entries, another.entries);
+  }
+
+  static void checkLogs(RaftProtocol[] logs) {
+    for (int i = 0; i < logs.length; i++) {
+      for (int j = 0; j < i; j++) {
+        if (logs[i] != null && logs[j] != null) {
+          checkMatch(logs[i].entries, logs[j].entries);
+        }
       }
     }
   }
@@ -122,8 +136,7 @@ final class RaftSafetyChecker {
     }
   }
 
-  @Override
-  public int hashCode() {
-    return 31 * (31 * chain.hashCode() + leaders.hashCode()) + (int) seen;
+  Object history() {
+    return List.of(chain, terms, leaders, shown, seen);
   }
 }

@@ -34,7 +34,9 @@ record Step(Kind kind, int node, int other) {
     /** A new owner replaces an existing owner, which starts a new epoch. */
     REPLACE,
     /** A node learns the configuration of the newest epoch. */
-    LEARN;
+    LEARN,
+    /** An operator accepts the loss of data on a node that waits for that. */
+    ACCEPT_LOSS;
 
     boolean isOfPacket() {
       return this == DELIVER || this == DUPLICATE || this == DROP;
