@@ -48,6 +48,7 @@ final class DamageIsolation {
   boolean repair(TableId table) {
     try {
       compactor.setAutomatic(false);
+      compactReadableFiles(table);
       List<SortedFile> files = filesOf(table);
       boolean rewrites = !files.stream().allMatch(this::isIntact);
       boolean areDeletable =
@@ -64,6 +65,26 @@ final class DamageIsolation {
       return filesOf(table).stream().allMatch(this::isIntact);
     } finally {
       compactor.setAutomatic(store.compacts());
+    }
+  }
+
+  /**
+   * Replaces the corrupt files that the store can still read, because it has the damaged part in
+   * memory. For example, a file with a corrupt footer would lose all its rows once it is closed.
+   */
+  private void compactReadableFiles(TableId table) {
+    for (SortedFile file : filesOf(table)) {
+      List<TableId> held = store.tables().stream().filter(file::mayHold).toList();
+      if (store.compacts()
+          && held.contains(table)
+          && !isIntact(file)
+          && filesOf(table).stream().anyMatch(live -> live.name().equals(file.name()))
+          && held.stream().allMatch(one -> store.isMarkReadable(one) && areRowsReadable(one))) {
+        // A failed compaction stops all writes, so the marks are saved first.
+        held.forEach(one -> store.adopt(one, store));
+        store.flush();
+        compactor.compact(file.keys());
+      }
     }
   }
 

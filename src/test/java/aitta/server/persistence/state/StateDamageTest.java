@@ -139,6 +139,25 @@ class StateDamageTest {
     }
   }
 
+  @ParameterizedTest(name = "compacted={0}")
+  @ValueSource(booleans = {false, true})
+  void corruptFooterOfAnOpenFileLosesNoRow(boolean compacted) throws Exception {
+    if (compacted) {
+      compact();
+    }
+    Path victim = files(directory, ".sst").get(0);
+    try (StateStore store = rescue()) {
+      flip(victim, Files.size(victim) - 5);
+      assertThat(unreadableRows(store)).isZero();
+      store.suspect(Set.of());
+      store.isolateDamage();
+      assertThat(store.damage()).isEmpty();
+      assertThat(store.holes()).isEmpty();
+      assertThat(store.damageFound()).isOne();
+    }
+    assertThat(damageNoticed("after the repair")).isFalse();
+  }
+
   @Test
   void corruptSharedFileNeitherRevealsOlderValuesNorHidesOtherRows() throws Exception {
     compact();
