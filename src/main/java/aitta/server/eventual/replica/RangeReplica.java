@@ -39,9 +39,13 @@ import aitta.server.persistence.state.table.DiskFullException;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
+import aitta.server.persistence.state.table.TableMark;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.function.ToLongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -1036,5 +1040,27 @@ public final class RangeReplica
     ReplicaTable table = new ReplicaTable(rows, ranges, new RowCache(0).ofReplica(id.range()));
     State restored = RangeReplicaSerializer.decodeState(rows.mark().note());
     rows.replay(journal, restored, Event.class, eventHandler(table));
+  }
+
+  /**
+   * Returns the current table of each replica, and the damaged tables whose keys it may have yet to
+   * copy. A table that has missed a round of tombstone garbage collection is omitted.
+   */
+  public static List<TableId> tablesWithValidKeys(SortedMap<TableId, TableMark> marks) {
+    ToLongFunction<TableMark> rounds =
+        mark -> RangeReplicaSerializer.decodeState(mark.note()).collections();
+    List<TableId> valid = new ArrayList<>();
+    marks.forEach(
+        (table, mark) -> {
+          if (table.kind() == TableId.RANGE) {
+            valid.removeIf(
+                old ->
+                    old.range() == table.range()
+                        && rounds.applyAsLong(Objects.requireNonNull(marks.get(old)))
+                            < rounds.applyAsLong(mark));
+            valid.add(table);
+          }
+        });
+    return valid;
   }
 }

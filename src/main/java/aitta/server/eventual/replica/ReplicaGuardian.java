@@ -523,11 +523,11 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     if (gathered.intact() != null) {
       tables.settle(gathered.intact());
     }
-    Holes missing = findMissing();
+    List<Holes.Span> missing = findMissing();
     if (missing == null) {
       return Behaviors.same();
     }
-    if (missing.spans().stream().allMatch(span -> gathered.isAnyCaughtUp() && !span.isOneRow())) {
+    if (missing.stream().allMatch(span -> gathered.isAnyCaughtUp() && !span.isOneRow())) {
       return submit(
           new RangeReplica.ApplyVerdict(RangeReplica.Verdict.CAUGHT_UP, gathered.incarnation()));
     }
@@ -544,12 +544,12 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   }
 
   /** Finds and publishes the rows that the repair lacks. Returns null if they are not known now. */
-  private @Nullable Holes findMissing() {
+  private @Nullable List<Holes.Span> findMissing() {
     if (!isServing() || !tables.isRepairing() || tables.salvage() != null) {
       return null;
     }
     try {
-      Holes missing = tables.findMissing();
+      List<Holes.Span> missing = tables.findMissing();
       setup.published().statistics().setMissing(tables.inUse(), missing);
       return missing;
     } catch (StorageException | MalformedException e) {

@@ -57,7 +57,7 @@ public final class ReplicaStatistics {
 
   private final Map<Integer, ReplicaSummary> ready = new ConcurrentHashMap<>();
   private final Set<Integer> salvaging = ConcurrentHashMap.newKeySet();
-  private final Map<TableId, Holes> missing = new ConcurrentHashMap<>();
+  private final Map<TableId, List<Holes.Span>> missing = new ConcurrentHashMap<>();
 
   void put(int range, ReplicaSummary replica) {
     ready.put(range, replica);
@@ -147,7 +147,7 @@ public final class ReplicaStatistics {
     return Set.copyOf(salvaging);
   }
 
-  void setMissing(TableId table, Holes rows) {
+  void setMissing(TableId table, List<Holes.Span> rows) {
     missing.put(table, rows);
   }
 
@@ -168,8 +168,7 @@ public final class ReplicaStatistics {
     return of(range)
         .filter(replica -> replica.recovery() == RecoveryState.CATCHING_UP)
         .map(replica -> missing.get(replica.table()))
-        .orElse(Holes.NONE)
-        .spans()
+        .orElse(List.of())
         .stream();
   }
 }

@@ -197,19 +197,19 @@ final class ReplicaTables {
   }
 
   boolean mayLack(Key key) {
-    return salvages.stream().anyMatch(one -> one.missing().contains(RowNames.of(key)));
+    return salvages.stream()
+        .flatMap(TableSalvage::missing)
+        .anyMatch(rows -> rows.contains(RowNames.of(key)));
   }
 
   /** Returns the rows that the current table may still lack because of the damage. */
-  Holes findMissing() {
-    Holes all = Holes.NONE;
-    for (TableSalvage salvage : salvages) {
-      salvage.update(inUse);
-      for (Holes.Span span : salvage.missing().spans()) {
-        all = all.with(span);
-      }
-    }
-    return all;
+  List<Holes.Span> findMissing() {
+    salvages.forEach(one -> one.update(inUse));
+    return salvages.stream()
+        .flatMap(TableSalvage::missing)
+        .flatMap(rows -> rows.spans().stream())
+        .distinct()
+        .toList();
   }
 
   /**

@@ -19,6 +19,7 @@ import aitta.server.persistence.state.table.TableId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,8 @@ final class TableSalvage {
   private final RowStore store;
   private byte @Nullable [] resumeAt = RowNames.FIRST_KEY; // Null once all keys have been read.
   private Holes missing = Holes.NONE;
+  // The index row at which the search for lost keys resumes. Null once all have been named.
+  private byte @Nullable [] searchAt = RowNames.leafIndexRow();
 
   TableSalvage(TableId table, ReplicaSetup setup) {
     this.table = table;
@@ -73,6 +76,7 @@ final class TableSalvage {
     return found;
   }
 
+  /** Names as many lost keys as {@link #missing} can tell apart. A later call continues. */
   private void findLostKeys() {
     Holes holes = store.holes(table);
     byte[] index = RowNames.leafIndexRow();
@@ -82,16 +86,26 @@ final class TableSalvage {
           .spans()
           .forEach(span -> missing = missing.with(span));
     } else if (!holes.isEmpty()) {
-      try (RowScan listed = store.scan(table, index, RowNames.endOf(index));
+      try (RowScan listed =
+              store.scan(table, Objects.requireNonNull(searchAt), RowNames.endOf(index));
           RowScan keys = store.scanReadable(table, RowNames.FIRST_KEY, null)) {
         while (listed.next()) {
           byte[] row = RowNames.keyRowOfLeafIndexRow(listed.row());
           if (holes.contains(row) && keys.get(row) == null) {
+            if (isFull()) {
+              searchAt = listed.row();
+              return;
+            }
             missing = missing.with(Holes.Span.of(row));
           }
         }
       }
     }
+    searchAt = null;
+  }
+
+  private boolean isFull() {
+    return missing.spans().size() >= Holes.MAX_SPANS;
   }
 
   /** Returns a key's siblings in the damaged table, unless they have been copied already. */
@@ -102,13 +116,23 @@ final class TableSalvage {
   }
 
   /** Returns the rows that the replacement may lack. A span of one row is a key that did exist. */
-  Holes missing() {
-    return missing;
+  Stream<Holes> missing() {
+    return searchAt == null
+        ? Stream.of(missing)
+        : Stream.of(missing, store.holes(table).within(RowNames.FIRST_KEY, Holes.END));
   }
 
   /** Removes the keys that are back in the replacement from the {@link #missing} ones. */
   void update(TableId replacement) {
     distrustUnlessCaughtUp();
+    removeRestored(replacement);
+    while (searchAt != null && !isFull()) {
+      findLostKeys();
+      removeRestored(replacement);
+    }
+  }
+
+  private void removeRestored(TableId replacement) {
     for (Holes.Span span : missing.spans()) {
       if (span.isOneRow() && isRestored(span.from(), replacement)) {
         missing = missing.without(span);

@@ -126,7 +126,7 @@ public final class StoppedNode {
   private void collect(CheckpointReader state, StateStore sorted) throws InterruptedException {
     unlessDamaged(state::verifyMarks);
     unlessDamaged(() -> SavedHints.read(state, (key, siblings) -> add(key, siblings, sorted)));
-    for (TableId table : state.newest(TableId.RANGE).keySet()) {
+    for (TableId table : RangeReplica.tablesWithValidKeys(state.marks())) {
       unlessDamaged(
           () -> {
             try (RowScan scan = state.scanReadable(table, RowNames.FIRST_KEY, null)) {

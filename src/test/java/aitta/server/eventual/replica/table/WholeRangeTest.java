@@ -491,6 +491,46 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
+  void anyNumberOfDestroyedKeysIsRestoredWithoutACaughtUpOwner() {
+    List<KeySiblings> sets =
+        IntStream.rangeClosed(1, 2 * Holes.MAX_SPANS + 1)
+            .mapToObj(i -> new KeySiblings(Key.of("bucket", "key-" + i), Writes.set(PEER, i, "v")))
+            .toList();
+    storeAll(sets);
+    destroy(new Holes.Span(RowNames.FIRST_KEY, Holes.END));
+    gathered(false);
+    for (KeySiblings set : sets) {
+      requireRefused(get(replica.ask(new PeerMessage.Fetch(6, set.key(), true))), Reason.DAMAGED);
+    }
+    storeAll(sets.subList(1, sets.size()));
+    gathered(false);
+    assertThat(replica.statistics.unreadable(RANGE)).containsExactly("bucket/key-1");
+    storeAll(sets.subList(0, 1));
+    gathered(false);
+    replica.awaitCaughtUp();
+  }
+
+  private void storeAll(List<KeySiblings> sets) {
+    for (int at = 0; at < sets.size(); at += 32) {
+      List<KeySiblings> page = sets.subList(at, Math.min(at + 32, sets.size()));
+      assertThat(storeSets(ELSEWHERE, page.toArray(KeySiblings[]::new)))
+          .isInstanceOf(PeerMessage.Stored.class);
+    }
+  }
+
+  @Test
+  void replacedTableHasValidKeysUntilItMissesTombstoneGarbageCollection() {
+    destroy(Holes.Span.of(RowNames.of(KEY)));
+    assertThat(RangeReplica.tablesWithValidKeys(system.store().marks()))
+        .containsExactly(TABLE, TABLE.next());
+    long incarnation = replica.replica().incarnation();
+    get(replica.ask(new RangeMessage.Compare(1, RANGE, statusWithCollections(2), 0)));
+    awaitOtherIncarnation(incarnation);
+    assertThat(RangeReplica.tablesWithValidKeys(system.store().marks()))
+        .containsExactly(TABLE.next().next());
+  }
+
+  @Test
   void soleOwnerFailsOnlyTheDestroyedKeyUntilItsLossIsAcceptedEvenAfterARestart() {
     get(replica.store(KEY, Writes.set(PEER, 1, "lost")));
     destroy(new Holes.Span(RowNames.FIRST_KEY, Holes.END));
