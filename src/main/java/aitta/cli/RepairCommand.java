@@ -112,6 +112,7 @@ final class RepairCommand extends ClientSubcommand {
 
   private void printLossReport(LossReport report) {
     printNotice("ranges whose loss was accepted: " + report.accepted());
+    report.lost().forEach(keys -> printNotice("lost in " + keys));
     if (!report.silent().isEmpty()) {
       String silent = String.join(", ", report.silent());
       printNotice(

@@ -504,6 +504,11 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     } else if (summary == null || tables.salvage() != null) {
       return Behaviors.same();
     }
+    if (command.verdict() == RangeReplica.Verdict.LOSS_ACCEPTED && findMissing() != null) {
+      getContext()
+          .getLog()
+          .warn("Range {}: giving up {}", range, setup.published().statistics().unreadable(range));
+    }
     // A sole owner needs no exchange for this verdict, which then says nothing about the lost keys.
     return command.verdict() == RangeReplica.Verdict.CAUGHT_UP && summary.replicaSet().n() == 1
         ? onGathered(new Gathered(command.incarnation(), false, null))

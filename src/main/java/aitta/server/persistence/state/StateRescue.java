@@ -129,9 +129,7 @@ public final class StateRescue {
         Folders.delete(old);
       }
     }
-    StateStore store = StateStore.open(directory, settings, mode);
-    store.countDamage(Math.max(1, damaged.damageFound()));
-    return store;
+    return StateStore.open(directory, settings, mode);
   }
 
   /**

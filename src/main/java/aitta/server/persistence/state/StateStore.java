@@ -494,13 +494,9 @@ public final class StateStore implements RowStore, AutoCloseable {
     }
   }
 
-  /** Returns how many times a table was found corrupt, while or since the store was opened. */
-  public long damageFound() {
+  /** Returns how many times a table was found corrupt, since the store was opened. */
+  long damageFound() {
     return damageFound.get();
-  }
-
-  void countDamage(long tables) {
-    damageFound.addAndGet(tables);
   }
 
   /**

@@ -16,10 +16,13 @@ import java.util.Set;
  * @param raft the progress of each Raft replica that the node has started, by range
  * @param blocked the ranges whose Raft replicas are blocked by lost or damaged data; null from
  *     release 1.1.0
+ * @param unreadable describes the keys that disk corruption has destroyed, by range; null from
+ *     release 1.1.0
  */
 record NodeReplicas(
     String problem,
     Set<String> hintTargets,
     Map<Integer, Integer> caughtUp,
     Map<Integer, ReplicaProgress> raft,
-    List<Integer> blocked) {}
+    List<Integer> blocked,
+    Map<Integer, List<String>> unreadable) {}

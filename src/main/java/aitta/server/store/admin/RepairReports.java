@@ -55,15 +55,18 @@ public record RepairReports(
    */
   LossReport acceptLoss(int range, ReplicaSurvey survey) {
     int accepted = 0;
+    List<String> lost = new ArrayList<>();
     for (int one : range == RepairRequestHandler.ALL ? survey.lostRanges() : List.of(range)) {
       List<NodeId> behind = survey.behind(one);
       behind.forEach(node -> peers.ask(node, new RangeMessage.AcceptLoss(0, one), 0));
+      lost.addAll(survey.unreadable(one));
       accepted += behind.isEmpty() ? 0 : 1;
     }
     repair(range);
     return new LossReport(
         accepted,
-        ownersOf(range).stream().map(NodeId::value).filter(survey::isSilent).sorted().toList());
+        ownersOf(range).stream().map(NodeId::value).filter(survey::isSilent).sorted().toList(),
+        lost);
   }
 
   private List<NodeId> reachable() {

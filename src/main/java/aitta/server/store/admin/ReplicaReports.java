@@ -12,6 +12,7 @@ import aitta.server.eventual.hint.HintStatistics;
 import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.strong.replica.RaftRouter;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -40,6 +41,7 @@ public final class ReplicaReports {
       RaftRouter logs) {}
 
   private static final String TOPIC = "replicas";
+  private static final int MAX_NAMED_KEYS = 100;
   private static final int NODE_TIMEOUT_MILLIS = 1_800;
   private static final Duration REPLICA_TIMEOUT = Duration.ofSeconds(1);
 
@@ -104,7 +106,8 @@ public final class ReplicaReports {
               Map<NodeId, Long> hints = local.hints().counts();
               List<Integer> blocked = IntStream.of(local.logs().waiting()).boxed().toList();
               return Json.text(
-                  new NodeReplicas(problem(), hintTargets(hints), caughtUp(), raft, blocked));
+                  new NodeReplicas(
+                      problem(), hintTargets(hints), caughtUp(), raft, blocked, unreadable()));
             },
             executor);
   }
@@ -148,5 +151,25 @@ public final class ReplicaReports {
                       replica.replicaSet().epoch() + (replica.sealed() ? 1 : 0)));
     }
     return epochs;
+  }
+
+  private Map<Integer, List<String>> unreadable() {
+    Map<Integer, List<String>> byRange = new HashMap<>();
+    int left = MAX_NAMED_KEYS;
+    for (int range = 0; range < owners.ranges(); range++) {
+      String prefix = "range " + range + ": ";
+      List<String> keys = new ArrayList<>(local.logs().unreadable(range));
+      local.replicas().statistics().unreadable(range).forEach(key -> keys.add(prefix + key));
+      int more = keys.size() - left;
+      if (more > 0) {
+        keys.subList(left, keys.size()).clear();
+        keys.add(prefix + more + " more; see the log of " + owners.self());
+      }
+      left = Math.max(0, -more);
+      if (!keys.isEmpty()) {
+        byRange.put(range, keys);
+      }
+    }
+    return byRange;
   }
 }

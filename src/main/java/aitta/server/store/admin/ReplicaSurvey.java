@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The state of all replicas in the cluster, as their nodes reported it at about one moment. A node
@@ -154,7 +155,7 @@ record ReplicaSurvey(List<ReplicaSet> ranges, NodeResponses<NodeReplicas> nodes)
 
   /**
    * Returns the ranges in which no reachable owner has caught up, or in which too few Raft replicas
-   * have recovered to form a majority.
+   * or damaged replicas have recovered to form a majority.
    */
   List<Integer> lostRanges() {
     return ranges.stream().filter(this::isLost).map(ReplicaSet::range).toList();
@@ -165,7 +166,18 @@ record ReplicaSurvey(List<ReplicaSet> ranges, NodeResponses<NodeReplicas> nodes)
     long blocked = reporting.stream().filter(owner -> isBlocked(owner, set)).count();
     return (behind(set.range()).size() == reporting.size()
             && owners(set).stream().noneMatch(this::isSilent))
-        || (blocked > 0 && reporting.size() - blocked < set.majority());
+        || (blocked > 0 && reporting.size() - blocked < set.majority())
+        || (!unreadable(set.range()).isEmpty()
+            && set.n() - behind(set.range()).size() < set.majority());
+  }
+
+  /** Describes the destroyed keys of a range that its owners still wait for. */
+  List<String> unreadable(int range) {
+    return behind(range).stream()
+        .flatMap(owner -> Stream.ofNullable(nodes.byNode().get(owner.value()).unreadable()))
+        .flatMap(byRange -> byRange.getOrDefault(range, List.of()).stream())
+        .distinct()
+        .toList();
   }
 
   /** Returns the owners of a range that report that they have not caught up. */

@@ -215,7 +215,7 @@ public final class FakeAdministration implements Administration {
   @Override
   public CompletionStage<NodeReply<LossReport>> acceptLoss(int range) {
     store.repairs.add(range + " accept loss");
-    return given(new LossReport(1, List.of("n3")));
+    return given(new LossReport(1, List.of("n3"), List.of("range 3: b/k")));
   }
 
   @Override

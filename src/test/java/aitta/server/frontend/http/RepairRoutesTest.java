@@ -19,7 +19,8 @@ class RepairRoutesTest {
     assertThat(http.send("POST /v1/cluster/repair?range=127").status()).isEqualTo(202);
     RawConnection.Response loss = http.send("POST /v1/cluster/repair?range=0&accept-loss=true");
     assertThat(loss.status()).isEqualTo(202);
-    assertThat(loss.text()).isEqualTo("{\"accepted\":1,\"silent\":[\"n3\"]}\n");
+    assertThat(loss.text())
+        .isEqualTo("{\"accepted\":1,\"silent\":[\"n3\"],\"lost\":[\"range 3: b/k\"]}\n");
     assertThat(http.send("POST /v1/cluster/repair?accept-loss=false").status()).isEqualTo(202);
     assertThat(http.backend.repairs).containsExactly("-1", "127", "0 accept loss", "-1");
   }

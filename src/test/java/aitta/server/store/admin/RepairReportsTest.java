@@ -55,7 +55,7 @@ class RepairReportsTest {
   private static NodeReplicas replicas(List<Integer> caughtUp, Integer... blocked) {
     Map<Integer, Integer> epochs =
         caughtUp.stream().collect(Collectors.toMap(range -> range, range -> 1));
-    return new NodeReplicas(null, Set.of(), epochs, Map.of(), List.of(blocked));
+    return new NodeReplicas(null, Set.of(), epochs, Map.of(), List.of(blocked), null);
   }
 
   private static ReplicaSurvey survey(
@@ -123,9 +123,10 @@ class RepairReportsTest {
             new MissingNode("n3", MissingNode.Reason.NO_RESPONSE));
 
     LossReport report = reports.acceptLoss(RepairRequestHandler.ALL, survey);
-    assertThat(report).isEqualTo(new LossReport(shared.size() - 1, List.of("n3")));
+    assertThat(report).isEqualTo(new LossReport(shared.size() - 1, List.of("n3"), List.of()));
     assertThat(accepted).containsExactlyElementsOf(shared.subList(0, shared.size() - 1));
-    assertThat(reports.acceptLoss(whole, survey)).isEqualTo(new LossReport(1, List.of()));
+    assertThat(reports.acceptLoss(whole, survey))
+        .isEqualTo(new LossReport(1, List.of(), List.of()));
     assertThat(accepted).contains(whole);
   }
 

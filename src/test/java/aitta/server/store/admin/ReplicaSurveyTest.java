@@ -42,7 +42,8 @@ class ReplicaSurveyTest {
   }
 
   private void report(String node, ReplicaProgress progress) {
-    NodeReplicas sent = new NodeReplicas(null, Set.of(), BOTH, Map.of(0, progress), List.of());
+    NodeReplicas sent =
+        new NodeReplicas(null, Set.of(), BOTH, Map.of(0, progress), List.of(), null);
     nodes.put(node, Json.parse(Json.text(sent), NodeReplicas.class));
   }
 
@@ -73,6 +74,23 @@ class ReplicaSurveyTest {
     Map<String, ?> sent =
         Map.of("hintTargets", Set.of(), "caughtUp", BOTH, "raft", Map.of(0, progress));
     nodes.put(node, Json.parse(Json.text(sent), NodeReplicas.class));
+  }
+
+  @Test
+  void rangeIsLostOnceAMajorityWaitsForADestroyedKey() {
+    NodeReplicas damaged =
+        new NodeReplicas(
+            null,
+            Set.of(),
+            Map.of(0, 1),
+            Map.of(0, FOLLOWER),
+            List.of(),
+            Map.of(1, List.of("range 1: b/k")));
+    nodes.put("b", Json.parse(Json.text(damaged), NodeReplicas.class));
+    assertThat(survey().lostRanges()).isEmpty();
+    nodes.put("c", damaged);
+    assertThat(survey().lostRanges()).containsExactly(1);
+    assertThat(survey().unreadable(1)).containsExactly("range 1: b/k");
   }
 
   @Test
@@ -119,19 +137,22 @@ class ReplicaSurveyTest {
 
   @Test
   void eventualReplicaMustBeCaughtUpInTheCurrentEpoch() {
-    nodes.put("c", new NodeReplicas(null, Set.of(), Map.of(0, 1), Map.of(0, FOLLOWER), List.of()));
+    nodes.put(
+        "c", new NodeReplicas(null, Set.of(), Map.of(0, 1), Map.of(0, FOLLOWER), List.of(), null));
     expectRefusal("a", "c is catching up", 1);
     nodes.put(
-        "c", new NodeReplicas(null, Set.of(), Map.of(0, 1, 1, 2), Map.of(0, FOLLOWER), List.of()));
+        "c",
+        new NodeReplicas(null, Set.of(), Map.of(0, 1, 1, 2), Map.of(0, FOLLOWER), List.of(), null));
     expectRefusal("a", "the owners are changing", 1);
   }
 
   @Test
   void ownerWithPendingHintsOrAFullDiskDoesNotCount() {
-    nodes.put("d", new NodeReplicas(null, Set.of("c"), Map.of(), Map.of(), List.of()));
+    nodes.put("d", new NodeReplicas(null, Set.of("c"), Map.of(), Map.of(), List.of(), null));
     expectRefusal("a", "hints", 0, 1);
     nodes.put(
-        "c", new NodeReplicas("has a full disk", Set.of(), BOTH, Map.of(0, FOLLOWER), List.of()));
+        "c",
+        new NodeReplicas("has a full disk", Set.of(), BOTH, Map.of(0, FOLLOWER), List.of(), null));
     expectRefusal("a", "c has a full disk", 0, 1);
   }
 
@@ -139,7 +160,7 @@ class ReplicaSurveyTest {
   void leadersMemoryOfAFollowerDoesNotCountOnceThatFollowerHasLostItsLog() {
     report("c", ReplicaProgress.UNKNOWN);
     expectRefusal("a", "recovering", 0);
-    nodes.put("c", new NodeReplicas(null, Set.of(), BOTH, Map.of(), List.of()));
+    nodes.put("c", new NodeReplicas(null, Set.of(), BOTH, Map.of(), List.of(), null));
     expectRefusal("b", "recovering", 0);
   }
 
