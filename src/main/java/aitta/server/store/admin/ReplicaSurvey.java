@@ -167,8 +167,24 @@ record ReplicaSurvey(List<ReplicaSet> ranges, NodeResponses<NodeReplicas> nodes)
     return (behind(set.range()).size() == reporting.size()
             && owners(set).stream().noneMatch(this::isSilent))
         || (blocked > 0 && reporting.size() - blocked < set.majority())
+        || lacksSnapshotSource(set)
         || (!unreadable(set.range()).isEmpty()
             && set.n() - behind(set.range()).size() < set.majority());
+  }
+
+  /**
+   * Returns whether every Raft replica that could lead is blocked. A leader with holes serves no
+   * snapshot, but the followers that wait for one do not count as blocked.
+   */
+  private boolean lacksSnapshotSource(ReplicaSet set) {
+    List<String> sources =
+        reporting(set).stream()
+            .filter(
+                owner ->
+                    progress(owner, set).isIntact()
+                        || progress(owner, set).equals(ReplicaProgress.UNKNOWN))
+            .toList();
+    return !sources.isEmpty() && sources.stream().allMatch(owner -> isBlocked(owner, set));
   }
 
   /** Describes the destroyed keys of a range that its owners still wait for. */

@@ -108,6 +108,21 @@ class ReplicaSurveyTest {
   }
 
   @Test
+  void rangeIsLostIfTheOthersWaitForASnapshotOfADamagedTable() {
+    ReplicaProgress copying = new ReplicaProgress(1, 4, 0, false, false, Map.of());
+    nodes.put("a", new NodeReplicas(null, Set.of(), BOTH, Map.of(0, FOLLOWER), List.of(0), null));
+    report("b", copying);
+    assertThat(survey().lostRanges()).isEmpty();
+    report("c", ReplicaProgress.UNKNOWN);
+    assertThat(survey().lostRanges()).isEmpty();
+
+    report("c", copying);
+
+    assertThat(survey().lostRanges()).containsExactly(0);
+    assertThat(survey().behind(0)).containsExactly(new NodeId("a"));
+  }
+
+  @Test
   void anyNodeOfAHealthyClusterMayStop() {
     assertThat(owners).allMatch(node -> stop(node).ok());
   }
