@@ -292,15 +292,42 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
         before.stream()
             .map(responses::get)
             .noneMatch(peer -> peer != null && peer.body().has().equals(own));
-    if (!raft.isWhole() && own.equals(newest) && isFirst) {
+    if (!raft.isWhole() && (own.equals(newest) && isFirst || supersedes(raft, newest))) {
       // No log has this term, which precedes the loss. If a partition makes two owners rebuild
-      // their
-      // tables, the one that follows the other therefore sees a conflict and fetches a snapshot.
+      // their tables, the one that follows the other sees a conflict and fetches a snapshot.
       long unused = (term >> TERM_BITS << TERM_BITS) - 1 - before.size();
       raft.notifyShell(new Effects.RebuildTable(new Position(raft.epoch(), unused, own.index())));
     }
     Table table = needsSnapshot ? Table.COPYING : raft.state.table();
     end(raft, raft.state.recovered(term, raft.self, newest, table));
+  }
+
+  /**
+   * Returns whether this incomplete table must take the place of the newest complete one, which can
+   * never be elected. For example, C has entry 6, while A and B have damaged logs that end with
+   * entry 7. Neither votes for C, so the first owner with the newest log rebuilds its table.
+   */
+  private boolean supersedes(RaftProtocol raft, Position complete) {
+    Map<NodeId, RecoveryResponse> voters = new HashMap<>();
+    responses.forEach((peer, report) -> voters.put(peer, report.body()));
+    voters.put(raft.self, new RecoveryResponse(id, raft.newest(), held(raft), false, false));
+    Position best = complete;
+    boolean isBest = false;
+    for (NodeId owner : raft.members.owners()) {
+      RecoveryResponse one = voters.get(owner);
+      // The indexes show whether the newest entry is in the log, or is only the floor.
+      if (one != null
+          && one.has().epoch() == 0
+          && one.has().index() > one.newest().index()
+          && one.newest().compareTo(complete) > 0) {
+        voters.remove(owner);
+        if (one.newest().compareTo(best) > 0) {
+          best = one.newest();
+          isBest = owner.equals(raft.self);
+        }
+      }
+    }
+    return complete.epoch() > 0 && isBest && !raft.members.hasMajority(voters.keySet());
   }
 
   /** Ends recovery: becomes a follower, searches for the leader and starts the election timer. */

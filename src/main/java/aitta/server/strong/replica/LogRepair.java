@@ -104,6 +104,10 @@ record LogRepair(TableId table, RowStore store) {
     Long nextChange = unlessLost(Layout.NEXT_CHANGE, Input::getVarint);
     long applied =
         Math.max(state.applied(), nextChange == null ? 0 : Transaction.entryOf(nextChange - 1));
+    if (nextChange == null && store.mark(table).orElseThrow().seqNr() == 0) {
+      // Without the mark, only the objects show how recent this table is.
+      applied = new RaftTable(table, store).lastChangingEntry();
+    }
     Position newest = base;
     try (RowScan scan =
         store.scanReadable(table, RaftTable.row(base.index() + 1), RaftTable.row(Long.MAX_VALUE))) {

@@ -21,6 +21,7 @@ import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.strong.replica.RaftReplica.State;
+import aitta.server.strong.table.RaftTable;
 import aitta.server.strong.table.SnapshotChunk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,6 +41,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDBException;
 
 /** Tests how the Raft replicas of one range, each on its own RocksDB files, survive damage. */
 class DamagedRangeTest {
@@ -177,6 +179,56 @@ class DamagedRangeTest {
   }
 
   @Test
+  void newestObjectsWinAfterAllOwnersHaveLostTheirMarksAndLogs() throws RocksDBException {
+    begin(A, B, C);
+    run("SET", "oats", "stale");
+    awaitEqualTables();
+    stop(A);
+    replicas.values().forEach(replica -> replica.reach(Set.of(B, C)));
+    run("SET", "oats", "rolled");
+    await().until(() -> new String(rowsOf(B), ISO_8859_1).contains("rolled"));
+    List.of(B, C).forEach(this::stop);
+    for (NodeId node : members.owners()) {
+      damage(node, new Span(Layout.prefixEnd(Layout.OBJECTS), Holes.END));
+      systems.remove(node).close();
+      StoreDamage.destroyMark(dir.resolve(node + "/state"), TABLE);
+    }
+    members.owners().forEach(this::start);
+    acceptLoss(A, B, C);
+    assertNothingIsLost();
+  }
+
+  @Test
+  void leaderGivesUpAHoleWhileAllFollowersWaitForItsSnapshot() {
+    begin(A, B, C);
+    members.owners().forEach(this::stop);
+    List.of(B, C).forEach(node -> damage(node, LOG));
+    damage(A, row("oats"));
+    members.owners().forEach(this::start);
+    acceptLoss(B, C);
+    await().until(() -> replicas.get(B).states.waiting().length == 0);
+    await().until(() -> replicas.get(C).states.waiting().length == 0);
+    acceptLoss(A);
+    assertNothingIsLost();
+  }
+
+  @Test
+  void newerTablesWithDamagedLogsWinOverACompleteOneThatLags() {
+    begin(A, B, C);
+    run("SET", "oats", "stale");
+    awaitEqualTables();
+    stop(C);
+    replicas.values().forEach(replica -> replica.reach(Set.of(A, B)));
+    run("SET", "oats", "rolled");
+    List.of(A, B).forEach(this::stop);
+    List.of(A, B).forEach(node -> damage(node, Span.of(RaftTable.STATE)));
+    List.of(A, B).forEach(node -> damage(node, row("rye")));
+    members.owners().forEach(this::start);
+    acceptLoss(A, B);
+    assertNothingIsLost();
+  }
+
+  @Test
   void holeOfASoleOwnerHoldsUpAChangeOfOwnersAndCostsOnlyItsCollection() {
     begin(A);
     damage(A, new Span(Layout.FIELDS, Layout.prefixEnd(Layout.FIELDS)));
@@ -263,9 +315,9 @@ class DamagedRangeTest {
     return new String(((Outcome.CommandsDone) done).reply(), ISO_8859_1);
   }
 
-  /** The first owner is the preferred leader, so it leads sooner or later. */
+  /** The first running owner is the preferred leader, so it leads sooner or later. */
   private Outcome outcome(String... words) {
-    return replicas.get(A).run(command(words));
+    return replicas.get(replicas.containsKey(A) ? A : B).run(command(words));
   }
 
   /** Waits until all owners have applied their whole logs, and have the same rows and no holes. */
