@@ -4,6 +4,7 @@ import aitta.server.persistence.state.StoreFiles.SortedFile;
 import aitta.server.persistence.state.StoreFiles.Span;
 import aitta.server.persistence.state.table.TableId;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -63,6 +64,15 @@ final class Compactor {
   StoreFiles files() {
     return new StoreFiles(
         call(rocks::getLiveFilesMetaData).stream().map(Compactor::describe).toList());
+  }
+
+  /** Returns the files of level 0, oldest first. */
+  List<SortedFile> flushedFiles() {
+    return call(rocks::getLiveFilesMetaData).stream()
+        .filter(file -> file.level() == 0)
+        .sorted(Comparator.comparingLong(LiveFileMetaData::largestSeqno))
+        .map(Compactor::describe)
+        .toList();
   }
 
   private static SortedFile describe(LiveFileMetaData file) {

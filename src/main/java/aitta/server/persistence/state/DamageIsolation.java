@@ -3,13 +3,22 @@ package aitta.server.persistence.state;
 import aitta.server.persistence.state.StoreFiles.SortedFile;
 import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.Holes;
+import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.TableId;
+import aitta.server.persistence.state.table.TableMark;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Turns corrupt files into {@link Holes} and keeps every readable row. One object serves one pass
@@ -19,6 +28,8 @@ import java.util.Set;
  * rather than return a version that an unreadable one may have replaced.
  */
 final class DamageIsolation {
+  private static final Logger LOG = LoggerFactory.getLogger(DamageIsolation.class);
+
   private final StateStore store;
   private final Compactor compactor;
   private final Map<String, Boolean> intactFiles = new HashMap<>();
@@ -46,6 +57,7 @@ final class DamageIsolation {
    *     forget a missing blob file, or delete a file that is in level 0 or holds other tables too.
    */
   boolean repair(TableId table) {
+    store.requireRoom(compactor.files().bytesOf(table));
     try {
       compactor.setAutomatic(false);
       compactReadableFiles(table);
@@ -108,17 +120,89 @@ final class DamageIsolation {
     store.tables().forEach(table -> salvage(table, target, true));
   }
 
+  /**
+   * Adds to a {@link #copy} the older rows behind the files of level 0 that cannot be opened, each
+   * of which hides most of the store. These rows may be outdated, so their tables lose their marks.
+   * Hints are left out, because they would be delivered regardless.
+   *
+   * @param scratch a new directory, which the caller deletes
+   */
+  void copyHiddenRows(StateStore target, Path scratch) throws IOException {
+    Predicate<SortedFile> opens = file -> new SortedFileKeys(store.directory(), file).opens();
+    List<SortedFile> recent = compactor.flushedFiles().stream().dropWhile(opens).toList();
+    List<SortedFile> lost = recent.stream().filter(opens.negate()).toList();
+    if (lost.isEmpty()) {
+      return;
+    }
+    StateStore.link(store.directory(), scratch);
+    for (SortedFile file : recent) {
+      Files.deleteIfExists(Path.of(scratch + file.name()));
+    }
+    try (StateStore earlier =
+        StateStore.open(scratch, StateSettings.defaults(), StateStore.Mode.EARLIER)) {
+      Set<TableId> tables = new HashSet<>(earlier.tables());
+      tables.retainAll(target.tables());
+      for (TableId table : tables) {
+        if (table.kind() != TableId.HINTS && lost.stream().anyMatch(file -> file.mayHold(table))) {
+          copyHiddenRows(table, earlier, target);
+        }
+      }
+    } catch (CorruptionException e) {
+      LOG.error("Cannot read the older rows behind a corrupt file: {}", e.getMessage());
+    }
+  }
+
+  private void copyHiddenRows(TableId table, StateStore earlier, StateStore target) {
+    // The table must not claim a collection that its older rows have missed.
+    List<byte[]> reverted =
+        table.kind() == TableId.RANGE ? List.of(TableMark.COLLECTION_ROW) : List.of();
+    target.loseMark(table, reverted.stream().map(RowChange::delete).toList());
+    reverted.forEach(row -> target.salvage(table, row, earlier, true));
+    new DamageIsolation(earlier)
+        .visit(
+            table,
+            row -> {
+              if (!store.isReadable(table, row)) {
+                target.salvage(table, row, earlier, true);
+              }
+            },
+            gap -> {});
+  }
+
+  /** Durably writes a table's values of at least {@code minBytes} bytes to new files. */
+  void rewriteValues(TableId table, long minBytes) {
+    try (RowScan rows = store.scanReadable(table, new byte[0], null)) {
+      boolean hasWritten = false;
+      while (rows.next()) {
+        if (rows.value().length >= minBytes) {
+          store.salvage(table, rows.row(), store, true);
+          hasWritten = true;
+        }
+      }
+      if (hasWritten) {
+        store.flush();
+      }
+    }
+  }
+
   private void salvage(TableId table, StateStore target, boolean rewrites) {
     target.adopt(table, store);
+    visit(
+        table,
+        row -> target.salvage(table, row, store, rewrites),
+        gap -> target.addHole(table, gap));
+  }
+
+  private void visit(TableId table, Consumer<byte[]> onRow, Consumer<Holes.Span> onGap) {
     for (SortedFile file : filesOf(table)) {
       new SortedFileKeys(store.directory(), file)
           .visit(
               RowKeys.section(table, RowKeys.ROW),
               RowKeys.end(table),
-              key -> target.salvage(table, RowKeys.rowAt(table, key), store, rewrites),
+              key -> onRow.accept(RowKeys.rowAt(table, key)),
               (from, to) ->
-                  target.addHole(
-                      table, new Holes.Span(RowKeys.rowAt(table, from), RowKeys.rowAt(table, to))));
+                  onGap.accept(
+                      new Holes.Span(RowKeys.rowAt(table, from), RowKeys.rowAt(table, to))));
     }
   }
 

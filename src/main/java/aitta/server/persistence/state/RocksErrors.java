@@ -119,7 +119,7 @@ final class RocksErrors {
         || String.valueOf(e.getMessage()).contains("No space left on device");
   }
 
-  private static Status.Code code(RocksDBException e) {
+  static Status.Code code(RocksDBException e) {
     return e.getStatus() == null ? Status.Code.Undefined : e.getStatus().getCode();
   }
 }

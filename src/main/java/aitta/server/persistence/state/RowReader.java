@@ -14,6 +14,18 @@ record RowReader(RocksDB rocks, ColumnFamilyHandle family) {
     return rocks.get(family, options, RowKeys.of(table, RowKeys.ROW, row));
   }
 
+  boolean isReadable(ReadOptions options, TableId table, byte[] row) throws RocksDBException {
+    try {
+      get(options, table, row);
+      return true;
+    } catch (RocksDBException e) {
+      if (RocksErrors.isUnreadable(e)) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
   /** Returns a table's mark and holes, or empty if they are corrupt. */
   Optional<TableState> state(ReadOptions options, TableId table) throws RocksDBException {
     try {

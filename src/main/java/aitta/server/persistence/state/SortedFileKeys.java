@@ -41,6 +41,13 @@ record SortedFileKeys(Path directory, SortedFile file) {
     }
   }
 
+  boolean opens() {
+    try (Options options = new Options();
+        SstFileReader reader = new SstFileReader(options)) {
+      return succeeds(() -> reader.open(directory + file.name()));
+    }
+  }
+
   /**
    * Visits the RocksDB keys with {@code from <= key < to} in order.
    *

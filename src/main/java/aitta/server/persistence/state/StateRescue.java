@@ -24,6 +24,7 @@ public final class StateRescue {
   private static final Logger LOG = LoggerFactory.getLogger(StateRescue.class);
   private static final String DAMAGED = ".damaged-";
   private static final String PART = ".rewriting";
+  private static final String EARLIER = ".earlier";
   private static final String COPY = ".rewritten";
 
   private StateRescue() {}
@@ -96,6 +97,7 @@ public final class StateRescue {
       if (!damaged.knowsAllTables()) {
         beforeLoss.run();
       }
+      damaged.requireRoom(0); // In this mode, RocksDB would retry a failed flush forever.
       damaged.suspect(suspects);
       damaged.isolateDamage();
       // If all tables are intact, the corruption is in garbage that only a compaction reads.
@@ -104,7 +106,9 @@ public final class StateRescue {
             "Copying all readable rows of {} to remove its corrupt files; check the disk for errors",
             directory);
         try (StateStore copy = StateStore.open(part, settings)) {
-          new DamageIsolation(damaged).copy(copy);
+          DamageIsolation isolation = new DamageIsolation(damaged);
+          isolation.copy(copy);
+          isolation.copyHiddenRows(copy, sibling(directory, EARLIER));
         }
       }
     } catch (DiskFullException e) {
@@ -119,16 +123,18 @@ public final class StateRescue {
     }
     if (Files.exists(part)) {
       Files.move(part, sibling(directory, COPY));
-      Path old = moveAside(directory);
-      finishCopy(directory);
-      // A file that hides whole tables may also hide older values that are still intact.
+      Path old = part;
+      // A file that hides whole tables may also hide values that are still intact.
       if (damaged.holes().containsValue(Holes.ALL)) {
+        old = sibling(directory, DAMAGED + "last");
+        Folders.delete(old);
         LOG.warn(
             "Rewrote the store without its corrupt files. You can delete the old copy, {}.", old);
-      } else {
-        Folders.delete(old);
       }
+      Folders.force(directory.toAbsolutePath().getParent());
+      Files.move(directory, old);
     }
+    finishCopy(directory);
     return StateStore.open(directory, settings, mode);
   }
 
@@ -143,6 +149,7 @@ public final class StateRescue {
       Folders.force(directory.toAbsolutePath().getParent());
     }
     Folders.delete(copy);
+    Folders.delete(sibling(directory, EARLIER));
     Folders.delete(sibling(directory, PART));
   }
 
@@ -150,17 +157,11 @@ public final class StateRescue {
     return directory.resolveSibling(directory.getFileName() + suffix);
   }
 
-  /** Renames the store's directory to mark it as corrupt, and returns the new path. */
-  private static Path moveAside(Path directory) throws IOException {
-    Path movedTo = Files.move(directory, sibling(directory, DAMAGED + System.currentTimeMillis()));
-    Folders.force(movedTo.toAbsolutePath().getParent());
-    return movedTo;
-  }
-
   /** Moves the current store aside and opens an empty store. */
   static StateStore openEmpty(Path directory, StateSettings settings, String why)
       throws IOException {
-    Path movedTo = moveAside(directory);
+    Path movedTo = Files.move(directory, sibling(directory, DAMAGED + System.currentTimeMillis()));
+    Folders.force(movedTo.toAbsolutePath().getParent());
     LOG.error(
         "The state of this node cannot be used: {}. It was moved to {}, and the node starts with"
             + " an empty store that is refilled from other replicas. Delete the moved directory once"

@@ -1,6 +1,7 @@
 package aitta.server.persistence.state;
 
 import aitta.server.persistence.state.table.CorruptionException;
+import aitta.server.persistence.state.table.DiskFullException;
 import aitta.server.persistence.state.table.DiskSpace;
 import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.RowChange;
@@ -56,7 +57,9 @@ public final class StateStore implements RowStore, AutoCloseable {
     /** Without compaction, so that a corrupt file cannot stop writes. */
     UNCOMPACTED,
     /** Without compaction, and even if SST files are truncated or missing. */
-    RESCUE
+    RESCUE,
+    /** Like {@link #RESCUE}, but at the newest state whose files exist. Other files are deleted. */
+    EARLIER
   }
 
   private interface Update {
@@ -83,6 +86,7 @@ public final class StateStore implements RowStore, AutoCloseable {
   private final SharedFlush sharedFlush = new SharedFlush(this::flushGuarded);
   private final Map<TableId, TableState> tables = new ConcurrentHashMap<>();
   private final Set<TableId> droppedUnflushed = ConcurrentHashMap.newKeySet();
+  private final Set<TableId> withSuspectBlobs = ConcurrentHashMap.newKeySet();
   private final Set<TableScan> scans = ConcurrentHashMap.newKeySet();
 
   private StateStore(
@@ -126,6 +130,11 @@ public final class StateStore implements RowStore, AutoCloseable {
    * immutable data files and is never compacted, so it needs space only for its own writes.
    */
   public static StateStore openLinkedCopy(Path original, Path copy) throws IOException {
+    link(original, copy);
+    return open(copy, StateSettings.defaults(), Mode.UNCOMPACTED);
+  }
+
+  static void link(Path original, Path copy) throws IOException {
     Files.createDirectories(copy);
     try (DirectoryStream<Path> files = Files.newDirectoryStream(original, Files::isRegularFile)) {
       for (Path file : files) {
@@ -139,7 +148,6 @@ public final class StateStore implements RowStore, AutoCloseable {
         }
       }
     }
-    return open(copy, StateSettings.defaults(), Mode.UNCOMPACTED);
   }
 
   static StateStore open(Path directory, StateSettings settings, Mode mode) {
@@ -150,7 +158,8 @@ public final class StateStore implements RowStore, AutoCloseable {
     rocksOptions
         .options()
         .setDisableAutoCompactions(!compacts)
-        .setParanoidChecks(mode != Mode.RESCUE);
+        .setParanoidChecks(compacts || mode == Mode.UNCOMPACTED)
+        .setBestEffortsRecovery(mode == Mode.EARLIER);
     StateStore store;
     try {
       RocksDB rocks = RocksDB.open(rocksOptions.options(), directory.toString());
@@ -465,6 +474,15 @@ public final class StateStore implements RowStore, AutoCloseable {
     }
   }
 
+  /**
+   * Acts like {@link #suspect}, and has the tables' large values written again, because a damaged
+   * blob file may be readable only as long as it is cached.
+   */
+  public void suspectBlobs(Set<TableId> suspects) {
+    withSuspectBlobs.addAll(suspects.isEmpty() ? tables() : suspects);
+    suspect(suspects);
+  }
+
   /** Returns the tables that {@link #isolateDamage} has yet to verify. */
   public Set<TableId> suspects() {
     return Set.copyOf(errors.suspects());
@@ -474,23 +492,52 @@ public final class StateStore implements RowStore, AutoCloseable {
    * Verifies the tables in which corruption was reported, records their {@link Holes} and removes
    * their corrupt files. Where that is impossible in an open store, {@link #damage} says so. This
    * call reads whole tables. It must not run concurrently with itself or a {@link SpaceReclaimer}.
+   *
+   * @throws StorageException after all tables were tried, if one stays a suspect because of an I/O
+   *     error or a full disk
    */
   public void isolateDamage() {
     DamageIsolation isolation = new DamageIsolation(this);
+    StorageException failure = null;
     for (TableId table : new TreeSet<>(errors.suspects())) {
-      if (damage().isEmpty() && !isolation.isIntact(table)) {
-        damageFound.incrementAndGet();
-        if (isolation.repair(table)) {
-          LOG.error(
-              "Removed corrupt data from table {}, which now has {} holes; check the disk for errors",
-              table,
-              holes(table).spans().size());
-        } else {
-          errors.requireReopening(table);
-          tables().forEach(one -> adopt(one, this)); // The corrupt file may hold their marks.
+      try {
+        if (damage().isEmpty()) {
+          isolate(table, isolation);
         }
+      } catch (StorageException e) {
+        failure = e;
       }
-      errors.suspects().remove(table);
+    }
+    if (failure != null) {
+      throw failure;
+    }
+  }
+
+  private void isolate(TableId table, DamageIsolation isolation) {
+    if (!isolation.isIntact(table)) {
+      damageFound.incrementAndGet();
+      if (!isolation.repair(table)) {
+        errors.requireReopening(table);
+        tables().forEach(one -> adopt(one, this)); // The corrupt file may hold their marks.
+        return;
+      }
+      LOG.error(
+          "Removed corrupt data from table {}, which now has {} holes; check the disk for errors",
+          table,
+          holes(table).spans().size());
+    }
+    if (withSuspectBlobs.contains(table)) {
+      isolation.rewriteValues(table, settings.blobThresholdBytes());
+      withSuspectBlobs.remove(table);
+    }
+    errors.suspects().remove(table);
+  }
+
+  /** Throws unless the disk can take this many bytes and then still a flush. */
+  void requireRoom(long bytes) {
+    long needed = bytes + settings.memtableBytes();
+    if (directory.toFile().getUsableSpace() < needed) {
+      throw new DiskFullException("the repair needs " + needed + " free bytes on the disk", null);
     }
   }
 
@@ -518,6 +565,17 @@ public final class StateStore implements RowStore, AutoCloseable {
     update(table, state -> writer.amend(table, state, List.of(), state.holes()));
   }
 
+  /** Returns whether a lookup gets past all corrupt files, regardless of holes. */
+  boolean isReadable(TableId table, byte[] row) {
+    return compactor.call(() -> reader.isReadable(now, table, row));
+  }
+
+  /** Applies changes and gives up the table's mark. Nothing else may be using the store. */
+  void loseMark(TableId table, List<RowChange> changes) {
+    tables.put(table, TableState.withLostMark());
+    update(table, state -> writer.amend(table, state, changes, Holes.ALL));
+  }
+
   void addHole(TableId table, Holes.Span span) {
     update(table, state -> writer.amend(table, state, List.of(), state.holes().with(span)));
   }
@@ -543,6 +601,7 @@ public final class StateStore implements RowStore, AutoCloseable {
             writer.amend(table, state, List.of(RowChange.delete(row)), state.holes());
           }
           if (value != null && rewrites) {
+            requireRoom(value.length);
             rocks.put(withoutWal, RowKeys.of(table, RowKeys.ROW, row), value);
           }
         });

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 
 /**
  * Records the failures of a store, and the tables in which corruption was reported. This class is
@@ -57,9 +58,12 @@ final class StoreErrors {
     return error;
   }
 
-  /** Returns the exception for a failed read. Corruption makes the affected tables suspects. */
+  /**
+   * Returns the exception for a failed read. Corruption and I/O errors make the affected tables
+   * suspects.
+   */
   StorageException ofRead(RocksDBException e, String doing, TableId table) {
-    if (RocksErrors.isCorruption(e)) {
+    if (RocksErrors.isCorruption(e) || RocksErrors.code(e) == Status.Code.IOError) {
       suspects.add(table);
       // A seek can fail in the file of the following table.
       suspects.addAll(LiveFiles.tablesIn(rocks, RocksErrors.file(e), Set.of()));

@@ -41,7 +41,8 @@
  *       {@link aitta.server.persistence.state.StateStore#isolateDamage}. The engines fill the
  *       holes.
  *   <li>If a compaction finds the corruption, or the file is shared by several tables, {@link
- *       aitta.server.persistence.state.StateRescue} does the same while it reopens the store.
+ *       aitta.server.persistence.state.StateRescue} does the same while it reopens the store. A
+ *       table whose mark is lost may then also contain outdated rows.
  * </ul>
  *
  * <h2>Costs</h2>

@@ -2,6 +2,7 @@ package aitta.server.store.scrub;
 
 import aitta.core.codec.FeatureLevel;
 import aitta.server.cluster.membership.directory.DataDirectory;
+import aitta.server.cluster.membership.directory.DataDirectoryException;
 import aitta.server.persistence.Checkpointer;
 import aitta.server.persistence.journal.JournalMonitor;
 import aitta.server.persistence.journal.index.Segments;
@@ -9,6 +10,7 @@ import aitta.server.persistence.journal.segment.SegmentScan;
 import aitta.server.persistence.state.FileVerifier;
 import aitta.server.persistence.state.ManifestCopy;
 import aitta.server.persistence.state.StateStore;
+import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -63,7 +65,9 @@ public record DataFiles(
       // The tables have applied the damaged events, so a checkpoint makes the segment needless.
       journal.rollOver().toCompletableFuture().orTimeout(1, TimeUnit.MINUTES).join();
       checkpointer.checkpointAbove(0);
-    } else if (name.endsWith(".sst") || name.endsWith(".blob")) {
+    } else if (name.endsWith(".blob")) {
+      store.suspectBlobs(suspects.get());
+    } else if (name.endsWith(".sst")) {
       store.suspect(suspects.get());
     } else if (verify(name).isEmpty()) {
       return Scrubber.Outcome.REPAIRED;
@@ -86,11 +90,19 @@ public record DataFiles(
       } else {
         isIntact = name.equals(MANIFEST) ? manifest.scrub() : directory.scrub(name, level.get());
       }
+    } catch (NoSuchFileException | DataDirectoryException e) {
+      return Optional.of(Set.of());
     } catch (IOException e) {
-      // A failed read or a missing file is damage. Another failure to open the file is not.
-      if (e instanceof FileSystemException && !(e instanceof NoSuchFileException)) {
+      // A failed read is damage, but a failure to open a file or to rewrite a small one is not.
+      if (e instanceof FileSystemException
+          || !name.endsWith(".blob") && !name.endsWith(".segment")) {
         throw e;
       }
+    } catch (StorageException e) {
+      if (name.endsWith(".sst")) {
+        store.suspect(Set.of()); // The file's tables stay suspects for as long as the error lasts.
+      }
+      throw new IOException(e);
     }
     return isIntact ? Optional.empty() : Optional.of(Set.of());
   }

@@ -56,7 +56,8 @@ public final class Scrubber {
    *
    * @param passesLeft 1 during a pass, and 2 if another one was requested meanwhile
    * @param position the last file that the running pass has verified; empty before its first
-   * @param found the files in which the latest pass has found new damage
+   * @param found the files in which the latest pass has found new damage, or that it could not
+   *     verify
    * @param known the damaged files that are still in use
    */
   private record State(
@@ -163,7 +164,7 @@ public final class Scrubber {
     }
   }
 
-  private State next(State old) throws IOException {
+  private State next(State old) {
     boolean isFirst = old.position().isEmpty();
     long started = isFirst ? clock.getAsLong() : old.started();
     if (isFirst || files == null) {
@@ -177,9 +178,18 @@ public final class Scrubber {
     }
     long bytes = target.bytes(file);
     credit -= bytes;
-    Outcome outcome = target.scrub(file);
-    verifiedBytes += bytes;
     Set<String> found = new TreeSet<>(isFirst ? Set.of() : old.found());
+    Outcome outcome;
+    try {
+      outcome = target.scrub(file);
+    } catch (IOException e) {
+      if (!isStopped) {
+        LOG.warn("The scrub cannot verify {}: {}", directory.path().resolve(file), e.toString());
+      }
+      found.add(file);
+      return new State(started, old.completed(), old.passesLeft(), file, found, old.known());
+    }
+    verifiedBytes += bytes;
     Map<String, Outcome> known = new TreeMap<>(old.known());
     if (known.remove(file) == null && outcome != Outcome.INTACT) {
       LOG.error(
@@ -220,7 +230,7 @@ public final class Scrubber {
     }
     if (!own.found().isEmpty()) {
       String text =
-          "The latest scrub of %s has found damaged files. Check its disk, and then run: aitta scrub";
+          "The latest scrub of %s has found damaged files or I/O errors. Check its disk, and then run: aitta scrub";
       alerts.add(Alert.warning("scrub-findings", own.id(), text.formatted(own.id())));
     }
     long started = state.started();

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -178,6 +179,7 @@ class StateDamageTest {
     try (StateStore store = rescue()) {
       unreadable = unreadableRows(store);
       store.isolateDamage();
+      assertThat(store.suspects()).contains(MIDDLE);
       suspects = store.damage().map(CorruptionException::tables);
     }
     try (StateStore store = rescue(suspects)) {
@@ -281,6 +283,77 @@ class StateDamageTest {
         assertThat(unreadableRows(store)).as("byte %d from the end", fromEnd).isEqualTo(unreadable);
         requireNoCorruptFile(store);
       }
+    }
+  }
+
+  @ParameterizedTest(name = "compacted={0}, newer file={1}")
+  @CsvSource({"true, false", "true, true", "false, true"})
+  void olderRowsBehindATruncatedRecentFileAreKeptWithoutTheirMark(
+      boolean compacted, boolean hasNewerFile) throws Exception {
+    if (compacted) {
+      compact();
+    }
+    Path victim;
+    try (StateStore store = rescue()) {
+      for (TableId table : store.tables()) {
+        store.apply(table, 10, List.of(RowChange.put(name(1), new byte[5000])), new byte[0]);
+      }
+      store.flush();
+      victim = Collections.max(files(directory, ".sst"));
+      if (hasNewerFile) {
+        expected.get(MIDDLE).put(2, name(7));
+        store.apply(
+            MIDDLE,
+            11,
+            List.of(
+                RowChange.put(name(2), name(7)),
+                RowChange.delete(name(3)),
+                RowChange.put(TableMark.COLLECTION_ROW, name(9))),
+            new byte[0]);
+      }
+    }
+    Files.write(victim, new byte[100]);
+    Path earlierCopy = Files.createDirectories(temporary.resolve("state.damaged-last/file"));
+
+    try (StateStore store = rescue()) {
+      assertThat(unreadableRows(store)).as("only the deleted row").isEqualTo(hasNewerFile ? 1 : 0);
+      assertThat(store.marks()).isEmpty();
+      assertThatThrownBy(() -> store.get(MIDDLE, TableMark.COLLECTION_ROW))
+          .isInstanceOf(CorruptionException.class);
+      requireNoCorruptFile(store);
+    }
+    assertThat(temporary.toFile().list()).containsOnly("state", "state.damaged-last");
+    assertThat(earlierCopy).doesNotExist();
+  }
+
+  @Test
+  void blobsThatAreOnlyReadableWhileTheirFileIsOpenAreWrittenAgain() throws Exception {
+    try (StateStore store = rescue()) {
+      assertThat(unreadableRows(store)).isZero();
+      flip(files(directory, ".blob").get(0), 0);
+      store.suspectBlobs(Set.of());
+      store.isolateDamage();
+    }
+    assertThat(damageNoticed("after the repair")).isFalse();
+  }
+
+  @Test
+  void inputErrorDestroysNothingAndBlocksNoOtherTable() throws Exception {
+    compact();
+    TableId first = TableId.range(0, 1);
+    Path failing = directory.resolve(fileOf(first));
+    flip(directory.resolve(fileOf(MIDDLE)), 10_000);
+    try (StateStore store = rescue()) {
+      Path saved = Files.move(failing, temporary.resolve("saved"));
+      Files.createSymbolicLink(failing, failing);
+      store.suspect(Set.of());
+      assertThatThrownBy(store::isolateDamage).isExactlyInstanceOf(StorageException.class);
+      assertThat(store.suspects()).containsExactly(first);
+
+      Files.move(saved, failing, StandardCopyOption.REPLACE_EXISTING);
+      store.isolateDamage();
+      assertThat(store.suspects()).isEmpty();
+      assertThat(store.holes()).containsOnlyKeys(MIDDLE);
     }
   }
 

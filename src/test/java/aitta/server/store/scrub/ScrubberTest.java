@@ -90,13 +90,16 @@ class ScrubberTest implements Scrubber.Target {
   }
 
   @Test
-  void fileThatCannotBeOpenedIsRetriedAndMakesThePassOverdue() {
+  void fileThatCannotBeVerifiedRaisesAWarningAndBlocksNoOther() {
     files.put("b", null);
-    assertThat(steps(6)).isEqualTo("a");
+    assertThat(steps(50)).isEqualTo("ac");
+    assertThat(scrubber.report().found()).containsExactly("b");
+    assertThat(alerts()).containsExactly("scrub-findings");
+
     now += 2 * WEEK.toMillis() + 1;
-    assertThat(alerts()).containsExactly("scrub-overdue");
+    assertThat(alerts()).contains("scrub-overdue");
     files.put("b", Outcome.INTACT);
-    assertThat(steps(50)).isEqualTo("bcabc");
+    assertThat(steps(50)).isEqualTo("abc");
     assertThat(alerts()).isEmpty();
   }
 

@@ -4,6 +4,7 @@ import aitta.core.codec.Input;
 import aitta.core.codec.Output;
 import aitta.core.model.Key;
 import aitta.server.persistence.state.table.Holes;
+import aitta.server.persistence.state.table.TableMark;
 import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -42,7 +43,7 @@ import java.util.Arrays;
 public final class RowNames {
   public static final byte[] CAUGHT_UP_IN = {0, 'f'};
   public static final byte[] ACCEPTOR = {0, 'o'};
-  public static final byte[] COLLECTION = {0, 'r'};
+  public static final byte[] COLLECTION = TableMark.COLLECTION_ROW;
   public static final byte[] PLACES = {0, 'p'};
   public static final byte[] RECOVERY_SOURCES = {0, 'w'};
   public static final byte[] STALE_INDEXES = {0, 'x'};

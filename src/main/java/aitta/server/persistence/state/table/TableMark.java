@@ -26,6 +26,11 @@ public record TableMark(long seqNr, byte[] note) {
   /** The value for a table that has not applied any event. */
   public static final TableMark NONE = new TableMark(0, new byte[0]);
 
+  /**
+   * The row that tells which tombstones a range's table has collected, even if its mark is lost.
+   */
+  public static final byte[] COLLECTION_ROW = {0, 'r'};
+
   public TableMark {
     if (seqNr < 0) {
       throw new IllegalArgumentException("a sequence number must not be negative: " + seqNr);
