@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import aitta.core.model.Key;
 import aitta.server.frontend.redis.RespClient;
 import aitta.server.persistence.state.StoppedStore;
 import aitta.testing.FileDamage;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,7 +35,7 @@ import org.junit.jupiter.api.function.Executable;
 /**
  * Damages each kind of file in the data directories of real nodes, such that every key keeps an
  * intact copy. Reads may fail, but never return a wrong value or report a key as absent, and the
- * cluster heals without an operator.
+ * cluster heals without an operator, unless the journals of all owners have gaps in the same range.
  */
 @AcceptanceTest
 class DamageCampaignIT {
@@ -158,6 +160,52 @@ class DamageCampaignIT {
                 cluster.node(i), SEGMENT, FLIPPED_BIT, List.copyOf(byRange.values()).get(i));
           }
         });
+    for (FileDamage damage : FileDamage.values()) {
+      round(
+          damage + " in the same ranges in the journals of all killed nodes",
+          () -> damageAllJournals(damage));
+    }
+  }
+
+  /** No node can tell what its gap held, so an operator must accept a loss, which costs no key. */
+  private void damageAllJournals(FileDamage damage) throws IOException {
+    List<Item> strong = new ArrayList<>();
+    List<Item> eventual = new ArrayList<>();
+    for (int i = 0; i < 7; i++) {
+      strong.addAll(write(true, 1, 8000));
+      eventual.addAll(write(false, 1, 8000, this::keyInFirstRange));
+    }
+    cluster.killAll();
+    for (TestNode node : cluster.nodes()) {
+      damageValues(node, SEGMENT, damage, List.of(strong, eventual));
+    }
+    if (damage == TRUNCATED) { // The writes from the last cut on have no copy.
+      items.subList(items.indexOf(strong.get(5)), items.size()).clear();
+      victims.retainAll(items);
+    }
+    cluster.nodes().forEach(TestNode::start);
+    cluster.nodes().forEach(TestNode::awaitReady);
+    cluster.awaitAllUp();
+    await("all ranges to resume")
+        .pollInterval(Duration.ofSeconds(5))
+        .until(
+            () -> {
+              boolean areReadable =
+                  victims.stream().allMatch(item -> isReadable(cluster.node(0), item));
+              cluster.client(0).post("/v1/cluster/repair?accept-loss=true", "").expect(202);
+              return areReadable
+                  && cluster.nodes().stream()
+                      .allMatch(node -> TestCluster.self(node).path("catchingUp").asLong(1) == 0);
+            });
+  }
+
+  /** Extends a key until its token is so small that it is in the first range of the ring. */
+  private String keyInFirstRange(String prefix) {
+    return Stream.iterate(0, i -> i + 1)
+        .map(i -> prefix + "-" + i)
+        .filter(key -> Key.of("campaign", key).range(1024) == 0)
+        .findFirst()
+        .orElseThrow();
   }
 
   private void truncateOnAllNodes(String kind) throws IOException {
@@ -189,13 +237,21 @@ class DamageCampaignIT {
 
   /** Writes new keys, and waits until all three nodes have them. */
   private List<Item> write(boolean isStrong, int count, int bytes) {
+    return write(isStrong, count, bytes, key -> key);
+  }
+
+  private List<Item> write(boolean isStrong, int count, int bytes, UnaryOperator<String> rename) {
     int first = items.size();
     int unanswered = 0; // Many writes are pipelined in groups.
     try (RespClient redis = cluster.node(0).redis()) {
       for (int i = first; i < first + count; i++) {
         byte[] noise = new byte[bytes * 3 / 4];
         random.nextBytes(noise);
-        Item item = new Item(isStrong, "k" + (1000 + i), Base64.getEncoder().encodeToString(noise));
+        Item item =
+            new Item(
+                isStrong,
+                rename.apply("k" + (1000 + i)),
+                Base64.getEncoder().encodeToString(noise));
         if (isStrong) {
           redis.send("SET", item.key(), item.value());
         } else {

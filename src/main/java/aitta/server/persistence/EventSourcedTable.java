@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.BackoffSupervisorStrategy;
@@ -114,23 +115,26 @@ public final class EventSourcedTable<S> {
    * restarted actor could mistake them for its own replay.
    *
    * @param journalSeqNr the actor's {@code lastSequenceNumber}
+   * @param behindGap receives the events that follow a gap, instead of {@code handler}
    */
-  public <E> EventHandler<S, E> wrap(EventHandler<S, E> handler, LongSupplier journalSeqNr) {
+  public <E> EventHandler<S, E> wrap(
+      EventHandler<S, E> handler, LongSupplier journalSeqNr, Consumer<E> behindGap) {
     return (state, event) -> {
       if (failure != null) {
         return state;
       }
-      handledSeqNr++;
       try {
-        if (isReplaying) {
-          requireNoGap(handledSeqNr - 1, journalSeqNr.getAsLong() - 1);
+        if (isReplaying && journalSeqNr.getAsLong() != handledSeqNr + 1) {
+          behindGap.accept(event);
+          return state;
         }
+        handledSeqNr++;
         S next = handler.apply(state, event);
         if (isReplaying) {
           commit(next);
         }
         return next;
-      } catch (StorageException | MalformedException | JournalCorruptException e) {
+      } catch (StorageException | MalformedException e) {
         failure = e;
         if (!isReplaying) {
           throw new StorageException("cannot apply an event to " + id + ": " + e.getMessage(), e);
@@ -151,7 +155,9 @@ public final class EventSourcedTable<S> {
     if (failure != null) {
       throw failure;
     }
-    requireNoGap(committedSeqNr, journalSeqNr);
+    if (committedSeqNr != journalSeqNr) {
+      throw new JournalCorruptException(id.persistenceId(), committedSeqNr, journalSeqNr);
+    }
     isReplaying = false;
   }
 
@@ -182,12 +188,6 @@ public final class EventSourcedTable<S> {
   /** Returns the sequence number and the encoded state of the table's last commit. */
   public TableMark mark() {
     return store.mark(id).orElse(TableMark.NONE);
-  }
-
-  private void requireNoGap(long applied, long expected) {
-    if (applied != expected) {
-      throw new JournalCorruptException(id.persistenceId(), applied, expected);
-    }
   }
 
   /** Adds a row change to the next commit. The change is not visible to reads until that commit. */

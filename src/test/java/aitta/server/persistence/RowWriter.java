@@ -105,7 +105,8 @@ final class RowWriter {
             rows.stage(RowChange.put(row(count + 1), value));
             return count + 1;
           },
-          () -> lastSequenceNumber(context));
+          () -> lastSequenceNumber(context),
+          event -> {});
     }
 
     @Override

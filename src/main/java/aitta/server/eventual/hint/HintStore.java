@@ -272,7 +272,7 @@ public final class HintStore
 
   @Override
   public EventHandler<State, Event> eventHandler() {
-    return rows.wrap(eventHandler(rows), () -> lastSequenceNumber(context));
+    return rows.wrap(eventHandler(rows), () -> lastSequenceNumber(context), event -> {});
   }
 
   private static EventHandler<State, Event> eventHandler(EventSourcedTable<State> rows) {

@@ -593,7 +593,15 @@ public final class RangeReplica
 
   @Override
   public EventHandler<State, Event> eventHandler() {
-    return rows.wrap(eventHandler(table), () -> lastSequenceNumber(context));
+    return rows.wrap(
+        eventHandler(table), () -> lastSequenceNumber(context), this::onEventBehindGap);
+  }
+
+  /** Only versions merge in any order. A later collection would hide that a delete was missed. */
+  private void onEventBehindGap(Event event) {
+    if (event instanceof VersionsStored stored && rows.seqNr() > 0) {
+      stored.keys().forEach(table::mergeForSalvage);
+    }
   }
 
   private static EventHandler<State, Event> eventHandler(ReplicaTable table) {
@@ -691,7 +699,8 @@ public final class RangeReplica
     context.getSelf().tell(Flush.INSTANCE);
   }
 
-  private void onFailure(@Nullable Throwable cause) {
+  private void onFailure(@Nullable Throwable signalled) {
+    Throwable cause = rows.failure() != null ? rows.failure() : signalled;
     boolean lacksEvents = rows.isReplaying();
     close("the replica is restarting after a failure");
     if (cause != null && Damage.isDamage(cause)) {

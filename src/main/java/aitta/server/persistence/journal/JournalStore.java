@@ -151,7 +151,7 @@ final class JournalStore implements AutoCloseable {
    * JournalRecords#replay}.
    *
    * @throws aitta.server.persistence.journal.segment.JournalCorruptException if events are missing;
-   *     {@code sink} may already have received earlier ones
+   *     {@code sink} first receives the intact ones
    */
   void replay(String id, long fromSeqNr, JournalRecords.Sink sink)
       throws TimeoutException, InterruptedException {

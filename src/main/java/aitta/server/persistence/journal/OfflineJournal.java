@@ -68,7 +68,7 @@ public final class OfflineJournal {
    * Replays the undeleted events of a persistence id, starting at {@code fromSeqNr}.
    *
    * @throws JournalException if an event cannot be read; {@code sink} may already have received
-   *     earlier events
+   *     other events, including those behind the gap
    */
   public void replay(String id, long fromSeqNr, Sink sink) throws InterruptedException {
     try {

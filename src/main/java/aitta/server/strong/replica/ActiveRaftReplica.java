@@ -126,6 +126,8 @@ final class ActiveRaftReplica {
   private final SnapshotReceiver snapshotReceiver;
   private final SnapshotSender snapshotSender;
   private final HoleFiller filler;
+  private final LogRepair repair;
+  private final HoleFiller.EntryGatherer gatherer;
   private final EntryLoader loader;
   private final Permit receivedEntries;
   // keyed by the id of the leadership check
@@ -211,9 +213,11 @@ final class ActiveRaftReplica {
             new Host());
     tableAt = raft.applied();
     batchAt = tableAt;
+    repair = new LogRepair(table, setup.store());
     filler =
         new HoleFiller(
             table, setup, raft, self.narrow(), millis -> startTimer(Timeout.FILL_HOLES, millis));
+    gatherer = filler.new EntryGatherer();
     snapshotSender = new SnapshotSender(table, setup, wake);
     snapshotReceiver =
         new SnapshotReceiver(
@@ -291,6 +295,7 @@ final class ActiveRaftReplica {
       learnCommit(RaftFormat.readPosition(new Input(fetch.request().applied())));
       fetch.replyTo().tell(filler.read(fetch.request(), tableAt));
     } else if (command instanceof RaftReplica.RowsReceived received) {
+      gatherer.take(received.response());
       learnCommit(filler.take(received.from(), received.response()));
     } else if (command instanceof FetchSnapshotChunk fetch) {
       snapshotSender.add(fetch, nowMillis());
@@ -357,6 +362,11 @@ final class ActiveRaftReplica {
       case FILL_HOLES -> {
         step(Fact.Signal.TICK); // The log can be compacted between two pages.
         filler.onTimeout();
+      }
+      case GATHER_ENTRIES -> {
+        if (gatherer.request()) {
+          startTimer(timeout, HoleFiller.RETRY_MILLIS);
+        }
       }
       case CLEANUP -> execution.clean();
       case RESUME_EXECUTION -> {} // Every command is followed by a call of advance.
@@ -537,17 +547,26 @@ final class ActiveRaftReplica {
     } else if (answer instanceof Effects.OwnershipEnded) {
       pending.fail();
       snapshotReceiver.end();
+      gatherer.close();
       events.discardObjects(true);
     } else if (answer instanceof Effects.RebuildTable rebuild) {
-      Position at = rebuild.at();
-      long index = Math.max(at.index(), rows.lastChangingEntry()) + ENTRIES_SKIPPED;
       events.discardObjects(false);
-      snapshotReceiver.keepOwnRows(new Position(at.epoch(), at.term(), index));
+      snapshotReceiver.end();
+      gatherer.begin(() -> rebuildTable(rebuild.at()));
+      startTimer(Timeout.GATHER_ENTRIES, HoleFiller.RETRY_MILLIS);
     } else {
+      gatherer.close();
       pending.fail();
       events.discardObjects(false);
       snapshotReceiver.begin(((Effects.FetchSnapshot) answer).leader());
     }
+  }
+
+  private void rebuildTable(Position at) {
+    repair.applyDetached(tableAt);
+    setup.store().flush(); // The journal is about to call the table complete, but lacks these rows.
+    long index = Math.max(at.index(), rows.lastChangingEntry()) + ENTRIES_SKIPPED;
+    snapshotReceiver.keepOwnRows(new Position(at.epoch(), at.term(), index));
   }
 
   private long nowMillis() {
@@ -732,7 +751,7 @@ final class ActiveRaftReplica {
    *
    * @return false if a batch is in flight, and nothing was written
    */
-  boolean saveLog(LogRepair repair) {
+  boolean saveLog() {
     if (!events.isInFlight()) {
       repair.write(events.recordedRows());
       repair.write(List.of(RaftTable.putBase(tableAt)));
@@ -768,6 +787,7 @@ final class ActiveRaftReplica {
     if (written.part() != null && snapshotReceiver.isCompleteWith(written.part())) {
       Position at = written.part().at();
       tableAt = at;
+      repair.delete(LogRepair.DETACHED);
       clock.committed(rows.lastMillis());
       committed = new CommittedRows(new StoredRows(table, setup.store()), at.index());
       step(new Fact.SnapshotInstalled(at));
@@ -793,6 +813,7 @@ final class ActiveRaftReplica {
     setup.diskBudget().release(range);
     loader.close();
     filler.close();
+    gatherer.close();
     receivedEntries.release();
     committed.releaseScan();
     snapshotSender.close();

@@ -1,5 +1,8 @@
 package aitta.server.strong.replica;
 
+import static aitta.server.strong.replica.LogRepair.DETACHED;
+
+import aitta.core.codec.Input;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Members;
 import aitta.core.raft.Position;
@@ -20,12 +23,14 @@ import aitta.server.strong.table.RaftFormat;
 import aitta.server.strong.table.RaftTable;
 import aitta.server.strong.table.SnapshotChunk;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
@@ -51,7 +56,7 @@ final class HoleFiller {
   private static final Logger LOG = LoggerFactory.getLogger(RaftReplica.class);
 
   /** The pause between passes, and the time after which a request is first repeated. */
-  private static final int RETRY_MILLIS = 500;
+  static final int RETRY_MILLIS = 500;
 
   /** The number of requests for one page. The time for each is twice that for the previous one. */
   private static final int MAX_ROUNDS = 8;
@@ -363,5 +368,71 @@ final class HoleFiller {
     wanted = null;
     rounds = 0;
     isActive = false;
+  }
+
+  /** Fetches the {@linkplain LogRepair#keep detached entries} of all reachable owners in pages. */
+  final class EntryGatherer {
+    private final Queue<NodeId> owners = new ArrayDeque<>();
+    private byte[] cursor = DETACHED.from();
+    private long id;
+    private Runnable whenDone = () -> {};
+
+    void begin(Runnable then) {
+      close();
+      whenDone = then;
+      owners.addAll(setup.members().apply(table.range()).owners());
+      owners.remove(setup.self());
+      continueAt(DETACHED.from());
+    }
+
+    /** Sends or repeats the current request, if there is one. Returns whether pages are left. */
+    boolean request() {
+      NodeId owner = owners.peek();
+      if (owner != null && setup.states().reachable().contains(owner)) {
+        int range = table.range();
+        byte[] at = RaftFormat.encode(Position.START);
+        Peers peers = setup.peers();
+        peers.ask(owner, new PeerMessage.FetchRows(id, range, cursor, DETACHED.to(), at, true), 0);
+      } else if (owner != null) {
+        continueAt(DETACHED.to());
+      }
+      return !owners.isEmpty();
+    }
+
+    void take(PeerMessage.PeerResponse response) {
+      if (owners.isEmpty() || response.id() != id) {
+        return;
+      } else if (response instanceof PeerMessage.RowsPage page) {
+        SnapshotChunk chunk = SnapshotChunk.decode(page.part());
+        chunk.rows().stream()
+            .filter(row -> row.startsWith(DETACHED.from()))
+            .map(row -> RaftFormat.readEntry(new Input(row.value())))
+            .forEach(new LogRepair(table, store)::keep);
+        continueAt(chunk.end());
+      } else if (response instanceof PeerMessage.Refused refused
+          && refused.reason() == PeerMessage.Reason.NOT_UNDERSTOOD) {
+        continueAt(DETACHED.to()); // Release 1.1.0 keeps no such entries.
+      }
+    }
+
+    private void continueAt(byte[] row) {
+      setup.peers().close(id);
+      cursor = row;
+      if (Arrays.equals(row, DETACHED.to())) {
+        owners.remove();
+        cursor = DETACHED.from();
+      }
+      if (owners.isEmpty()) {
+        whenDone.run();
+      } else {
+        id = setup.peers().open(replica, RaftReplica.RowsReceived::new);
+        request();
+      }
+    }
+
+    void close() {
+      setup.peers().close(id);
+      owners.clear();
+    }
   }
 }

@@ -1,6 +1,7 @@
 package aitta.server.strong.replica;
 
 import aitta.core.codec.Input;
+import aitta.core.codec.Output;
 import aitta.core.raft.Entry;
 import aitta.core.raft.HardState;
 import aitta.core.raft.Position;
@@ -40,6 +41,7 @@ import org.slf4j.LoggerFactory;
 record LogRepair(TableId table, RowStore store) {
   private static final Logger LOG = LoggerFactory.getLogger(RaftReplica.class);
   private static final Span OBJECTS = new Span(SnapshotChunk.FIRST, SnapshotChunk.END);
+  static final Span DETACHED = new Span(new byte[] {0, 'G'}, new byte[] {0, 'G' + 1});
   private static final Span UNUSED_ROW = Span.of(new byte[] {0, 'd'});
 
   boolean isNeeded() {
@@ -62,14 +64,38 @@ record LogRepair(TableId table, RowStore store) {
 
   /** Changes rows without a journal event. */
   void write(List<RowChange> changes) {
+    if (store.mark(table).isEmpty()) {
+      store.apply(table, 0, List.of(), TableMark.NONE.note());
+    }
     store.fill(table, UNUSED_ROW, changes);
+  }
+
+  /** Stores a detached entry, which is one from behind a gap in this or another owner's journal. */
+  void keep(Entry entry) {
+    byte[] row = new Output(10).putRaw(DETACHED.from()).putLong(entry.at().index()).toBytes();
+    Entry known = unlessLost(row, RaftFormat::readEntry);
+    if (known == null || known.at().compareTo(entry.at()) < 0) {
+      write(List.of(RowChange.put(row, RaftTable.putEntry(entry).value())));
+    }
+  }
+
+  /** Applies the detached entries that the objects lack. Only an accepted loss allows this. */
+  void applyDetached(Position tableAt) {
+    long changed = new RaftTable(table, store).lastChangingEntry();
+    // An unfinished snapshot may have brought newer objects.
+    apply(DETACHED, tableAt, Math.max(changed, tableAt.index()));
+  }
+
+  void delete(Span span) {
+    try (RowScan scan = store.scanReadable(table, span.from(), span.to())) {
+      while (scan.next()) {
+        write(List.of(RowChange.delete(scan.row())));
+      }
+    }
   }
 
   /** Rewrites the log, and returns the state that must be persisted before {@link #end}. */
   State begin(State state, boolean hasLostEvents) {
-    if (store.mark(table).isEmpty()) {
-      store.apply(table, 0, List.of(), TableMark.NONE.note());
-    }
     HardState hard = unlessLost(RaftTable.STATE, RaftFormat::readState);
     Position base = unlessLost(RaftTable.BASE, RaftFormat::readPosition);
     if (base == null || base.index() < state.applied()) {
@@ -90,12 +116,7 @@ record LogRepair(TableId table, RowStore store) {
       write(List.of(RaftTable.putHardState(hard.damaged(base))));
     }
     write(List.of(RaftTable.putBase(base)));
-    try (RowScan scan =
-        store.scanReadable(table, RaftTable.row(0), RaftTable.row(base.index() + 1))) {
-      while (scan.next()) {
-        write(List.of(RowChange.delete(scan.row())));
-      }
-    }
+    delete(new Span(RaftTable.row(0), RaftTable.row(base.index() + 1)));
     return new State(base.index(), base.index() + 1, last);
   }
 
@@ -108,11 +129,21 @@ record LogRepair(TableId table, RowStore store) {
       // Without the mark, only the objects show how recent this table is.
       applied = new RaftTable(table, store).lastChangingEntry();
     }
+    Span entries = new Span(RaftTable.row(base.index() + 1), RaftTable.row(Long.MAX_VALUE));
+    Position newest = apply(entries, base, applied);
+    long index = Math.max(Math.max(newest.index(), state.last()), Math.max(applied, 1));
+    return new Position(newest.epoch(), newest.term(), index);
+  }
+
+  /** Applies the entries that no newer term has replaced, and returns the newest position. */
+  private Position apply(Span entries, Position base, long applied) {
     Position newest = base;
-    try (RowScan scan =
-        store.scanReadable(table, RaftTable.row(base.index() + 1), RaftTable.row(Long.MAX_VALUE))) {
+    try (RowScan scan = store.scanReadable(table, entries.from(), entries.to())) {
       while (scan.next()) {
         Entry entry = RaftFormat.readEntry(new Input(scan.value()));
+        if (entry.at().compareTo(newest) <= 0) {
+          continue;
+        }
         newest = entry.at();
         if (newest.index() > applied && entry.content() instanceof Change change) {
           write(
@@ -122,8 +153,7 @@ record LogRepair(TableId table, RowStore store) {
         }
       }
     }
-    long index = Math.max(Math.max(newest.index(), state.last()), Math.max(applied, 1));
-    return new Position(newest.epoch(), newest.term(), index);
+    return newest;
   }
 
   private @Nullable Position positionOf(long index) {

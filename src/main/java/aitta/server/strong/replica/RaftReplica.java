@@ -164,6 +164,7 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
     SNAPSHOT_CHUNK,
     SNAPSHOT_IDLE,
     FILL_HOLES,
+    GATHER_ENTRIES,
     CLEANUP,
     RESUME_EXECUTION,
     LIVENESS_CHECK,
@@ -436,23 +437,20 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
               state = State.of((TableMark) offer.snapshot());
               seqNr = offer.metadata().sequenceNr();
             })
-        .match(
-            EventBatch.class,
-            batch -> {
-              requireNoGap(seqNr + 1);
-              writeToTable(batch);
-            })
+        .match(EventBatch.class, this::onReplayed)
         .match(RecoveryCompleted.class, completed -> stopOnStorageFailure(this::onRecovered))
         .build();
   }
 
-  /**
-   * Fails if the replay skips a sequence number, which means that some events are neither in the
-   * journal nor in the table.
-   */
-  private void requireNoGap(long expected) {
-    if (lastSequenceNr() != expected) {
-      throw new JournalCorruptException(persistenceId(), expected - 1, lastSequenceNr() - 1);
+  private void onReplayed(EventBatch batch) {
+    if (lastSequenceNr() == seqNr + 1) {
+      writeToTable(batch);
+      return;
+    }
+    for (Event event : batch.events()) {
+      if (event instanceof EntriesAppended appended) {
+        appended.entries().forEach(repair::keep);
+      }
     }
   }
 
@@ -541,7 +539,7 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   }
 
   private void advance() {
-    if (repair.isNeeded() && active().saveLog(repair)) {
+    if (repair.isNeeded() && active().saveLog()) {
       getContext().stop(getSelf()); // The log is repaired after the restart.
       return;
     }

@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@code e} and an 8-byte index: one log entry; see {@link RaftFormat}
+ *   <li>{@code G} and an 8-byte index: an entry from behind a gap in a journal
  *   <li>{@code h}: the {@link HardState}, with term and vote
  *   <li>{@code l}: the sequence number of the last data loss that the hard state reflects; see
  *       {@link LostRaftLogs}

@@ -23,6 +23,7 @@ import aitta.server.persistence.state.table.TableMark;
 import aitta.server.strong.replica.RaftReplica.State;
 import aitta.server.strong.table.RaftTable;
 import aitta.server.strong.table.SnapshotChunk;
+import aitta.testing.FileDamage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,6 +42,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.rocksdb.RocksDBException;
 
 /** Tests how the Raft replicas of one range, each on its own RocksDB files, survive damage. */
@@ -75,7 +78,7 @@ class DamagedRangeTest {
     for (NodeId node : members.owners()) {
       int damaged = 100 * members.owners().indexOf(node) + 50;
       systems.remove(node).close();
-      flipBitIn(value(damaged), node);
+      damageValue(value(damaged), dir.resolve(node + "/state"), ".blob", FileDamage.FLIPPED_BIT);
       StateStore store = store(node);
       store.suspect(Set.of(TABLE));
       store.isolateDamage();
@@ -176,6 +179,50 @@ class DamagedRangeTest {
     start(A);
     acceptLoss(A);
     assertNothingIsLost();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"FLIPPED_BIT", "ZEROED_BLOCK"})
+  void acceptedLossJoinsTheEntriesBehindTheGapsInAllJournals(FileDamage damage) throws IOException {
+    begin(A, B, C);
+    run("SET", "deleted", "1");
+    for (NodeId node : members.owners()) {
+      Files.move(store(node).checkpoint(), dir.resolve("earlier-" + node));
+    }
+    for (int i = 0; i < 7; i++) {
+      run("MSET", "key" + i, value(i), "newest", "number " + i);
+      awaitEqualTables();
+    }
+    run("DEL", "deleted");
+    awaitEqualTables();
+    members.owners().forEach(this::stop);
+    for (NodeId node : members.owners()) {
+      systems.remove(node).close();
+      Path home = dir.resolve(node.toString());
+      TestSystem.loseUnflushedRows(home);
+      Files.move(dir.resolve("earlier-" + node), home.resolve("state"));
+      damageValue(
+          value(2 * members.owners().indexOf(node) + 1),
+          home.resolve("journal"),
+          ".segment",
+          damage);
+    }
+    members.owners().forEach(this::start);
+    acceptLoss(A, B, C);
+    for (int i = 0; i < 7; i++) {
+      assertThat(run("GET", "key" + i).contains(value(i))).as("key%s is intact", i).isTrue();
+    }
+    assertThat(run("GET", "newest")).contains("number 6");
+    assertThat(run("GET", "deleted")).isEqualTo(ABSENT);
+    assertThat(run("DBSIZE")).isEqualTo(":11\r\n");
+    awaitEqualTables();
+    members.owners().forEach(this::stop);
+    for (NodeId node : members.owners()) {
+      try (RowScan kept =
+          store(node).scan(TABLE, LogRepair.DETACHED.from(), LogRepair.DETACHED.to())) {
+        assertThat(kept.next()).isFalse();
+      }
+    }
   }
 
   @Test
@@ -283,17 +330,16 @@ class DamagedRangeTest {
     }
   }
 
-  /** Flips a bit in every stored copy of a value. */
-  private void flipBitIn(String value, NodeId node) throws IOException {
-    try (Stream<Path> files = Files.list(dir.resolve(node.toString()).resolve("state"))) {
-      for (Path file : files.filter(one -> one.toString().endsWith(".blob")).toList()) {
-        byte[] bytes = Files.readAllBytes(file);
-        String text = new String(bytes, ISO_8859_1);
+  /** Damages every stored copy of a value. */
+  private void damageValue(String value, Path folder, String kind, FileDamage damage)
+      throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      for (Path file : files.filter(one -> one.toString().endsWith(kind)).toList()) {
+        String text = Files.readString(file, ISO_8859_1);
         String part = value.substring(4_000, 4_016);
         for (int at = text.indexOf(part); at >= 0; at = text.indexOf(part, at + 1)) {
-          bytes[at] ^= 1;
+          damage.apply(file, at);
         }
-        Files.write(file, bytes);
       }
     }
   }

@@ -111,6 +111,19 @@ public final class ReplicaTable {
     return RangeStatistics.NONE;
   }
 
+  /** Keeps a key from behind a gap in the journal. The mark stays, so each replay finds the gap. */
+  public void mergeForSalvage(KeySiblings key) {
+    Siblings merged;
+    try {
+      merged = load(key.key()).siblings().join(key.siblings());
+    } catch (CorruptionException | MalformedException e) {
+      merged = key.siblings();
+    }
+    RowChange row = RowChange.put(RowNames.of(key.key()), new StoredSiblings(merged, 0).encode());
+    RowChange stale = RowChange.put(RowNames.STALE_INDEXES, new byte[0]);
+    rows.store().fill(id(), Holes.Span.of(RowNames.STALE_INDEXES), List.of(row, stale));
+  }
+
   /**
    * Checks that the indexes agree with the keys.
    *

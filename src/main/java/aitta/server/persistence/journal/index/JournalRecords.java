@@ -8,6 +8,8 @@ import aitta.server.persistence.journal.segment.RecordHeader;
 import aitta.server.persistence.journal.segment.SegmentReader;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeoutException;
 
 /**
@@ -27,8 +29,8 @@ public record JournalRecords(JournalFiles files, Disk disk, JournalIndex index) 
    * Reads the records that contain a persistence id's undeleted events, starting at {@code
    * fromSeqNr}. The first record may also contain earlier events.
    *
-   * @throws JournalCorruptException if records are missing or unreadable; {@code sink} may already
-   *     have received earlier ones
+   * @throws JournalCorruptException if records are missing or unreadable; {@code sink} first
+   *     receives the intact ones, including those behind the gap
    */
   public void replay(String id, long fromSeqNr, Sink sink)
       throws TimeoutException, InterruptedException {
@@ -38,20 +40,22 @@ public record JournalRecords(JournalFiles files, Disk disk, JournalIndex index) 
     }
     long highest = known.highest();
     long last = fromSeqNr - 1;
+    List<JournalCorruptException> gaps = new ArrayList<>();
     for (RecordRun.View run : known.from(fromSeqNr)) {
-      last = replay(known, run, last, sink);
-      if (last == ENDED) {
-        return;
-      }
+      last = last == ENDED ? ENDED : replay(known, run, last, sink, gaps);
     }
-    requireNoGap(known, last, highest);
+    noteGap(known, last, highest, gaps);
+    if (!gaps.isEmpty()) {
+      throw gaps.get(0);
+    }
   }
 
   /**
    * Replays the records of one segment. Returns the last sequence number read, or {@code ENDED} if
    * the sink stopped the replay.
    */
-  private long replay(IdIndex id, RecordRun.View run, long before, Sink sink)
+  private long replay(
+      IdIndex id, RecordRun.View run, long before, Sink sink, List<JournalCorruptException> gaps)
       throws TimeoutException, InterruptedException {
     Path path = files.segment(run.generation());
     long last = before;
@@ -60,7 +64,7 @@ public record JournalRecords(JournalFiles files, Disk disk, JournalIndex index) 
             .orElseThrow(() -> new IOException("the segment header is corrupt"))) {
       for (int i = run.from(); i < run.to(); i++) {
         if (reader.read(run.offset(i), run.bytes(i))) {
-          requireNoGap(id, last, reader.header().previousSeqNr());
+          noteGap(id, last, reader.header().previousSeqNr(), gaps);
           last = reader.header().lastSeqNr();
           if (!sink.record(reader.header(), reader.body())) {
             return ENDED;
@@ -77,9 +81,10 @@ public record JournalRecords(JournalFiles files, Disk disk, JournalIndex index) 
     }
   }
 
-  private static void requireNoGap(IdIndex id, long last, long next) {
-    if (next > last && !id.isDeleted(next)) {
-      throw new JournalCorruptException(id.id(), last, next);
+  private static void noteGap(
+      IdIndex id, long last, long next, List<JournalCorruptException> gaps) {
+    if (gaps.isEmpty() && last != ENDED && next > last && !id.isDeleted(next)) {
+      gaps.add(new JournalCorruptException(id.id(), last, next));
     }
   }
 }

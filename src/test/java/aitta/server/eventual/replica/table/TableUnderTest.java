@@ -54,7 +54,8 @@ final class TableUnderTest {
 
   private TableUnderTest handle(Supplier<RangeStatistics> event) {
     statistics =
-        rows.<Supplier<RangeStatistics>>wrap((sum, growth) -> sum.plus(growth.get()), rows::seqNr)
+        rows.<Supplier<RangeStatistics>>wrap(
+                (sum, growth) -> sum.plus(growth.get()), rows::seqNr, skipped -> {})
             .apply(statistics, event);
     return this;
   }

@@ -362,6 +362,21 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
+  void deleteBehindAGapKeepsSupersedingTheOldValueAlthoughItWasCollected() throws IOException {
+    get(replica.assign(Writes.put(KEY, "deleted")).stored());
+    Siblings old = replica.fetch(KEY);
+    loseAnEvent(
+        () -> {
+          get(replica.assign(Writes.delete(KEY)).stored());
+          apply(1, awaitDead());
+          get(replica.store(KEY, Writes.set(PEER, 20, "new")));
+        });
+    assertThat(replica.replica().status().collections()).isZero();
+    assertThat(replica.fetch(KEY).join(old)).isEqualTo(replica.fetch(KEY));
+    assertThat(Writes.values(replica.fetch(KEY))).contains("new").doesNotContain("deleted");
+  }
+
+  @Test
   void allKeysAreRecoveredFromADamagedTableInSeveralBatches() throws IOException {
 
     List<Key> keys =
@@ -380,9 +395,14 @@ class WholeRangeTest extends ReplicaFixture {
    * which then finds itself damaged.
    */
   private void loseAnEvent() throws IOException {
+    loseAnEvent(() -> {});
+  }
+
+  private void loseAnEvent(Runnable behindGap) throws IOException {
     Path flushed = Files.move(system.store().checkpoint(), dir.resolve("flushed"));
     get(replica.store(Key.of("bucket", "lost"), Writes.set(PEER, 9, "lost event")));
     get(replica.store(Key.of("bucket", "next"), Writes.set(PEER, 9, "next event")));
+    behindGap.run();
     system.close();
     TestSystem.loseUnflushedRows(dir);
     Files.move(flushed, dir.resolve("state"));
@@ -400,6 +420,11 @@ class WholeRangeTest extends ReplicaFixture {
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
     requireRefused(
         get(replica.ask(new PeerMessage.Fetch(6, Key.of("bucket", "lost"), true))), Reason.DAMAGED);
+    PeerMessage.DataReply next =
+        (PeerMessage.DataReply)
+            get(replica.ask(new PeerMessage.Fetch(7, Key.of("bucket", "next"), true)));
+    assertThat(Writes.values(next.siblings())).containsExactly("next event");
+    assertThat(next.caughtUp()).isFalse();
   }
 
   private static ReplicaStatus statusWithCollections(long collections) {
