@@ -141,7 +141,7 @@ enum PlantedBug implements Supplier<BugHooks> {
   SIGNALS_OF_FIRST_OWNER_ONLY(
       FeedBugs::signalsOfFirstOwnerOnly, Check.FEED_KEEPS_UP, "strong-feeds:398"),
   /** A job that arrives just as a worker starts to wait does not wake it. */
-  LOST_WAKEUP(JobBugs::lostWakeup, Check.JOB_WAKEUP, "jobs:10543"),
+  LOST_WAKEUP(JobBugs::lostWakeup, Check.JOB_WAKEUP, "jobs:17866"),
   /** A follower acknowledges an entry although it lacks the previous one. */
   ENTRY_AFTER_GAP(LostEntryBugs::entryAfterGap, Check.ONE_WRITE_ORDER, "raft-gap:5500000000"),
   /** A leader commits an entry of an earlier term by counting its copies. */
@@ -373,9 +373,7 @@ enum PlantedBug implements Supplier<BugHooks> {
   EXPIRY_BY_LEADER_CLOCK(StrongBugs::expiryByLeaderClock, Check.LOG_TIME, "strong:795"),
   /** The store deletes the damaged rows of a Raft table without recording a hole. */
   DAMAGE_NOT_RECORDED(
-      StrongBugs::damageNotRecorded,
-      Check.NO_ACTOR_FAILURE,
-      "raft-storage-faults:8000000008,-abbreviated-contexts"),
+      StrongBugs::damageNotRecorded, Check.NO_ACTOR_FAILURE, "raft-storage-faults:795"),
   /** A Raft replica that has lost its disk votes as if it were a new member. */
   LOST_LOG_VOTES(StrongBugs::lostLogVotes, Check.ONE_WRITE_ORDER, "strong-lost-disks:795"),
   /**
