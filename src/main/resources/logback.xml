@@ -58,6 +58,7 @@
   <logger name="org.apache.pekko.stream.Materializer" level="error"/>
   <!-- This logger warns about every failed connection attempt, including those to a port that a peer no longer uses. -->
   <logger name="org.apache.pekko.remote.artery.Association" level="error"/>
+  <turboFilter class="aitta.server.support.process.QuarantineLogFilter"/>
   <!-- Sharding cannot allocate entities while a node is down. That is expected, and Aitta has fallbacks for it. -->
   <logger name="org.apache.pekko.cluster.sharding" level="error"/>
   <logger name="org.apache.pekko.cluster.singleton" level="error"/>

@@ -22,6 +22,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Artery closes only idle connections, and heartbeats keep a connection from becoming idle. This
  * class therefore marks the connection as idle every ten seconds.
+ *
+ * <p>This class also replaces Artery's handshake timeout, which can quarantine a slow node. That
+ * timeout aborts the TCP connection, and Artery mistakes the abort for a failure of its control
+ * stream. If the node's response has arrived in the meantime, the node has to restart.
  */
 public final class StuckConnections {
   private static final Logger LOG = LoggerFactory.getLogger(StuckConnections.class);
@@ -33,12 +37,16 @@ public final class StuckConnections {
    */
   private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  /** How long messages wait for the first handshake with an address. This is Artery's default. */
+  private static final long HANDSHAKE_NANOS = TimeUnit.SECONDS.toNanos(20);
+
   private final Supplier<Set<Address>> unresponsive;
   private final OutboundConnections outbound;
   private final long idleNanos;
   private final Map<Address, Long> silentSince = new HashMap<>(); // System.nanoTime() values
+  private final Map<Address, Long> handshakeSince = new HashMap<>();
 
-  private StuckConnections(ActorSystem<?> system, Supplier<Set<Address>> unresponsive) {
+  StuckConnections(ActorSystem<?> system, Supplier<Set<Address>> unresponsive) {
     this.unresponsive = unresponsive;
     this.outbound = new OutboundConnections(system);
     this.idleNanos = outbound.idleTimeout().toNanos();
@@ -50,16 +58,29 @@ public final class StuckConnections {
     system
         .scheduler()
         .scheduleWithFixedDelay(
-            CHECK_INTERVAL, CHECK_INTERVAL, connections::check, system.executionContext());
+            CHECK_INTERVAL,
+            CHECK_INTERVAL,
+            () -> connections.check(System.nanoTime()),
+            system.executionContext());
   }
 
-  private void check() {
+  void check(long nowNanos) {
     try {
       Set<Address> silent = unresponsive.get();
       silentSince.keySet().retainAll(silent);
-      silent.forEach(address -> giveUp(address, System.nanoTime()));
+      silent.forEach(address -> giveUp(address, nowNanos));
+      Set<Address> awaited = outbound.awaitingHandshake();
+      handshakeSince.keySet().retainAll(awaited);
+      awaited.forEach(address -> limitHandshake(address, nowNanos));
     } catch (RuntimeException e) { // An uncaught exception would cancel the periodic task.
       LOG.warn("Cannot close the connections to unresponsive members", e);
+    }
+  }
+
+  private void limitHandshake(Address address, long nowNanos) {
+    if (nowNanos - handshakeSince.computeIfAbsent(address, first -> nowNanos) >= HANDSHAKE_NANOS) {
+      handshakeSince.remove(address);
+      outbound.abandonHandshake(address);
     }
   }
 

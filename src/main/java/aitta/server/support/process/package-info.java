@@ -1,2 +1,2 @@
-/** Integration with the operating system: signal handling and external log rotation. */
+/** The surroundings of the process: signal handling, external log rotation and log filtering. */
 package aitta.server.support.process;
