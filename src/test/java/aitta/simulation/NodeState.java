@@ -142,7 +142,7 @@ final class NodeState {
   Siblings held(Key key) {
     int range = key.range(SimulatedCluster.RANGES);
     Stream<TableId> tables =
-        statistics().salvaging().contains(range)
+        statistics().repairing().contains(range)
             ? disk.tables().stream()
                 .filter(table -> table.kind() == TableId.RANGE && table.range() == range)
             : statistics().of(range).map(ReplicaStatistics.ReplicaSummary::table).stream();

@@ -238,8 +238,8 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
   }
 
   @Override
-  public void gathered(int range, long incarnation, boolean isAnyCaughtUp, @Nullable Key intact) {
-    tell(range, new ReplicaGuardian.Gathered(incarnation, isAnyCaughtUp, intact));
+  public void gathered(int range, long incarnation, @Nullable Key intact) {
+    tell(range, new ReplicaGuardian.Gathered(incarnation, intact));
   }
 
   /** Reports that a table of the range has holes. The call is idempotent. */

@@ -63,10 +63,12 @@ public final class StartupReplay {
    * case, but a backup would miss acknowledged writes.
    */
   public void check() {
-    Set<Integer> salvaging = local.router().statistics().salvaging();
-    if (!salvaging.isEmpty()) {
+    Set<Integer> repairing = local.router().statistics().repairing();
+    if (!repairing.isEmpty()) {
       throw new IllegalStateException(
-          "the damaged tables of ranges " + salvaging + " are being repaired; try again later");
+          "the damaged tables of ranges "
+              + repairing
+              + " are being repaired; try again later, and run 'aitta scrub --status' if this lasts");
     }
     List<Integer> failed = logs.states().failedReplays();
     if (!failed.isEmpty() || !local.hintStatistics().hasAllEvents()) {

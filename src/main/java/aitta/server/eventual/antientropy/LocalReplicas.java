@@ -46,7 +46,7 @@ public interface LocalReplicas {
    *
    * @param intact a {@link #missingKey} that enough other owners have not lost, or null
    */
-  void gathered(int range, long incarnation, boolean isAnyCaughtUp, @Nullable Key intact);
+  void gathered(int range, long incarnation, @Nullable Key intact);
 
   /** Returns a key that a replica has lost to disk corruption and has not got back unchanged. */
   Optional<Key> missingKey(int range);

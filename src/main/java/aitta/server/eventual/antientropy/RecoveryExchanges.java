@@ -297,9 +297,4 @@ final class RecoveryExchanges {
     Replica replica = replicas.get(range);
     return replica != null && replica.completed.containsAll(replica.helpers());
   }
-
-  boolean hasCaughtUpSource(int range) {
-    Replica replica = replicas.get(range);
-    return replica != null && replica.needs.owners().stream().anyMatch(replica.caughtUp::contains);
-  }
 }

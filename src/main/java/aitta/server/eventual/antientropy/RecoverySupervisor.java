@@ -361,8 +361,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
             replicas.caughtUp(range, replica.incarnation());
           } else if (replica.recovery() == RecoveryState.CATCHING_UP
               && exchanges.hasGathered(range)) {
-            replicas.gathered(
-                range, replica.incarnation(), exchanges.hasCaughtUpSource(range), null);
+            replicas.gathered(range, replica.incarnation(), null);
             replicas.missingKey(range).ifPresent(key -> probe(replica, key));
           }
         });
@@ -404,7 +403,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
       probe.intact().add(message.from());
       if (probe.intact().size() >= RecoveryExchanges.needed(owners.replicaSet(range).n())
           && exchanges.hasGathered(range)) {
-        replicas.gathered(range, probe.incarnation(), false, probe.key());
+        replicas.gathered(range, probe.incarnation(), probe.key());
         closeProbes(probe::equals);
       }
     }

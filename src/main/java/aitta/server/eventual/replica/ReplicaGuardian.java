@@ -88,8 +88,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   }
 
   /** See {@link aitta.server.eventual.antientropy.LocalReplicas#gathered}. */
-  public record Gathered(long incarnation, boolean isAnyCaughtUp, @Nullable Key intact)
-      implements Command {}
+  public record Gathered(long incarnation, @Nullable Key intact) implements Command {}
 
   private enum Timer implements Command {
     CHECK_QUEUE,
@@ -158,6 +157,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     this.tables = tables;
     this.range = tables.inUse().range();
     this.queue = new CommandQueue<>(setup.disk().budget());
+    setup.published().statistics().setRepairing(range, tables.origin().salvaged());
     startReplica();
   }
 
@@ -400,7 +400,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     if (ready.isCaughtUp()) {
       tables.dropReplaced();
     }
-    setup.published().statistics().setSalvaging(range, tables.salvage() != null);
+    setup.published().statistics().setRepairing(range, tables.isRepairing());
     phase = Phase.IDLE;
     if (!queue.isEmpty() || isSalvageDue) {
       queue.removeAll().forEach(replica::tell);
@@ -460,7 +460,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
 
   private Behavior<Command> onTerminated(Terminated signal) {
     if (phase == Phase.ENDING) {
-      setup.published().statistics().setSalvaging(range, false);
+      setup.published().statistics().setRepairing(range, false);
       tables.discardAll();
       return Behaviors.stopped();
     }
@@ -472,7 +472,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     if (unusable instanceof RangeReplica.Outdated outdated) {
       tables.replaceOutdated(outdated.collections());
     } else if (unusable instanceof RangeReplica.Damaged damaged) {
-      setup.published().statistics().setSalvaging(range, true);
+      setup.published().statistics().setRepairing(range, true);
       tables.replaceDamaged(damaged);
     }
     unusable = null;
@@ -511,14 +511,14 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     }
     // A sole owner needs no exchange for this verdict, which then says nothing about the lost keys.
     return command.verdict() == RangeReplica.Verdict.CAUGHT_UP && summary.replicaSet().n() == 1
-        ? onGathered(new Gathered(command.incarnation(), false, null))
+        ? onGathered(new Gathered(command.incarnation(), null))
         : submit(command);
   }
 
   /**
    * Ends a repair that too few caught-up owners could end. Each key that is known to have existed
-   * must be back, or be intact on enough other owners. Spans with unknown keys are settled by the
-   * data of one caught-up owner.
+   * must be back, or be intact on enough other owners. A replica that has lost unknown keys or its
+   * votes needs as many caught-up owners as one that has lost its disk.
    */
   private Behavior<Command> onGathered(Gathered gathered) {
     ReplicaStatistics.ReplicaSummary summary = published();
@@ -532,7 +532,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     if (missing == null) {
       return Behaviors.same();
     }
-    if (missing.stream().allMatch(span -> gathered.isAnyCaughtUp() && !span.isOneRow())) {
+    if (missing.isEmpty()) {
       return submit(
           new RangeReplica.ApplyVerdict(RangeReplica.Verdict.CAUGHT_UP, gathered.incarnation()));
     }

@@ -56,7 +56,7 @@ public final class ReplicaStatistics {
   }
 
   private final Map<Integer, ReplicaSummary> ready = new ConcurrentHashMap<>();
-  private final Set<Integer> salvaging = ConcurrentHashMap.newKeySet();
+  private final Set<Integer> repairing = ConcurrentHashMap.newKeySet();
   private final Map<TableId, List<Holes.Span>> missing = new ConcurrentHashMap<>();
 
   void put(int range, ReplicaSummary replica) {
@@ -134,17 +134,17 @@ public final class ReplicaStatistics {
         .reduce(RangeStatistics.NONE, RangeStatistics::plus);
   }
 
-  void setSalvaging(int range, boolean isSalvaging) {
-    if (isSalvaging) {
-      salvaging.add(range);
+  void setRepairing(int range, boolean isRepairing) {
+    if (isRepairing) {
+      repairing.add(range);
     } else {
-      salvaging.remove(range);
+      repairing.remove(range);
     }
   }
 
-  /** Returns the ranges whose table has yet to receive the readable keys of a damaged one. */
-  public Set<Integer> salvaging() {
-    return Set.copyOf(salvaging);
+  /** Returns the ranges whose table has replaced a damaged one and may still lack its keys. */
+  public Set<Integer> repairing() {
+    return Set.copyOf(repairing);
   }
 
   void setMissing(TableId table, List<Holes.Span> rows) {

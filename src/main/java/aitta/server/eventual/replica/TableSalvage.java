@@ -152,8 +152,9 @@ final class TableSalvage {
         MerkleTree.leafOf(
             RowNames.keyOf(row).token(), setup.ranges(), MerkleTree.leavesFor(setup.ranges()));
     byte[] listed = readable(RowNames.leafIndexRow(leaf, row));
-    long hash = listed == null ? 0 : KeyIndex.listedHash(listed);
-    return !now.isEmpty() && (hash == 0 || hash == KeyIndex.hash(row, now));
+    return !now.isEmpty()
+        && listed != null
+        && KeyIndex.listedHash(listed) == KeyIndex.hash(row, now);
   }
 
   /** A table that was incomplete before the damage may lack any key. */

@@ -88,7 +88,7 @@ final class ExchangingNode implements LocalHandlers {
         }
 
         @Override
-        public void gathered(int range, long incarnation, boolean isAnyCaughtUp, Key intact) {}
+        public void gathered(int range, long incarnation, Key intact) {}
 
         @Override
         public Optional<Key> missingKey(int range) {

@@ -506,13 +506,38 @@ class WholeRangeTest extends ReplicaFixture {
     Siblings newest = replica.fetch(KEY);
     destroy(new Holes.Span(RowNames.FIRST_KEY, Holes.END));
     get(replica.store(KEY, old));
-    gathered(true);
+    gathered();
     assertThat(full().caughtUp()).isFalse();
     assertThat(replica.statistics.unreadable(RANGE)).containsExactly("bucket/key");
     get(replica.store(KEY, newest));
-    gathered(false);
+    gathered();
     replica.awaitCaughtUp();
     await().until(() -> replica.discarded.equals(List.of(TABLE)));
+  }
+
+  @Test
+  void destroyedKeyWhoseHashIsLostTooNeedsAQuorumThatHasItIntact() {
+    get(replica.assign(Writes.put(KEY, "old")).stored());
+    Siblings old = replica.fetch(KEY);
+    get(replica.assign(Writes.put(KEY, "new")).stored());
+    byte[] index = RowNames.leafIndexRow();
+    StoreDamage.destroy(system.store(), TABLE, new Holes.Span(index, RowNames.endOf(index)));
+    destroy(Holes.Span.of(RowNames.of(KEY)));
+
+    get(replica.store(KEY, old));
+    gathered();
+    assertThat(replica.statistics.unreadable(RANGE)).containsExactly("bucket/key");
+    assertThat(full().caughtUp()).isFalse();
+    replica.actor.tell(new ReplicaGuardian.Gathered(replica.replica().incarnation(), KEY));
+    replica.awaitCaughtUp();
+  }
+
+  @Test
+  void replicaThatLostItsVotesNeedsAQuorumOfCaughtUpOwners() {
+    destroy(Holes.Span.of(RowNames.ACCEPTOR));
+    gathered();
+    get(replica.store(KEY, Writes.set(PEER, 1, "durable after any verdict")));
+    assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
   }
 
   @Test
@@ -523,15 +548,15 @@ class WholeRangeTest extends ReplicaFixture {
             .toList();
     storeAll(sets);
     destroy(new Holes.Span(RowNames.FIRST_KEY, Holes.END));
-    gathered(false);
+    gathered();
     for (KeySiblings set : sets) {
       requireRefused(get(replica.ask(new PeerMessage.Fetch(6, set.key(), true))), Reason.DAMAGED);
     }
     storeAll(sets.subList(1, sets.size()));
-    gathered(false);
+    gathered();
     assertThat(replica.statistics.unreadable(RANGE)).containsExactly("bucket/key-1");
     storeAll(sets.subList(0, 1));
-    gathered(false);
+    gathered();
     replica.awaitCaughtUp();
   }
 
@@ -567,19 +592,23 @@ class WholeRangeTest extends ReplicaFixture {
     requireRefused(get(replica.ask(new PeerMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
     assertThat(get(replica.ask(new PeerMessage.Fetch(6, OTHER, true))))
         .isEqualTo(new PeerMessage.DataReply(6, Siblings.EMPTY, true));
+    assertThat(replica.statistics.repairing())
+        .as("ranges that block backups")
+        .containsExactly(RANGE);
     replica.applyVerdict(RangeReplica.Verdict.LOSS_ACCEPTED);
     replica.awaitCaughtUp();
+    await().until(() -> replica.statistics.repairing().isEmpty());
     assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
   }
 
   @Test
-  void replicaThatCannotNameItsLostKeysNeedsACaughtUpOwner() {
+  void replicaThatCannotNameItsLostKeysNeedsAQuorumOfCaughtUpOwners() {
     destroy(Holes.ALL.spans().get(0));
-    gathered(false);
+    gathered();
     requireRefused(get(replica.ask(new PeerMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
     assertThat(replica.statistics.unreadable(RANGE))
         .containsExactly("unknown keys of eventual buckets");
-    gathered(true);
+    replica.applyVerdict(RangeReplica.Verdict.CAUGHT_UP);
     replica.awaitCaughtUp();
   }
 
@@ -610,9 +639,8 @@ class WholeRangeTest extends ReplicaFixture {
     replica.awaitSalvaged();
   }
 
-  private void gathered(boolean isAnyCaughtUp) {
-    replica.actor.tell(
-        new ReplicaGuardian.Gathered(replica.replica().incarnation(), isAnyCaughtUp, null));
+  private void gathered() {
+    replica.actor.tell(new ReplicaGuardian.Gathered(replica.replica().incarnation(), null));
     replica.awaitSalvaged();
   }
 
