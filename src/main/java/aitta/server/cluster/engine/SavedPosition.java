@@ -11,8 +11,10 @@ package aitta.server.cluster.engine;
  * @param next the sequence number of the next change to save
  * @param collections the number of rounds of tombstone garbage collection that the replica had
  *     applied
+ * @param isPartial whether a replica of eventual buckets had yet to catch up
  */
-public record SavedPosition(int part, int taken, long start, long next, long collections) {
+public record SavedPosition(
+    int part, int taken, long start, long next, long collections, boolean isPartial) {
   /**
    * Combines a range and a storage engine into one number. A backup file has one section ("part")
    * per range and engine, sorted by this number.

@@ -5,6 +5,7 @@ import aitta.core.version.SiblingsFormat;
 import aitta.server.cluster.engine.LiveReplica;
 import aitta.server.cluster.engine.SavedPosition;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
+import aitta.server.eventual.replica.table.Completeness;
 import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.eventual.replica.table.SavedReplicas;
 import aitta.server.persistence.state.table.RowScan;
@@ -51,7 +52,9 @@ public final class EventualLiveReplica implements LiveReplica {
             table.taken(),
             end.start(),
             end.number(),
-            state.collections());
+            state.collections(),
+            Completeness.ofRow(store.get(table, RowNames.CAUGHT_UP_IN))
+                instanceof Completeness.Partial);
     return now.equals(saved)
         ? null
         : new EventualLiveReplica(store, table, now, state.statistics().keys());

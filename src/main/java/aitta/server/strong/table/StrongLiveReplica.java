@@ -33,7 +33,8 @@ public final class StrongLiveReplica implements LiveReplica {
       RowStore store, TableId table, TableMark mark, SavedPosition saved) {
     int part = SavedPosition.part(table.range(), true);
     long era = new RaftTable(table, store).positionOf(RaftTable.appliedAt(mark)).era();
-    SavedPosition now = new SavedPosition(part, table.taken(), era, TableObjects.next(mark), 0);
+    SavedPosition now =
+        new SavedPosition(part, table.taken(), era, TableObjects.next(mark), 0, false);
     return now.equals(saved) || !TableObjects.isWhole(store, table)
         ? null
         : new StrongLiveReplica(now, new TableObjects(store, table));

@@ -28,7 +28,8 @@ final class IncrementChain implements AutoCloseable {
   private final List<IncrementReader> readers = new ArrayList<>(); // Newest file first.
 
   /** The merged state of one replica across all files of the chain, as of the newest file. */
-  record Replica(BackupStorage folder, Section section, SavedRounds rounds, SavedRows rows)
+  record Replica(
+      BackupStorage folder, Section section, SavedRounds rounds, SavedRows rows, boolean isComplete)
       implements SavedReplica {
     @Override
     public long collections() {
@@ -131,7 +132,8 @@ final class IncrementChain implements AutoCloseable {
         new Section(
             part, isWhole, collections, rounds.keysOf(collections), Section.Kind.REPLICA, era),
         rounds,
-        isWhole && SavedPosition.isStrong(part) ? new StrongRows(rows) : rows);
+        isWhole && SavedPosition.isStrong(part) ? new StrongRows(rows) : rows,
+        header().places().stream().anyMatch(place -> place.part() == part && !place.isPartial()));
   }
 
   /**

@@ -353,7 +353,10 @@ final class IncrementSaver {
     List<DeadKey> forgotten = rounds.keysOf(now.collections());
     boolean isWhole = isNew || !rounds.hasAllAfter(savedRound);
     Iterable<byte[]> names = isWhole ? null : replica.changedSince(saved);
-    if (names != null && !names.iterator().hasNext() && forgotten.isEmpty()) {
+    if (names != null
+        && !names.iterator().hasNext()
+        && forgotten.isEmpty()
+        && saved.isPartial() == now.isPartial()) {
       return null;
     }
     long state = SavedPosition.isStrong(now.part()) ? now.next() : now.collections();

@@ -17,7 +17,8 @@ import java.util.function.Consumer;
  *
  * <p>A replica that has missed more than one round of tombstone garbage collection is skipped
  * unless the backup has those rounds, because it could resurrect deleted values. The other replicas
- * hold all acknowledged writes.
+ * hold all acknowledged writes. That is not true of a half-filled replica, so the newest complete
+ * replicas are never skipped.
  */
 public final class SavedRange {
   private final long newest;
@@ -28,15 +29,26 @@ public final class SavedRange {
    * Selects the replicas that are recent enough to be merged.
    *
    * @param all all saved replicas of the range
-   * @param warnings receives a message for each skipped replica
+   * @param warnings receives a message for each replica that has missed unknown rounds
    */
   public SavedRange(List<? extends SavedReplica> all, Consumer<String> warnings) {
     newest = all.stream().mapToLong(SavedReplica::collections).max().orElse(0);
     rounds = new SavedRounds(newest);
     all.forEach(replica -> rounds.addAll(replica.rounds()));
+    long newestComplete =
+        all.stream()
+            .filter(SavedReplica::isComplete)
+            .mapToLong(SavedReplica::collections)
+            .max()
+            .orElse(0);
     for (SavedReplica replica : all) {
       if (replica.collections() >= newest - 1 || rounds.hasAllAfter(replica.collections())) {
         usable.add(replica);
+      } else if (replica.isComplete() && replica.collections() >= newestComplete - 1) {
+        usable.add(replica);
+        warnings.accept(
+            replica
+                + " may restore keys that were deleted after it was saved: the newer replicas are incomplete");
       } else {
         warnings.accept(
             replica

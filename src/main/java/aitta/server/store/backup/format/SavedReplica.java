@@ -12,6 +12,11 @@ public interface SavedReplica {
     return 0;
   }
 
+  /** Returns whether a continuous backup records that the node held the replica, caught up. */
+  default boolean isComplete() {
+    return false;
+  }
+
   /** Returns those of the rounds whose keys were saved. */
   SavedRounds rounds();
 

@@ -133,6 +133,24 @@ class CollectedKeysTest {
   }
 
   @Test
+  void newReplicaThatSkippedRoundsSupersedesAnOlderBackupOnlyOnceItIsComplete() throws IOException {
+    owner.join(KEY, VALUE);
+    save(owner);
+    SavedOwner added = new SavedOwner("n1");
+    added.collect(List.of());
+    added.collect(List.of());
+    Siblings onlyThere = value(-6, 200, false);
+    added.join(KEY, onlyThere);
+
+    added.isPartial = true;
+    save(added);
+    assertThat(restored(home, SavedOwner.RANGE)).isEqualTo(VALUE.join(onlyThere).versions());
+    added.isPartial = false;
+    save(added);
+    assertThat(restored(home, SavedOwner.RANGE)).isEqualTo(onlyThere.versions());
+  }
+
+  @Test
   void wholeRangeIsSavedIfTheReplicaHasDroppedAnUnsavedRound() throws IOException {
     owner.join(KEY, VALUE);
     saveAndCompare();

@@ -55,7 +55,7 @@ class OpenSnapshotsTest {
 
     @Override
     public SavedPosition position() {
-      return new SavedPosition(0, 0, 0, 0, 0);
+      return new SavedPosition(0, 0, 0, 0, 0, false);
     }
 
     @Override

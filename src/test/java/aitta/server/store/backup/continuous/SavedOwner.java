@@ -26,6 +26,7 @@ public final class SavedOwner implements IncrementSaver.Source {
   Runnable whileOpening = () -> {};
   int format = Manifest.FORMAT;
   int wholeSaves;
+  boolean isPartial;
 
   private record Row(Siblings siblings, long change) {}
 
@@ -101,7 +102,7 @@ public final class SavedOwner implements IncrementSaver.Source {
   private final class Live implements LiveReplica {
     @Override
     public SavedPosition position() {
-      return new SavedPosition(PART, taken, start, next, collections);
+      return new SavedPosition(PART, taken, start, next, collections, isPartial);
     }
 
     @Override
