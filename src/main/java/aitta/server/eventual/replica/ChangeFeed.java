@@ -55,13 +55,16 @@ final class ChangeFeed {
    * Creates the feed state for a replica that has just started.
    *
    * @param origin how the table was created, or null if the table already has events
+   * @param collections the last round of tombstone garbage collection that counts as applied. A new
+   *     table has no record of the deletes in those rounds
    */
   ChangeFeed(
       ReplicaSetup setup,
       ReplicaTable table,
       PendingBatch pending,
       ReplicaEpoch epoch,
-      ReplicaTables.@Nullable Origin origin) {
+      ReplicaTables.@Nullable Origin origin,
+      long collections) {
     this.setup = setup;
     this.table = table;
     this.pending = pending;
@@ -79,7 +82,7 @@ final class ChangeFeed {
     } else if (origin.fresh()) {
       // A replica that was created together with its range cannot have missed a write.
       isCompared = true;
-    } else if (origin.collections() > 0) {
+    } else if (collections > 0) {
       missedDeletes();
     }
   }

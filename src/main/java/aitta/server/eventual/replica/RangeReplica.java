@@ -688,8 +688,9 @@ public final class RangeReplica
     ReplicaSet newest = setup.ownership().replicaSets().apply(range);
     epoch = new ReplicaEpoch(setup.self(), table.acceptor(), newest);
     tracker = new RecoveryTracker(setup, table, pending, state, origin, epoch.replicaSet());
-    feed = new ChangeFeed(setup, table, pending, epoch, state.isEmpty() ? origin : null);
     long collections = Math.max(origin.collections(), state.collections());
+    feed =
+        new ChangeFeed(setup, table, pending, epoch, state.isEmpty() ? origin : null, collections);
     rangeRequests =
         new RangeRequests(
             setup, table, pending, epoch, tracker, feed, collections, state.keptFrom(), parent);

@@ -3,6 +3,7 @@ package aitta.server.eventual.replica;
 import static aitta.server.eventual.replica.ReplicaUnderTest.TABLE;
 import static aitta.server.eventual.replica.ReplicaUnderTest.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import aitta.core.feed.FeedPosition;
 import aitta.core.merkle.MerkleTree;
@@ -17,6 +18,9 @@ import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.cluster.peer.message.ReplicaStatus;
 import aitta.server.eventual.replica.table.ChangeEntries;
+import aitta.server.eventual.replica.table.RowNames;
+import aitta.server.persistence.state.StoreDamage;
+import aitta.server.persistence.state.table.Holes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +41,7 @@ class ReplicaChangeFeedTest extends ReplicaFixture {
 
   @AfterEach
   void indexAgreesWithTheKeys() {
-    assertThat(ChangeEntries.wrong(system.store(), TABLE)).isEmpty();
+    assertThat(ChangeEntries.wrong(system.store(), replica.replica().table())).isEmpty();
   }
 
   private PeerMessage.PeerResponse ask(FeedPosition after, String prefix, int max) {
@@ -78,13 +82,13 @@ class ReplicaChangeFeedTest extends ReplicaFixture {
 
   /** Simulates anti-entropy with a peer that has identical data and is at change {@code number}. */
   private void compare(long number) {
+    long collections = replica.replica().status().collections();
+    ReplicaStatus peer = new ReplicaStatus(77, 9, collections, true, 1, AcceptorState.NONE);
     RangeMessage.Compared here =
-        (RangeMessage.Compared) get(replica.ask(new RangeMessage.Compare(1, RANGE, ELSEWHERE, 0)));
+        (RangeMessage.Compared) get(replica.ask(new RangeMessage.Compare(1, RANGE, peer, 0)));
     long root = MerkleTree.rootOf(here.branches());
     FeedPosition at = new FeedPosition(START, number);
-    get(
-        replica.ask(
-            new RangeMessage.Compare(1, RANGE, ELSEWHERE, root, at, FeedPosition.BEGINNING)));
+    get(replica.ask(new RangeMessage.Compare(1, RANGE, peer, root, at, FeedPosition.BEGINNING)));
   }
 
   @Test
@@ -209,6 +213,27 @@ class ReplicaChangeFeedTest extends ReplicaFixture {
             refused -> assertThat(refused.reason()).isEqualTo(Reason.FORGOTTEN));
     assertThat(names(changes(after))).isEmpty();
     assertThat(names(changes(FeedPosition.BEGINNING))).isEmpty();
+  }
+
+  @Test
+  void expiredCursorStaysExpiredAfterADamagedTableIsReplaced() {
+    put(RYE, "1");
+    FeedPosition before = changes(FeedPosition.BEGINNING).at();
+    delete(RYE);
+    List<DeadKey> dead = List.of(new DeadKey(RYE, replica.fetch(RYE).digest()));
+    get(replica.ask(new RangeMessage.ApplyCollection(1, RANGE, 1, 5, dead)));
+    StoreDamage.destroy(system.store(), TABLE, Holes.Span.of(RowNames.of(OATS)));
+    replica.actor.tell(ReplicaGuardian.CheckHoles.INSTANCE);
+    await()
+        .until(
+            () ->
+                replica.statistics.of(RANGE).filter(one -> !one.table().equals(TABLE)).isPresent());
+    replica.awaitSalvaged();
+    replica.applyVerdict(RangeReplica.Verdict.CAUGHT_UP);
+    replica.awaitCaughtUp();
+    compare(40);
+    requireRefused(ask(before, "", 9), Reason.FORGOTTEN);
+    assertThat(names(changes(changes(FeedPosition.BEGINNING).at()))).isEmpty();
   }
 
   @Test
