@@ -558,7 +558,7 @@ public final class StateStore implements RowStore, AutoCloseable {
   }
 
   /**
-   * Writes a table's mark and holes anew, as they are in {@code source}, which may be this store.
+   * Writes a table's mark and holes again, as they are in {@code source}, which may be this store.
    */
   void adopt(TableId table, StateStore source) {
     tables.computeIfAbsent(table, source.tables::get);

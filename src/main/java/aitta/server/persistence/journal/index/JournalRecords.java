@@ -23,7 +23,7 @@ public record JournalRecords(JournalFiles files, Disk disk, JournalIndex index) 
     boolean record(RecordHeader header, byte[] body) throws TimeoutException, InterruptedException;
   }
 
-  private static final long ENDED = -1;
+  private static final long ENDED = Long.MIN_VALUE;
 
   /**
    * Reads the records that contain a persistence id's undeleted events, starting at {@code
