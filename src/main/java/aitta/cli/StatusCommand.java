@@ -87,7 +87,7 @@ final class StatusCommand extends ClientSubcommand {
 
   private static boolean hasSlowDisk(ClusterReport report, ClusterReport.Node node) {
     return report.alerts().stream()
-        .anyMatch(alert -> alert.kind().equals(Alert.DISK_SLOW) && alert.node().equals(node.id()));
+        .anyMatch(alert -> Alert.DISK_SLOW.equals(alert.kind()) && node.id().equals(alert.node()));
   }
 
   private static Report nodes(ClusterReport report, boolean forPeople) {
