@@ -302,10 +302,14 @@ class FeedTest {
   void serverAbortsTheConnectionIfTheChangeFeedFailsMidStream() throws Exception {
     CompletableFuture<Feed.Batch> end = new CompletableFuture<>();
     ScriptedFeed feed = serve(http, end, news(false, null, value("k", 1)));
-    end.completeExceptionally(new Feed.CutException("for a test"));
     try (RawConnection connection = http.connect()) {
       connection.send(TestHttpServer.request("GET " + PATH, ""));
-      assertThat(connection.readToEnd()).contains("\"k\"").doesNotEndWith("0\r\n\r\n");
+      assertThat(connection.read().status()).isEqualTo(200);
+      connection.line(); // This is the size of the chunk.
+      assertThat(connection.line()).contains("\"k\"");
+      // The failure comes only now, because in a stream it can overtake a buffered change.
+      end.completeExceptionally(new Feed.CutException("for a test"));
+      assertThat(connection.readToEnd()).doesNotEndWith("0\r\n\r\n");
     }
     await().until(() -> feed.isClosed);
   }

@@ -120,7 +120,8 @@ public final class RawConnection implements AutoCloseable {
     return text.toString();
   }
 
-  private String line() throws IOException {
+  /** Reads one line, or returns null at the end of the input. */
+  String line() throws IOException {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     for (int b = in.read(); b >= 0; b = in.read()) {
       if (b == '\n') {
