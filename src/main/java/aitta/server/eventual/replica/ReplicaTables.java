@@ -84,16 +84,8 @@ final class ReplicaTables {
             RowNames.ACCEPTOR, row -> ColdFormat.RECORDS.decode(row, Acceptor.class), inherited);
     inherit(RowNames.COLLECTION, TombstoneCollection::decode, inherited);
     if (damage.lacksEvents() || !hasVotes) {
-      try {
-        store.fill(
-            inUse,
-            Holes.Span.of(RowNames.CAUGHT_UP_IN),
-            List.of(RowChange.delete(RowNames.CAUGHT_UP_IN)));
-      } catch (CorruptionException e) {
-        if (e.stopsWrites()) {
-          throw e; // Otherwise the mark is lost, and the table counts as incomplete anyway.
-        }
-      }
+      replaced.forEach(this::markIncomplete);
+      markIncomplete(inUse);
     }
     RangeReplica.State first =
         RangeReplica.State.EMPTY.withCollectionsUpTo(collectionsOnDisk(inUse));
@@ -102,6 +94,21 @@ final class ReplicaTables {
         "is damaged, and is rebuilt from its readable keys and the other owners",
         damage.why(),
         new Origin(false, true, 0));
+  }
+
+  private void markIncomplete(TableId table) {
+    try {
+      shared
+          .store()
+          .fill(
+              table,
+              Holes.Span.of(RowNames.CAUGHT_UP_IN),
+              List.of(RowChange.delete(RowNames.CAUGHT_UP_IN)));
+    } catch (CorruptionException e) {
+      if (e.stopsWrites()) {
+        throw e; // Otherwise the mark is lost, and the table counts as incomplete anyway.
+      }
+    }
   }
 
   /** Adds a row of the current table to a list. Returns false if the row is unreadable. */
@@ -143,10 +150,14 @@ final class ReplicaTables {
    * collection is not copied, since it could resurrect deleted keys.
    */
   void restartSalvage() {
-    salvages =
+    List<TableId> valid =
         replaced.stream()
             .filter(old -> collectionsOnDisk(old) >= collectionsOnDisk(inUse))
-            .map(old -> new TableSalvage(old, shared))
+            .toList();
+    List<TableId> replacements = valid.stream().map(TableId::next).toList();
+    salvages =
+        valid.stream()
+            .map(old -> new TableSalvage(old, replacements.contains(old), shared))
             .toList();
   }
 

@@ -34,6 +34,7 @@ final class TableSalvage {
   private static final Holes ALL_KEYS = Holes.ALL.within(RowNames.FIRST_KEY, Holes.END);
 
   private final TableId table;
+  private final boolean isReplacement;
   private final ReplicaSetup setup;
   private final RowStore store;
   private byte @Nullable [] resumeAt = RowNames.FIRST_KEY; // Null once all keys have been read.
@@ -41,8 +42,15 @@ final class TableSalvage {
   // The index row at which the search for lost keys resumes. Null once all have been named.
   private byte @Nullable [] searchAt = RowNames.leafIndexRow();
 
-  TableSalvage(TableId table, ReplicaSetup setup) {
+  /**
+   * Begins with the first key of a table.
+   *
+   * @param isReplacement whether the table was damaged while it replaced an older one, whose own
+   *     salvage accounts for all earlier writes
+   */
+  TableSalvage(TableId table, boolean isReplacement, ReplicaSetup setup) {
     this.table = table;
+    this.isReplacement = isReplacement;
     this.setup = setup;
     this.store = setup.store();
     distrustUnlessCaughtUp();
@@ -157,15 +165,16 @@ final class TableSalvage {
         && KeyIndex.listedHash(listed) == KeyIndex.hash(row, now);
   }
 
-  /** A table that was incomplete before the damage may lack any key. */
+  /** A replica that was incomplete before its first damage may lack any key. */
   private void distrustUnlessCaughtUp() {
     ReplicaSet newest = setup.ownership().replicaSets().apply(table.range());
     boolean wasCaughtUp;
     try {
       wasCaughtUp =
           store.mark(table).isPresent()
-              && RecoveryTracker.wasCaughtUpHere(
-                  Completeness.ofRow(readable(RowNames.CAUGHT_UP_IN)), newest, setup);
+              && (isReplacement
+                  || RecoveryTracker.wasCaughtUpHere(
+                      Completeness.ofRow(readable(RowNames.CAUGHT_UP_IN)), newest, setup));
     } catch (CorruptionException | MalformedException e) {
       wasCaughtUp = false;
     }

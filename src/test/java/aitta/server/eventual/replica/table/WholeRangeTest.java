@@ -541,6 +541,31 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
+  void damageDuringARepairAddsOnlyItsOwnKeysToTheLostOnes() {
+    Siblings before = Writes.set(PEER, 1, "before");
+    Siblings during = Writes.set(PEER, 2, "during");
+    get(replica.store(KEY, before));
+    destroy(Holes.Span.of(RowNames.of(KEY)));
+    get(replica.store(OTHER, during));
+    destroy(Holes.Span.of(RowNames.of(OTHER)));
+    gathered();
+    assertThat(replica.statistics.unreadable(RANGE)).containsExactly("bucket/key", "bucket/other");
+    get(replica.store(KEY, before));
+    get(replica.store(OTHER, during));
+    gathered();
+    replica.awaitCaughtUp();
+  }
+
+  @Test
+  void replicaThatLosesItsVotesDuringARepairNeedsAQuorumOfCaughtUpOwners() {
+    destroy(Holes.Span.of(RowNames.of(KEY)));
+    destroy(Holes.Span.of(RowNames.ACCEPTOR));
+    gathered();
+    get(replica.store(KEY, Writes.set(PEER, 1, "durable after any verdict")));
+    assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
+  }
+
+  @Test
   void anyNumberOfDestroyedKeysIsRestoredWithoutACaughtUpOwner() {
     List<KeySiblings> sets =
         IntStream.rangeClosed(1, 2 * Holes.MAX_SPANS + 1)
@@ -633,7 +658,7 @@ class WholeRangeTest extends ReplicaFixture {
 
   private void destroy(Holes.Span span) {
     long incarnation = replica.replica().incarnation();
-    StoreDamage.destroy(system.store(), TABLE, span);
+    StoreDamage.destroy(system.store(), replica.replica().table(), span);
     replica.actor.tell(ReplicaGuardian.CheckHoles.INSTANCE);
     awaitOtherIncarnation(incarnation);
     replica.awaitSalvaged();
