@@ -97,13 +97,14 @@ final class ReplicaTables {
   }
 
   private void markIncomplete(TableId table) {
+    RowStore store = shared.store();
     try {
-      shared
-          .store()
-          .fill(
-              table,
-              Holes.Span.of(RowNames.CAUGHT_UP_IN),
-              List.of(RowChange.delete(RowNames.CAUGHT_UP_IN)));
+      if (store.mark(table).isPresent()) {
+        store.fill(
+            table,
+            Holes.Span.of(RowNames.CAUGHT_UP_IN),
+            List.of(RowChange.delete(RowNames.CAUGHT_UP_IN)));
+      }
     } catch (CorruptionException e) {
       if (e.stopsWrites()) {
         throw e; // Otherwise the mark is lost, and the table counts as incomplete anyway.
