@@ -42,8 +42,8 @@ final class DamageIsolation {
   /** Verifies all files and rows of a table. */
   boolean isIntact(TableId table) {
     // A compaction may have deleted a file before it was read, so a corrupt one must still be live.
-    return (filesOf(table).stream().allMatch(this::isIntact)
-            || filesOf(table).stream().allMatch(this::isIntact))
+    boolean wereFilesIntact = filesOf(table).stream().allMatch(this::isIntact);
+    return (wereFilesIntact || filesOf(table).stream().allMatch(this::isIntact))
         && store.isMarkReadable(table)
         && areRowsReadable(table);
   }
