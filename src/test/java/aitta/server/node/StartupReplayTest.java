@@ -13,6 +13,7 @@ import aitta.core.quorum.Request;
 import aitta.core.version.Precondition;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.membership.directory.DataDirectory;
+import aitta.server.cluster.membership.directory.RunMark;
 import aitta.server.cluster.settings.BucketUpdate;
 import aitta.server.persistence.journal.segment.JournalFiles;
 import aitta.server.persistence.state.StateSettings;
@@ -93,7 +94,7 @@ class StartupReplayTest {
     awaitReady(node.start());
     useLog("second");
     String before = node.context().directory().id();
-    stop();
+    stopAsIfCrashed();
     deleteNewestSegment();
 
     hold = new HeldJournal.Hold(TableId.RAFT_LOG);
@@ -132,7 +133,7 @@ class StartupReplayTest {
     awaitReady(node.start());
     useLog("first");
     Settings settings = node.context().settings();
-    stop();
+    stopAsIfCrashed();
     String before;
     try (DataDirectory directory =
         DataDirectory.open(settings.node().dataDir(), settings.node().id(), "test")) {
@@ -147,21 +148,40 @@ class StartupReplayTest {
   }
 
   @Test
-  void sameLossOfJournalEventsIsNotRecordedAgainAtTheNextRestart() {
+  void sameLossOfJournalEventsIsNotRecordedAgainAtTheNextRestart() throws IOException {
     awaitReady(node.start());
     String first = node.context().directory().id();
     Path state = node.context().directory().path().resolve("state");
-    stop();
+    stopAsIfCrashed();
     try (StateStore store = StateStore.open(state, StateSettings.defaults())) {
       store.apply(TableId.hints(0), 1, List.of(), new byte[0]);
       store.flush();
     }
     awaitReady(node.start());
     String second = node.context().directory().id();
-    stop();
+    stopAsIfCrashed();
 
     awaitReady(node.start());
     assertThat(node.context().directory().id()).isEqualTo(second).isNotEqualTo(first);
+  }
+
+  @Test
+  void journalThatIsLostAfterACleanStopIsNoLossOfData() throws IOException {
+    awaitReady(node.start());
+    useLog("first");
+    String before = node.context().directory().id();
+    stop();
+    deleteNewestSegment();
+    awaitReady(node.start());
+    useLog("second");
+    assertThat(node.context().directory().id()).isEqualTo(before);
+  }
+
+  /** Leaves the directory marked as in use, so that the journal may hold unapplied events. */
+  private void stopAsIfCrashed() throws IOException {
+    Path directory = node.context().directory().path();
+    stop();
+    RunMark.begin(directory, /* holdsData= */ true, /* boot= */ "", /* periodic= */ false);
   }
 
   private void expectToWaitUntilReleased() {
