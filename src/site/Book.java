@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,7 +35,8 @@ import org.commonmark.renderer.html.HtmlRenderer;
 class Book {
   private static final Path SITE = Path.of("src", "site");
   private static final Path PAGES = SITE.resolve("markdown");
-  private static final Pattern ITEM = Pattern.compile("<item name=\"([^\"]+)\" href=\"([^\"]+)\"");
+  private static final Pattern MENU_ENTRY =
+      Pattern.compile("<(?:menu|item) name=\"([^\"]+)\"(?: href=\"([^\"]+)\")?");
   private static final List<Extension> EXTENSIONS =
       List.of(TablesExtension.create(), HeadingAnchorExtension.create());
   private static final Parser PARSER = Parser.builder().extensions(EXTENSIONS).build();
@@ -50,10 +52,18 @@ class Book {
     this.target = target;
     this.menu =
         console
-            + ITEM.matcher(Files.readString(SITE.resolve("site.xml")))
+            + MENU_ENTRY
+                .matcher(Files.readString(SITE.resolve("site.xml")))
                 .results()
-                .map(item -> "<a href=\"" + item.group(2) + "\">" + item.group(1) + "</a>\n")
+                .map(Book::menuEntry)
                 .collect(Collectors.joining());
+  }
+
+  /** Renders an item of {@code site.xml} as a link, and a menu as the title of its group. */
+  private static String menuEntry(MatchResult entry) {
+    return entry.group(2) == null
+        ? "<strong>" + entry.group(1) + "</strong>\n"
+        : "<a href=\"" + entry.group(2) + "\">" + entry.group(1) + "</a>\n";
   }
 
   public static void main(String[] args) throws IOException {

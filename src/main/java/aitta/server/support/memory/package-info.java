@@ -1,7 +1,7 @@
 /**
  * The accounts from which a node's work draws its heap memory (guarantee 12). Work holds a {@link
  * aitta.server.support.memory.Permit} of an {@link aitta.server.support.memory.Account} for as long
- * as it holds the data. "Flow control" in architecture.md explains the model.
+ * as it holds the data. The page flow-control.md explains the model.
  *
  * <p>Invariants:
  *
