@@ -20,6 +20,14 @@ public interface RowStore extends TableRows {
    */
   Optional<TableMark> mark(TableId table);
 
+  /**
+   * Returns whether corruption has destroyed every copy of the table's head. Its rows may then be
+   * missing or outdated, and its position in the event journal is unknown.
+   */
+  default boolean hasLostHead(TableId table) {
+    return !holes(table).isEmpty() && mark(table).equals(Optional.of(TableMark.NONE));
+  }
+
   /** Blocks until all row changes that were applied before this call are on disk. */
   void flush();
 

@@ -23,7 +23,7 @@ public record TableMark(long seqNr, byte[] note) {
 
   private static final int HEAD_BYTES = 9;
 
-  /** The value for a table that has not applied any event. */
+  /** The value for a table that has not applied any event, or has lost its head. */
   public static final TableMark NONE = new TableMark(0, new byte[0]);
 
   /**
@@ -42,6 +42,14 @@ public record TableMark(long seqNr, byte[] note) {
               + " bytes, not "
               + note.length);
     }
+  }
+
+  /**
+   * Returns whether a row belongs to its table's head, together with the mark and the {@link
+   * Holes}. Such a row's name is a zero byte and a lowercase letter, and its value should be small.
+   */
+  public static boolean isHeadRow(byte[] row) {
+    return row.length == 2 && row[0] == 0 && row[1] >= 'a' && row[1] <= 'z';
   }
 
   /**
