@@ -63,6 +63,7 @@ class DamageCampaignIT {
   private final List<Item> items = new ArrayList<>();
   private final List<Item> victims = new ArrayList<>();
   private TestCluster cluster;
+  private int rounds;
 
   @Test
   @Tag("extended")
@@ -217,7 +218,13 @@ class DamageCampaignIT {
     }
   }
 
+  /** Runs a round. {@code -Daitta.rounds=3,7} selects rounds by number, to reproduce a failure. */
   private void round(String name, Executable fault) throws Throwable {
+    String number = String.valueOf(++rounds);
+    if (!List.of(System.getProperty("aitta.rounds", number).split(",")).contains(number)) {
+      return;
+    }
+    System.out.printf("Round %s: %s%n", number, name);
     long start = System.nanoTime();
     victims.clear();
     fault.execute();
@@ -225,8 +232,8 @@ class DamageCampaignIT {
     awaitReadable(cluster.node(0), items);
     awaitHealed();
     System.out.printf(
-        "%s: %d keys are intact after %.0f s%n",
-        name, items.size(), (System.nanoTime() - start) / 1e9);
+        "Round %s: %d keys are intact after %.0f s%n",
+        number, items.size(), (System.nanoTime() - start) / 1e9);
   }
 
   private List<List<Item>> writeForBothEngines(String kind) {
