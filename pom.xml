@@ -645,7 +645,7 @@
             <includes>
               <include>src/main/java/**/*.java</include>
               <include>src/test/java/**/*.java</include>
-              <include>src/external/java/**/*.java</include>
+              <include>src/external-test/java/**/*.java</include>
             </includes>
             <googleJavaFormat>
               <version>${google-java-format.version}</version>
@@ -772,7 +772,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Runs the tests that need other software or root, and adds the source root src/external. -->
+      <!-- Runs the tests that need other software or root, and adds the source root src/external-test. -->
       <id>external</id>
       <properties>
         <tests.tier>external</tests.tier>
@@ -836,7 +836,7 @@
             <directory>src/test/resources</directory>
           </testResource>
           <testResource>
-            <directory>src/external/resources</directory>
+            <directory>src/external-test/resources</directory>
           </testResource>
         </testResources>
         <plugins>
@@ -848,7 +848,7 @@
                 <configuration>
                   <compileSourceRoots>
                     <root>${project.basedir}/src/test/java</root>
-                    <root>${project.basedir}/src/external/java</root>
+                    <root>${project.basedir}/src/external-test/java</root>
                   </compileSourceRoots>
                   <proc combine.self="override"/>
                   <annotationProcessors>org.openjdk.jmh.generators.BenchmarkProcessor</annotationProcessors>

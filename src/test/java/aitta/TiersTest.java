@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * {@code external}.
  */
 class TiersTest {
-  private static final Path EXTERNAL = Path.of("src", "external", "java");
+  private static final Path EXTERNAL = Path.of("src", "external-test", "java");
   private static final Map<Path, String> SOURCES = new TreeMap<>();
 
   @BeforeAll

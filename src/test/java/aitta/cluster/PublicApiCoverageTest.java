@@ -100,7 +100,7 @@ class PublicApiCoverageTest {
 
   @BeforeAll
   static void read() throws IOException {
-    for (String root : List.of("test", "external")) {
+    for (String root : List.of("test", "external-test")) {
       try (Stream<Path> files = Files.list(Path.of("src", root, "java/aitta/cluster"))) {
         files
             .filter(file -> !file.endsWith(PublicApiCoverageTest.class.getSimpleName() + ".java"))

@@ -13,12 +13,13 @@ class RedisExamplesTest {
 
   @Test
   void redisDocumentationQuotesTheTestedCode() throws IOException {
-    Path tests = Path.of("src", "external", "java", "aitta", "cluster");
+    Path tests = Path.of("src", "external-test", "java", "aitta", "cluster");
     String code =
         squeezed(
             Files.readString(tests.resolve("RedisExamples.java"))
                 + Files.readString(tests.resolve("RedisPrograms.java"))
-                + Files.readString(Path.of("src/external/resources/aitta/cluster/sessions.mjs")));
+                + Files.readString(
+                    Path.of("src/external-test/resources/aitta/cluster/sessions.mjs")));
     String page = Files.readString(Path.of("src", "site", "markdown", "redis.md"));
     assertThat(SHOWN.matcher(page).results())
         .hasSize(3)

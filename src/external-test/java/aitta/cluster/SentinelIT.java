@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 @AcceptanceTest
 @Tag("external")
 class SentinelIT {
-  private static final Path SCRIPTS = Path.of("src/external/resources/aitta/cluster");
+  private static final Path SCRIPTS = Path.of("src/external-test/resources/aitta/cluster");
 
   private final String key = Paths.fresh("sentinel");
 

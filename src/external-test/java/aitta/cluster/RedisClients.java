@@ -115,7 +115,7 @@ final class RedisClients {
 
   /** An Express web application that stores sessions in Redis, and one browser that visits it. */
   static final class Express implements RedisProgram {
-    static final Path SCRIPT = Path.of("src/external/resources/aitta/cluster/sessions.mjs");
+    static final Path SCRIPT = Path.of("src/external-test/resources/aitta/cluster/sessions.mjs");
 
     private final Process server;
     private final HttpRequest request;

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @AcceptanceTest
 @Tag("external")
 class BalancedProgramsIT {
-  private static final Path SCRIPTS = Path.of("src/external/resources/aitta/cluster");
+  private static final Path SCRIPTS = Path.of("src/external-test/resources/aitta/cluster");
 
   private final String fresh = Paths.fresh("balanced");
   private final List<LineProcess> programs = new ArrayList<>();

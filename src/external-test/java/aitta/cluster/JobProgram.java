@@ -17,7 +17,7 @@ enum JobProgram {
   static final int JOBS = 1000;
 
   private static final Path SCRIPTS =
-      Path.of("src/external/resources/aitta/cluster").toAbsolutePath();
+      Path.of("src/external-test/resources/aitta/cluster").toAbsolutePath();
 
   private final int fetching;
   private final String sender;
