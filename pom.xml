@@ -26,7 +26,7 @@
     <!-- The commit that nodes report. With `auto`, the build asks Git, or uses `unknown` outside a Git repository. -->
     <aitta.commit>auto</aitta.commit>
     <!-- The contents of the client jar. ClientJarIT checks that these classes need nothing else but Jackson. -->
-    <client.files>aitta/build.properties,aitta/client/**,aitta/api/**,aitta/core/model/**,aitta/core/codec/**,aitta/core/quorum/ConsistencyLevel*</client.files>
+    <client.files>aitta/build.properties,aitta/client/**,aitta/api/**,aitta/core/model/**,aitta/core/codec/**,aitta/core/request/ConsistencyLevel*</client.files>
     <!-- Maven rewrites jars in place, so it builds them here. src/launcher/Launcher.java installs them in target. -->
     <staging.directory>${project.build.directory}/staging</staging.directory>
     <scala.binary>2.13</scala.binary>

@@ -179,6 +179,7 @@ class LayersTest {
         resideInAnyPackage(
             SERVER + "eventual..",
             "aitta.core.version..",
+            "aitta.core.request..",
             "aitta.core.quorum..",
             "aitta.core.merkle.."),
         resideInAnyPackage(SERVER + "strong..", "aitta.core.raft..", "aitta.core.strong..")

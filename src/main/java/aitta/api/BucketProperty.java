@@ -1,6 +1,6 @@
 package aitta.api;
 
-import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.request.ConsistencyLevel;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;

@@ -1,7 +1,7 @@
 package aitta.simulation;
 
-import aitta.core.quorum.ConsistencyLevel;
-import aitta.core.quorum.Request;
+import aitta.core.request.ConsistencyLevel;
+import aitta.core.request.Request;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Version;
 import aitta.server.cluster.peer.message.PeerMessage;

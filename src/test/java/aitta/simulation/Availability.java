@@ -1,8 +1,8 @@
 package aitta.simulation;
 
-import aitta.core.quorum.ConsistencyLevel;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.ConsistencyLevel;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

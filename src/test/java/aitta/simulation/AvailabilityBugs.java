@@ -1,7 +1,7 @@
 package aitta.simulation;
 
-import aitta.core.quorum.ConsistencyLevel;
-import aitta.core.quorum.Request;
+import aitta.core.request.ConsistencyLevel;
+import aitta.core.request.Request;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.replica.ReplicaStatistics;
 import java.util.function.BiPredicate;

@@ -1,10 +1,10 @@
 package aitta.simulation;
 
 import aitta.core.model.NodeId;
-import aitta.core.quorum.ConsistencyLevel;
-import aitta.core.quorum.ListOutcome;
-import aitta.core.quorum.Request;
 import aitta.core.raft.Members;
+import aitta.core.request.ConsistencyLevel;
+import aitta.core.request.ListOutcome;
+import aitta.core.request.Request;
 import aitta.core.strong.request.RequestExecutor;
 import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.cluster.peer.message.PeerMessage;

@@ -1,7 +1,7 @@
 package aitta.simulation;
 
 import aitta.core.model.Key;
-import aitta.core.quorum.Outcome;
+import aitta.core.request.Outcome;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;

@@ -2,8 +2,8 @@ package aitta.simulation;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.core.ring.Ring;
 import aitta.core.version.Context;
 import aitta.core.version.HybridTime;

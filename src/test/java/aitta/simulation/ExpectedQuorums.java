@@ -2,9 +2,9 @@ package aitta.simulation;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.quorum.ConsistencyLevel;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.ConsistencyLevel;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.ReplicationPlan;
 import aitta.core.version.Dot;

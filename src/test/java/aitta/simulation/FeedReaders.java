@@ -2,7 +2,7 @@ package aitta.simulation;
 
 import aitta.core.feed.FeedPosition;
 import aitta.core.model.Key;
-import aitta.core.quorum.ListEntry;
+import aitta.core.request.ListEntry;
 import aitta.core.version.ClientView;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;

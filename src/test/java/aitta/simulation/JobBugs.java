@@ -1,7 +1,7 @@
 package aitta.simulation;
 
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.core.strong.request.RequestExecutor;
 
 /** Planted bugs that affect workers blocked on a job list. */

@@ -2,10 +2,10 @@ package aitta.simulation;
 
 import aitta.api.DeletionReport;
 import aitta.core.model.Key;
-import aitta.core.quorum.ConsistencyLevel;
-import aitta.core.quorum.ListEntry;
-import aitta.core.quorum.ListOutcome;
-import aitta.core.quorum.ListRequest;
+import aitta.core.request.ConsistencyLevel;
+import aitta.core.request.ListEntry;
+import aitta.core.request.ListOutcome;
+import aitta.core.request.ListRequest;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import aitta.server.store.sharding.DeletionDispatcher;

@@ -1,9 +1,9 @@
 package aitta.simulation;
 
 import aitta.core.model.Key;
-import aitta.core.quorum.ConsistencyLevel;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.ConsistencyLevel;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.core.strong.Bucket;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.request.ObjectRequestExecutor;

@@ -1,7 +1,7 @@
 package aitta.simulation;
 
-import aitta.core.quorum.ConsistencyLevel;
-import aitta.core.quorum.ListOutcome;
+import aitta.core.request.ConsistencyLevel;
+import aitta.core.request.ListOutcome;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.antientropy.LocalReplicas;

@@ -1,7 +1,7 @@
 package aitta.simulation;
 
 import aitta.core.model.NodeId;
-import aitta.core.quorum.Request;
+import aitta.core.request.Request;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Context;
 import aitta.core.version.Digest;

@@ -2,10 +2,10 @@ package aitta.simulation;
 
 import aitta.core.model.NodeId;
 import aitta.core.model.Spread;
-import aitta.core.quorum.ListOutcome;
-import aitta.core.quorum.ListRequest;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.ListOutcome;
+import aitta.core.request.ListRequest;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.core.ring.Route;
 import aitta.server.cluster.membership.view.RouteTable;
 import aitta.server.cluster.peer.SharedContext;

@@ -2,10 +2,10 @@ package aitta.simulation;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.quorum.ListOutcome;
-import aitta.core.quorum.ListRequest;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.ListOutcome;
+import aitta.core.request.ListRequest;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.core.ring.Owners;
 import aitta.server.cluster.control.ControlPlane;
 import aitta.server.cluster.control.DiskWatch;

@@ -1,11 +1,11 @@
 package aitta.simulation;
 
 import aitta.core.model.NodeId;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
 import aitta.core.raft.Entry;
 import aitta.core.raft.Message;
 import aitta.core.raft.Position;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.request.RequestExecutor;
 import aitta.core.strong.row.OtherTime;

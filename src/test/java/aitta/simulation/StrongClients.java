@@ -1,13 +1,13 @@
 package aitta.simulation;
 
 import aitta.core.model.Key;
-import aitta.core.quorum.ConsistencyLevel;
-import aitta.core.quorum.FieldOrder;
-import aitta.core.quorum.FieldRange;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
-import aitta.core.quorum.Request.Content;
-import aitta.core.quorum.Request.Supersedes;
+import aitta.core.request.ConsistencyLevel;
+import aitta.core.request.FieldOrder;
+import aitta.core.request.FieldRange;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
+import aitta.core.request.Request.Content;
+import aitta.core.request.Request.Supersedes;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.row.Transaction;
 import aitta.core.version.Precondition;

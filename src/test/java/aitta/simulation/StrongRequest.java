@@ -1,8 +1,8 @@
 package aitta.simulation;
 
 import aitta.core.model.Key;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.core.strong.row.LogTime;
 import aitta.core.version.Siblings;
 import java.nio.charset.StandardCharsets;

@@ -1,11 +1,11 @@
 package aitta.simulation;
 
 import aitta.core.model.Key;
-import aitta.core.quorum.ConsistencyLevel;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
-import aitta.core.quorum.Request.Content;
-import aitta.core.quorum.Request.Supersedes;
+import aitta.core.request.ConsistencyLevel;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
+import aitta.core.request.Request.Content;
+import aitta.core.request.Request.Supersedes;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.cluster.settings.SettingsKeeper;
 import aitta.testing.DirectRef;

@@ -1,8 +1,8 @@
 package aitta.simulation;
 
 import aitta.core.model.NodeId;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.core.ring.Owners;
 import aitta.core.strong.request.ObjectRequestExecutor;
 import aitta.server.cluster.NodeContext;

@@ -1,6 +1,7 @@
 package aitta.core.quorum;
 
 import aitta.core.model.NodeId;
+import aitta.core.request.Request;
 import aitta.core.ring.Route;
 import aitta.core.version.ClientContext;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 /**
- * Client requests, their outcomes, and the state machines (rounds) that decide when enough replicas
- * have responded. Dynamo, SOSP 2007, sections 4.5 and 4.6.
+ * The state machines (rounds) of quorum reads and writes, which decide when enough replicas have
+ * responded. Dynamo, SOSP 2007, sections 4.5 and 4.6.
  *
  * <p>A round consumes responses, refusals and timeouts, and returns the next step for a coordinator
  * to execute. Rounds use no actor, network or clock. Their decisions depend on which responses have
@@ -13,8 +13,6 @@
  *       strict}, only owners count.
  *   <li>A write round ends with the version, or a hint for it, stored for every owner, as long as
  *       any node accepts hints.
- *   <li>A request carries everything it depends on, including the bucket's properties, so that
- *       every coordinator interprets it the same way.
  * </ul>
  *
  * <p>Unlike in the paper, a read contacts r replicas instead of all N, and asks all but one of them

@@ -1,9 +1,9 @@
 package aitta.core.strong;
 
 import aitta.core.model.Key;
-import aitta.core.quorum.ListEntry;
-import aitta.core.quorum.ListRequest;
-import aitta.core.quorum.ListRequest.Show;
+import aitta.core.request.ListEntry;
+import aitta.core.request.ListRequest;
+import aitta.core.request.ListRequest.Show;
 import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.LogTime;
 import aitta.core.version.Version;

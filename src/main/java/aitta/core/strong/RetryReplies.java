@@ -2,7 +2,7 @@ package aitta.core.strong;
 
 import aitta.core.codec.Input;
 import aitta.core.codec.Output;
-import aitta.core.quorum.Request.DedupId;
+import aitta.core.request.Request.DedupId;
 import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Transaction;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package aitta.core.strong;
 
 import aitta.core.model.Key;
-import aitta.core.quorum.FieldOrder;
+import aitta.core.request.FieldOrder;
 import aitta.core.strong.row.Layout;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;

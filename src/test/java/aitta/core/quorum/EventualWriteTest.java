@@ -8,6 +8,8 @@ import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.WriteRound.SendHint;
 import aitta.core.quorum.WriteRound.SendStore;
+import aitta.core.request.ConsistencyLevel;
+import aitta.core.request.Request;
 import aitta.core.ring.Route;
 import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;

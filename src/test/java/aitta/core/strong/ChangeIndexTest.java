@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.codec.Output;
 import aitta.core.feed.FeedPosition;
 import aitta.core.model.Key;
-import aitta.core.quorum.ListRequest.Show;
+import aitta.core.request.ListRequest.Show;
 import aitta.core.strong.request.Cleaner;
 import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Transaction;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
-import aitta.core.quorum.ConsistencyLevel;
-import aitta.core.quorum.ListRequest.Show;
-import aitta.core.quorum.Request;
+import aitta.core.request.ConsistencyLevel;
+import aitta.core.request.ListRequest.Show;
+import aitta.core.request.Request;
 import aitta.core.strong.GroupRecord.Pending;
 import aitta.core.strong.request.ObjectRequestExecutor;
 import aitta.core.version.Siblings;

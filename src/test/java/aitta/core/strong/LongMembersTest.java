@@ -3,11 +3,11 @@ package aitta.core.strong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.Key;
-import aitta.core.quorum.FieldOrder;
-import aitta.core.quorum.FieldRange;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
-import aitta.core.quorum.StoredFieldPage;
+import aitta.core.request.FieldOrder;
+import aitta.core.request.FieldRange;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
+import aitta.core.request.StoredFieldPage;
 import aitta.core.strong.request.ObjectRequestExecutor;
 import aitta.core.version.Dot;
 import java.time.Duration;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.HistoryRound;
-import aitta.core.quorum.Request;
-import aitta.core.quorum.Request.Supersedes;
+import aitta.core.request.ConsistencyLevel;
+import aitta.core.request.Request;
+import aitta.core.request.Request.Supersedes;
 import aitta.core.version.ContextTokens.InvalidContextException;
 import aitta.server.eventual.replica.ReplicaWriter;
 import aitta.server.eventual.replica.SiblingLimits;

@@ -2,10 +2,10 @@ package aitta.core.version;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.quorum.ConsistencyLevel;
 import aitta.core.quorum.HistoryRound;
-import aitta.core.quorum.Request;
-import aitta.core.quorum.Request.Supersedes;
+import aitta.core.request.ConsistencyLevel;
+import aitta.core.request.Request;
+import aitta.core.request.Request.Supersedes;
 import aitta.server.eventual.replica.ReplicaWriter;
 import aitta.server.eventual.replica.SiblingLimits;
 import aitta.server.eventual.replica.VersionAssignment;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.api.BucketProperty;
 import aitta.core.model.NodeId;
-import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.request.ConsistencyLevel;
 import aitta.core.ring.Ring;
 import aitta.server.cluster.membership.RingChange;
 import aitta.server.cluster.membership.RingKeeper;

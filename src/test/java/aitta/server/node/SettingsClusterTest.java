@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import aitta.api.BucketProperty;
-import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.request.ConsistencyLevel;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.cluster.settings.BucketSamples;
 import aitta.server.cluster.settings.BucketUpdate;

@@ -7,9 +7,9 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.api.BackupReport;
 import aitta.core.model.Key;
-import aitta.core.quorum.ConsistencyLevel;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.ConsistencyLevel;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.core.version.Precondition;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.membership.directory.DataDirectory;

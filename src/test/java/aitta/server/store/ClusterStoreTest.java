@@ -2,8 +2,8 @@ package aitta.server.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.core.quorum.ListOutcome;
-import aitta.core.quorum.ListRequest;
+import aitta.core.request.ListOutcome;
+import aitta.core.request.ListRequest;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

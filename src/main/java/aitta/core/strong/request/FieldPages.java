@@ -2,9 +2,9 @@ package aitta.core.strong.request;
 
 import aitta.core.model.FieldNames;
 import aitta.core.model.Key;
-import aitta.core.quorum.FieldOrder;
-import aitta.core.quorum.FieldRange;
-import aitta.core.quorum.StoredFieldPage;
+import aitta.core.request.FieldOrder;
+import aitta.core.request.FieldRange;
+import aitta.core.request.StoredFieldPage;
 import aitta.core.strong.Fields;
 import aitta.core.strong.Fields.Field;
 import aitta.core.strong.ObjectStore;

@@ -2,8 +2,8 @@ package aitta.core.strong.request;
 
 import aitta.core.codec.Input;
 import aitta.core.codec.Output;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.StoredValue;
 import aitta.core.strong.Versions;

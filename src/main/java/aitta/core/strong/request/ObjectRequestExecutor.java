@@ -2,10 +2,10 @@ package aitta.core.strong.request;
 
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
-import aitta.core.quorum.FieldOrder;
-import aitta.core.quorum.FieldRange;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.FieldOrder;
+import aitta.core.request.FieldRange;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.core.strong.DecimalText;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.ObjectType;

@@ -1,7 +1,7 @@
 package aitta.core.strong.request;
 
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.row.Meter;
 import aitta.core.strong.row.Notice;

@@ -1,7 +1,7 @@
 package aitta.core.strong.request;
 
 import aitta.core.model.Key;
-import aitta.core.quorum.Request;
+import aitta.core.request.Request;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.StoredObject;
 import aitta.core.strong.row.Notice;

@@ -32,7 +32,7 @@ import java.util.List;
  *   <li>{@code l generation(8) hash(32) chunk} continues a c or n row whose member name is too long
  *       for one row; see {@code LongKeyMap}.
  *   <li>{@code n generation(8) score member} indexes a sorted set in {@link
- *       aitta.core.quorum.FieldOrder#LOWEST} order. For a stream, n rows index the pending entries
+ *       aitta.core.request.FieldOrder#LOWEST} order. For a stream, n rows index the pending entries
  *       by group and consumer.
  *   <li>{@code o bucket \0 name} holds an object.
  *   <li>{@code p nodeId(8) block} holds the replies to the node's last writes, for one block of

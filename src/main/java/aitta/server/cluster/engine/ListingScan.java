@@ -1,6 +1,6 @@
 package aitta.server.cluster.engine;
 
-import aitta.core.quorum.ListEntry;
+import aitta.core.request.ListEntry;
 
 /**
  * Iterates over the rows of one range in one engine, in byte order. It blocks on the disk and is

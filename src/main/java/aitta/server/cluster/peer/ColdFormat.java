@@ -4,8 +4,8 @@ import static java.util.Map.entry;
 
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.core.ring.Acceptor;
 import aitta.core.ring.AcceptorState.AcceptedReplicaSet;
 import aitta.core.ring.ProposalNumber;

@@ -1,6 +1,6 @@
 package aitta.server.cluster.peer;
 
-import aitta.core.quorum.Outcome;
+import aitta.core.request.Outcome;
 import aitta.server.cluster.peer.message.PeerMessage;
 
 /**

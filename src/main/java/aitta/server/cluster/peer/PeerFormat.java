@@ -6,7 +6,7 @@ import aitta.core.codec.Output;
 import aitta.core.codec.Rope;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.quorum.Outcome;
+import aitta.core.request.Outcome;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Context;
 import aitta.core.version.Digest;

@@ -2,7 +2,7 @@ package aitta.server.cluster.settings;
 
 import aitta.api.BucketProperty;
 import aitta.core.model.Spread;
-import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.request.ConsistencyLevel;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumMap;

@@ -1,7 +1,7 @@
 package aitta.server.eventual.coordinator;
 
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.core.ring.Route;
 import aitta.core.version.ClientContext;
 import aitta.server.cluster.peer.message.PeerMessage;

@@ -2,7 +2,7 @@ package aitta.server.eventual.coordinator;
 
 import aitta.core.model.NodeId;
 import aitta.core.quorum.HistoryRound;
-import aitta.core.quorum.Request;
+import aitta.core.request.Request;
 import aitta.core.ring.Route;
 import aitta.core.version.ClientContext;
 import aitta.server.cluster.peer.message.PeerMessage;

@@ -1,7 +1,7 @@
 package aitta.server.eventual.coordinator;
 
 import aitta.core.model.NodeId;
-import aitta.core.quorum.Request;
+import aitta.core.request.Request;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.Coordinator;

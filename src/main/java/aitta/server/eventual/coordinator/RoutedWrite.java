@@ -1,6 +1,6 @@
 package aitta.server.eventual.coordinator;
 
-import aitta.core.quorum.Request;
+import aitta.core.request.Request;
 import aitta.core.ring.Route;
 import aitta.core.version.ClientContext;
 import aitta.server.cluster.request.Coordinator;

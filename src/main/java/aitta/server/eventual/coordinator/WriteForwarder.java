@@ -1,8 +1,8 @@
 package aitta.server.eventual.coordinator;
 
 import aitta.core.model.NodeId;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.core.ring.Route;
 import aitta.server.cluster.peer.DroppedResponse;
 import aitta.server.cluster.peer.message.PeerMessage;

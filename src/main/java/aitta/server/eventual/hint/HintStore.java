@@ -3,7 +3,7 @@ package aitta.server.eventual.hint;
 import aitta.core.codec.MalformedException;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.quorum.Request;
+import aitta.core.request.Request;
 import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Digest;

@@ -5,7 +5,7 @@ import aitta.core.feed.KnownFeedPositions;
 import aitta.core.model.Invariant;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.quorum.Request;
+import aitta.core.request.Request;
 import aitta.core.ring.Acceptor;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.version.AssignedVersion;

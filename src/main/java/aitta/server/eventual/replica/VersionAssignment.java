@@ -1,6 +1,6 @@
 package aitta.server.eventual.replica;
 
-import aitta.core.quorum.Request;
+import aitta.core.request.Request;
 import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Context;

@@ -2,8 +2,8 @@ package aitta.server.frontend.metrics;
 
 import aitta.api.Build;
 import aitta.api.MetricsReport;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.server.frontend.http.request.RequestKind;
 import aitta.server.frontend.http.request.Telemetry;
 import aitta.server.frontend.redis.RedisTraffic;

@@ -1,6 +1,6 @@
 package aitta.server.frontend.redis;
 
-import aitta.core.quorum.Request.Waiter;
+import aitta.core.request.Request.Waiter;
 import aitta.server.store.Store;
 import java.util.concurrent.ThreadLocalRandom;
 

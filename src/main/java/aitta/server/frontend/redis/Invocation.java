@@ -2,8 +2,8 @@ package aitta.server.frontend.redis;
 
 import aitta.core.model.Key;
 import aitta.core.model.Spread;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.server.cluster.request.RequestTrace;
 import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.redis.channel.Channels;

@@ -3,9 +3,9 @@ package aitta.server.frontend.redis;
 import static aitta.server.frontend.redis.DataRequests.ascii;
 
 import aitta.core.model.Spread;
-import aitta.core.quorum.ListEntry;
-import aitta.core.quorum.ListOutcome;
-import aitta.core.quorum.ListRequest;
+import aitta.core.request.ListEntry;
+import aitta.core.request.ListOutcome;
+import aitta.core.request.ListRequest;
 import aitta.server.frontend.redis.Command.Access;
 import aitta.server.frontend.redis.command.Glob;
 import aitta.server.frontend.redis.command.KeySpec;

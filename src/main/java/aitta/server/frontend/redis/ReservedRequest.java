@@ -1,7 +1,7 @@
 package aitta.server.frontend.redis;
 
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Permit;

@@ -2,10 +2,10 @@ package aitta.server.store.admin;
 
 import aitta.api.BucketProperty;
 import aitta.core.model.NodeId;
-import aitta.core.quorum.ConsistencyLevel;
-import aitta.core.quorum.ListOutcome;
-import aitta.core.quorum.ListRequest;
-import aitta.core.quorum.ListRequest.Show;
+import aitta.core.request.ConsistencyLevel;
+import aitta.core.request.ListOutcome;
+import aitta.core.request.ListRequest;
+import aitta.core.request.ListRequest.Show;
 import aitta.server.cluster.control.ControlPlane;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.cluster.settings.BucketNotEmptyException;

@@ -1,12 +1,12 @@
 package aitta.server.store.listing;
 
 import aitta.core.model.Key;
-import aitta.core.quorum.ConsistencyLevel;
-import aitta.core.quorum.ListEntry;
-import aitta.core.quorum.ListOutcome;
-import aitta.core.quorum.ListRequest;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.ConsistencyLevel;
+import aitta.core.request.ListEntry;
+import aitta.core.request.ListOutcome;
+import aitta.core.request.ListRequest;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.core.version.ClientView;
 import java.time.Duration;
 import java.util.HashMap;

@@ -2,8 +2,8 @@ package aitta.server.store.listing;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.quorum.ListEntry;
-import aitta.core.quorum.ListOutcome;
+import aitta.core.request.ListEntry;
+import aitta.core.request.ListOutcome;
 import aitta.core.ring.Route;
 import aitta.server.cluster.peer.message.ListingMessage;
 import java.util.ArrayDeque;

@@ -1,7 +1,7 @@
 package aitta.server.store.listing;
 
-import aitta.core.quorum.ListOutcome;
-import aitta.core.quorum.ListRequest;
+import aitta.core.request.ListOutcome;
+import aitta.core.request.ListRequest;
 import aitta.server.cluster.peer.message.ListingMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.support.concurrent.Stages;

@@ -2,11 +2,11 @@ package aitta.server.store.listing;
 
 import aitta.core.model.NodeId;
 import aitta.core.model.Spread;
-import aitta.core.quorum.ConsistencyLevel;
-import aitta.core.quorum.ListOutcome;
-import aitta.core.quorum.ListRequest;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.ConsistencyLevel;
+import aitta.core.request.ListOutcome;
+import aitta.core.request.ListRequest;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.core.ring.Route;
 import aitta.server.cluster.peer.SharedContext;
 import java.util.Comparator;

@@ -1,10 +1,10 @@
 package aitta.server.store.listing;
 
 import aitta.core.model.NodeId;
-import aitta.core.quorum.ListOutcome;
-import aitta.core.quorum.ListRequest;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.ListOutcome;
+import aitta.core.request.ListRequest;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.ListingMessage;
 import aitta.server.cluster.peer.message.PeerMessage;

@@ -1,8 +1,8 @@
 package aitta.server.store.listing;
 
 import aitta.core.codec.MalformedException;
-import aitta.core.quorum.ListEntry;
-import aitta.core.quorum.ListRequest.Show;
+import aitta.core.request.ListEntry;
+import aitta.core.request.ListRequest.Show;
 import aitta.server.cluster.engine.ListingScan;
 import aitta.server.cluster.engine.ListingSource;
 import aitta.server.cluster.peer.message.ListingMessage;

@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param id consists of the id of the node that accepted the request, a dot, and a random number;
  *     see {@link #sharded}
  * @param prefix the key prefix, encoded as one character per byte; empty for all keys
- * @param to exclusive upper bound of the rows to delete; see {@link aitta.core.quorum.ListRequest}
+ * @param to exclusive upper bound of the rows to delete; see {@link aitta.core.request.ListRequest}
  * @param startedMillis when the request was accepted, in milliseconds since 1970
  */
 public record DeletionJob(String id, String bucket, String prefix, String to, long startedMillis) {

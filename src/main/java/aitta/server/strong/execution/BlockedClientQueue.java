@@ -2,8 +2,8 @@ package aitta.server.strong.execution;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.row.EntryFullException;
 import aitta.core.strong.row.RerunError;

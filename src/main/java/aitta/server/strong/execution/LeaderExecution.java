@@ -2,9 +2,9 @@ package aitta.server.strong.execution;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
 import aitta.core.raft.Position;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.core.strong.ChangeIndex;
 import aitta.core.strong.IndexRebuild;
 import aitta.core.strong.ObjectStore;

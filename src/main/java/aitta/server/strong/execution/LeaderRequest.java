@@ -1,9 +1,9 @@
 package aitta.server.strong.execution;
 
 import aitta.core.model.NodeId;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
 import aitta.core.raft.Confirmation;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.core.version.ClientContext;
 import aitta.server.cluster.peer.message.PeerMessage;
 import java.util.List;

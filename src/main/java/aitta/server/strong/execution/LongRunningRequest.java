@@ -1,7 +1,7 @@
 package aitta.server.strong.execution;
 
-import aitta.core.quorum.Outcome;
 import aitta.core.raft.Position;
+import aitta.core.request.Outcome;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.row.Meter;
 import aitta.core.strong.row.RerunError;

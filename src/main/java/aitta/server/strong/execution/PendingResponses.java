@@ -2,8 +2,8 @@ package aitta.server.strong.execution;
 
 import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
-import aitta.core.quorum.Outcome;
 import aitta.core.raft.Position;
+import aitta.core.request.Outcome;
 import aitta.core.strong.request.RequestExecutor;
 import aitta.core.strong.row.Notice;
 import aitta.server.support.clock.NodeClock;

@@ -1,6 +1,6 @@
 package aitta.server.strong.execution;
 
-import aitta.core.quorum.Request;
+import aitta.core.request.Request;
 import aitta.server.support.clock.NodeClock;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

@@ -2,8 +2,8 @@ package aitta.server.strong.replica;
 
 import aitta.core.feed.FeedPosition;
 import aitta.core.feed.KnownFeedPositions;
-import aitta.core.quorum.ListEntry;
-import aitta.core.quorum.ListRequest.Show;
+import aitta.core.request.ListEntry;
+import aitta.core.request.ListRequest.Show;
 import aitta.core.strong.ChangeIndex;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;

@@ -1,8 +1,8 @@
 package aitta.server.strong.routing;
 
 import aitta.core.model.NodeId;
-import aitta.core.quorum.Request.DedupId;
 import aitta.core.raft.Confirmation;
+import aitta.core.request.Request.DedupId;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,7 +1,7 @@
 package aitta.server.strong.routing;
 
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.core.ring.Route;
 import aitta.server.cluster.request.Coordinator;
 import aitta.server.cluster.request.RequestActor;

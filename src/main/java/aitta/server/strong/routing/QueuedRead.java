@@ -1,9 +1,9 @@
 package aitta.server.strong.routing;
 
 import aitta.core.model.NodeId;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
-import aitta.core.quorum.StoredFieldPage;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
+import aitta.core.request.StoredFieldPage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.Coordinator;
 import aitta.server.cluster.request.LocalResponse;

@@ -3,9 +3,9 @@ package aitta.server.strong.table;
 import static aitta.core.strong.RangeListing.bytes;
 import static aitta.core.strong.RangeListing.text;
 
-import aitta.core.quorum.ListEntry;
-import aitta.core.quorum.ListRequest;
-import aitta.core.quorum.ListRequest.Show;
+import aitta.core.request.ListEntry;
+import aitta.core.request.ListRequest;
+import aitta.core.request.ListRequest.Show;
 import aitta.core.strong.RangeListing;
 import aitta.core.strong.row.LogTime;
 import aitta.server.cluster.engine.ListingScan;

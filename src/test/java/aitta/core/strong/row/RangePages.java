@@ -1,9 +1,9 @@
 package aitta.core.strong.row;
 
-import aitta.core.quorum.ListEntry;
-import aitta.core.quorum.ListOutcome;
-import aitta.core.quorum.ListRequest;
-import aitta.core.quorum.ListRequest.Show;
+import aitta.core.request.ListEntry;
+import aitta.core.request.ListOutcome;
+import aitta.core.request.ListRequest;
+import aitta.core.request.ListRequest.Show;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.RangeListing;
 import aitta.core.strong.StoredObject;

@@ -2,7 +2,7 @@ package aitta.server.cluster.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.request.ConsistencyLevel;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.api.BucketProperty;
 import aitta.core.model.NodeId;
-import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.request.ConsistencyLevel;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.support.config.TimeFactor;
 import aitta.testing.TestLimits;

@@ -1,7 +1,7 @@
 package aitta.server.cluster.settings;
 
 import aitta.api.BucketProperty;
-import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.request.ConsistencyLevel;
 import java.time.Duration;
 import java.util.Map;
 

@@ -8,9 +8,9 @@ import static aitta.server.eventual.coordinator.FakeReplicas.read;
 import static aitta.server.eventual.coordinator.FakeReplicas.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.core.quorum.ConsistencyLevel;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.ConsistencyLevel;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 import java.time.Duration;

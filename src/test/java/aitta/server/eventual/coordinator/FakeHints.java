@@ -2,7 +2,7 @@ package aitta.server.eventual.coordinator;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.quorum.Request;
+import aitta.core.request.Request;
 import aitta.core.version.AssignedVersion;
 import aitta.core.version.Dot;
 import aitta.core.version.NextVersion;

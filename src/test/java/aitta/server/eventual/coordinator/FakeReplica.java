@@ -1,7 +1,7 @@
 package aitta.server.eventual.coordinator;
 
 import aitta.core.model.Key;
-import aitta.core.quorum.Request;
+import aitta.core.request.Request;
 import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Dot;

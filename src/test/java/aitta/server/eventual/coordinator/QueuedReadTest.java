@@ -3,10 +3,10 @@ package aitta.server.eventual.coordinator;
 import static aitta.server.eventual.coordinator.FakeReplicas.STRONG_KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.core.quorum.ConsistencyLevel;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
-import aitta.core.quorum.StoredFieldPage;
+import aitta.core.request.ConsistencyLevel;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
+import aitta.core.request.StoredFieldPage;
 import aitta.core.version.ClientContext;
 import aitta.server.store.RequestScope;
 import aitta.server.support.memory.Account;

@@ -10,9 +10,9 @@ import static aitta.server.eventual.coordinator.FakeReplicas.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.NodeId;
-import aitta.core.quorum.ConsistencyLevel;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.ConsistencyLevel;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.server.cluster.request.RunningRequest;
 import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Permit;

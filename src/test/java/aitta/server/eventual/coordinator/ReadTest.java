@@ -9,8 +9,8 @@ import static aitta.server.eventual.coordinator.FakeReplicas.valuesOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.NodeId;
-import aitta.core.quorum.ConsistencyLevel;
-import aitta.core.quorum.Outcome;
+import aitta.core.request.ConsistencyLevel;
+import aitta.core.request.Outcome;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.cluster.request.PeerHealth;
 import aitta.server.cluster.request.RequestTrace;

@@ -7,8 +7,8 @@ import static aitta.server.eventual.coordinator.FakeReplicas.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.Key;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.core.version.ClientContext;
 import java.time.Duration;
 import java.util.List;

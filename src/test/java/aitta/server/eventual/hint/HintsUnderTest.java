@@ -2,7 +2,7 @@ package aitta.server.eventual.hint;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.quorum.Request;
+import aitta.core.request.Request;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.Peers;

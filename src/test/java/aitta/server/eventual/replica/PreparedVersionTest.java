@@ -4,7 +4,7 @@ import static aitta.server.eventual.replica.ReplicaUnderTest.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.Key;
-import aitta.core.quorum.Request;
+import aitta.core.request.Request;
 import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Context;

@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.quorum.Request;
+import aitta.core.request.Request;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Siblings;

@@ -1,8 +1,8 @@
 package aitta.server.eventual.replica;
 
 import aitta.core.model.Key;
-import aitta.core.quorum.ConsistencyLevel;
-import aitta.core.quorum.Request;
+import aitta.core.request.ConsistencyLevel;
+import aitta.core.request.Request;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Context;
 import aitta.core.version.Dot;

@@ -3,7 +3,7 @@ package aitta.server.frontend.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.api.Json;
-import aitta.core.quorum.Outcome;
+import aitta.core.request.Outcome;
 import aitta.server.cluster.settings.BucketProperties;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package aitta.server.frontend.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.core.quorum.Request;
+import aitta.core.request.Request;
 import aitta.core.version.Precondition;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;

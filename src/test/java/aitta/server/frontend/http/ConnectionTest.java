@@ -2,7 +2,7 @@ package aitta.server.frontend.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.core.quorum.Outcome;
+import aitta.core.request.Outcome;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;

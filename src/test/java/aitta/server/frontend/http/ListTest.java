@@ -3,9 +3,9 @@ package aitta.server.frontend.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.api.Json;
-import aitta.core.quorum.ConsistencyLevel;
-import aitta.core.quorum.ListOutcome;
-import aitta.core.quorum.ListRequest;
+import aitta.core.request.ConsistencyLevel;
+import aitta.core.request.ListOutcome;
+import aitta.core.request.ListRequest;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.cluster.settings.BucketSamples;
 import aitta.server.frontend.http.limit.BodyMemory;

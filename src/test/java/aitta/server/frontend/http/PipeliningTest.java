@@ -2,8 +2,8 @@ package aitta.server.frontend.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;

@@ -3,7 +3,7 @@ package aitta.server.frontend.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import aitta.core.quorum.Outcome;
+import aitta.core.request.Outcome;
 import aitta.server.frontend.http.settings.HttpServerSettings;
 import aitta.testing.TestLimits;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package aitta.server.frontend.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import aitta.core.quorum.Outcome;
+import aitta.core.request.Outcome;
 import aitta.server.support.security.Protection;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

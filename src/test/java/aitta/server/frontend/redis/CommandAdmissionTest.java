@@ -3,7 +3,7 @@ package aitta.server.frontend.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import aitta.core.quorum.Outcome;
+import aitta.core.request.Outcome;
 import aitta.server.frontend.connection.AdmissionQueue;
 import java.io.IOException;
 import java.net.Socket;

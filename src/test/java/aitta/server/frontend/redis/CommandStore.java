@@ -2,10 +2,10 @@ package aitta.server.frontend.redis;
 
 import aitta.core.model.Key;
 import aitta.core.model.Spread;
-import aitta.core.quorum.ListOutcome;
-import aitta.core.quorum.ListRequest;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.ListOutcome;
+import aitta.core.request.ListRequest;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.core.strong.DecidedRows;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.row.Notice;

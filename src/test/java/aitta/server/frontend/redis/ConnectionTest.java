@@ -2,7 +2,7 @@ package aitta.server.frontend.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.core.quorum.Outcome;
+import aitta.core.request.Outcome;
 import aitta.server.support.security.AuditSink;
 import aitta.server.support.security.Protection;
 import aitta.server.support.security.TestAuthority;

@@ -3,8 +3,8 @@ package aitta.server.frontend.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.Key;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.core.strong.DecidedRows;
 import aitta.fuzz.FuzzTest;
 import aitta.server.frontend.redis.command.CommandRequest;

@@ -3,7 +3,7 @@ package aitta.server.frontend.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.Key;
-import aitta.core.quorum.Outcome;
+import aitta.core.request.Outcome;
 import aitta.core.strong.ObjectStore;
 import aitta.server.support.memory.Account;
 import java.nio.charset.StandardCharsets;

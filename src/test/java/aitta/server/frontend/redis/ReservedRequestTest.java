@@ -2,7 +2,7 @@ package aitta.server.frontend.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.core.quorum.Outcome;
+import aitta.core.request.Outcome;
 import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Permit;
 import java.nio.charset.StandardCharsets;

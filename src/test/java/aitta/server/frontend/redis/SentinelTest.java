@@ -3,7 +3,7 @@ package aitta.server.frontend.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.NodeId;
-import aitta.core.quorum.Outcome;
+import aitta.core.request.Outcome;
 import aitta.core.ring.ReplicationPlan;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;

@@ -2,8 +2,8 @@ package aitta.server.frontend.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.server.support.security.Protection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.cli.CommandLineRun;
 import aitta.core.model.Key;
-import aitta.core.quorum.Outcome;
+import aitta.core.request.Outcome;
 import aitta.core.strong.DecidedRows;
 import aitta.core.strong.SavedObjects;
 import aitta.core.version.Siblings;

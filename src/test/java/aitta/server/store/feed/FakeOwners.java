@@ -4,7 +4,7 @@ import aitta.core.feed.FeedPosition;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.model.PartKind;
-import aitta.core.quorum.ListEntry;
+import aitta.core.request.ListEntry;
 import aitta.server.cluster.peer.message.RangeMessage.Changed;
 import aitta.server.cluster.peer.message.RangeMessage.Changes;
 import aitta.server.cluster.peer.message.RangeMessage.FetchChanges;

@@ -2,12 +2,12 @@ package aitta.server.store.listing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.core.quorum.ListEntry;
-import aitta.core.quorum.ListOutcome;
-import aitta.core.quorum.ListRequest;
-import aitta.core.quorum.ListRequest.Show;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.ListEntry;
+import aitta.core.request.ListOutcome;
+import aitta.core.request.ListRequest;
+import aitta.core.request.ListRequest.Show;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.quorum.ListEntry;
-import aitta.core.quorum.ListOutcome;
+import aitta.core.request.ListEntry;
+import aitta.core.request.ListOutcome;
 import aitta.server.cluster.peer.message.ListingMessage;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,8 +3,8 @@ package aitta.server.store.listing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.Key;
-import aitta.core.quorum.ListEntry;
-import aitta.core.quorum.ListRequest;
+import aitta.core.request.ListEntry;
+import aitta.core.request.ListRequest;
 import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;

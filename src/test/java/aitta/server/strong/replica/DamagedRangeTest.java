@@ -8,9 +8,9 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.quorum.Outcome;
 import aitta.core.raft.Members;
 import aitta.core.raft.Position;
+import aitta.core.request.Outcome;
 import aitta.core.strong.row.Layout;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.persistence.state.StateStore;

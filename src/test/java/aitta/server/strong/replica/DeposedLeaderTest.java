@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
 import aitta.core.raft.Entry;
 import aitta.core.raft.Message;
 import aitta.core.raft.Position;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.replica.TestJournal;
 import aitta.server.eventual.replica.TestSystem;

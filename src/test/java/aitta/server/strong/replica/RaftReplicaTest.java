@@ -5,12 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.quorum.ConsistencyLevel;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
 import aitta.core.raft.Members;
 import aitta.core.raft.Message;
 import aitta.core.raft.Position;
+import aitta.core.request.ConsistencyLevel;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.core.strong.BucketSize;
 import aitta.core.version.Dot;
 import aitta.server.cluster.peer.message.PeerMessage;

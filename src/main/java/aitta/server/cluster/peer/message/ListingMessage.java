@@ -1,7 +1,7 @@
 package aitta.server.cluster.peer.message;
 
-import aitta.core.quorum.ListEntry;
-import aitta.core.quorum.ListRequest;
+import aitta.core.request.ListEntry;
+import aitta.core.request.ListRequest;
 import java.util.ArrayList;
 import java.util.List;
 

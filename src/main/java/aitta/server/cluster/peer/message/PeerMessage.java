@@ -2,9 +2,9 @@ package aitta.server.cluster.peer.message;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
 import aitta.core.raft.Confirmation;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Digest;
 import aitta.core.version.Siblings;

@@ -2,7 +2,7 @@ package aitta.server.cluster.peer.message;
 
 import aitta.core.feed.FeedPosition;
 import aitta.core.model.Key;
-import aitta.core.quorum.ListEntry;
+import aitta.core.request.ListEntry;
 import aitta.core.version.Digest;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;

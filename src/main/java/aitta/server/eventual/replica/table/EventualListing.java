@@ -1,9 +1,9 @@
 package aitta.server.eventual.replica.table;
 
 import aitta.core.codec.Input;
-import aitta.core.quorum.ListEntry;
-import aitta.core.quorum.ListRequest;
-import aitta.core.quorum.ListRequest.Show;
+import aitta.core.request.ListEntry;
+import aitta.core.request.ListRequest;
+import aitta.core.request.ListRequest.Show;
 import aitta.core.version.ClientView;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;

@@ -1,6 +1,6 @@
 package aitta.server.eventual.replica.table;
 
-import aitta.core.quorum.ListRequest;
+import aitta.core.request.ListRequest;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;

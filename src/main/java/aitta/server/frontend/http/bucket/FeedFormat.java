@@ -5,7 +5,7 @@ import aitta.api.KeyPage;
 import aitta.api.ProblemType;
 import aitta.api.SiblingList;
 import aitta.core.model.Key;
-import aitta.core.quorum.ListRequest;
+import aitta.core.request.ListRequest;
 import aitta.server.cluster.peer.message.RangeMessage.Changed;
 import aitta.server.frontend.http.request.EventStreams;
 import aitta.server.frontend.http.response.Refusal;

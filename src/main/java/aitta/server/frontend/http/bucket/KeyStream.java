@@ -1,8 +1,8 @@
 package aitta.server.frontend.http.bucket;
 
 import aitta.api.ProblemType;
-import aitta.core.quorum.ListOutcome;
-import aitta.core.quorum.ListRequest;
+import aitta.core.request.ListOutcome;
+import aitta.core.request.ListRequest;
 import aitta.server.frontend.http.limit.BodyMemory;
 import aitta.server.frontend.http.request.ApiCall;
 import aitta.server.frontend.http.response.Problems;

@@ -1,10 +1,10 @@
 package aitta.server.frontend.http.bucket;
 
 import aitta.api.ProblemType;
-import aitta.core.quorum.ConsistencyLevel;
-import aitta.core.quorum.ListEntry;
-import aitta.core.quorum.ListOutcome;
-import aitta.core.quorum.ListRequest;
+import aitta.core.request.ConsistencyLevel;
+import aitta.core.request.ListEntry;
+import aitta.core.request.ListOutcome;
+import aitta.core.request.ListRequest;
 import aitta.server.frontend.http.limit.StoreCall;
 import aitta.server.frontend.http.request.ApiCall;
 import aitta.server.frontend.http.response.Refusal;

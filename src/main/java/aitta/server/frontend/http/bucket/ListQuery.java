@@ -1,8 +1,8 @@
 package aitta.server.frontend.http.bucket;
 
 import aitta.core.model.Key;
-import aitta.core.quorum.ConsistencyLevel;
-import aitta.core.quorum.ListRequest;
+import aitta.core.request.ConsistencyLevel;
+import aitta.core.request.ListRequest;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.settings.HttpServerSettings;
 import aitta.server.frontend.http.syntax.Cursor;

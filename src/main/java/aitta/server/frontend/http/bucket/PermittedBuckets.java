@@ -1,8 +1,8 @@
 package aitta.server.frontend.http.bucket;
 
-import aitta.core.quorum.ListEntry;
-import aitta.core.quorum.ListOutcome;
-import aitta.core.quorum.ListRequest;
+import aitta.core.request.ListEntry;
+import aitta.core.request.ListOutcome;
+import aitta.core.request.ListRequest;
 import aitta.server.frontend.http.settings.HttpServerSettings;
 import java.time.Duration;
 import java.util.ArrayList;

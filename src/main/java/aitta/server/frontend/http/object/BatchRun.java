@@ -6,7 +6,7 @@ import aitta.api.Problem;
 import aitta.api.SiblingList;
 import aitta.core.model.Key;
 import aitta.core.model.Token;
-import aitta.core.quorum.Outcome;
+import aitta.core.request.Outcome;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.frontend.http.limit.BodyMemory;
 import aitta.server.frontend.http.limit.StoreCall;

@@ -2,7 +2,7 @@ package aitta.server.frontend.http.object;
 
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
-import aitta.core.quorum.Request;
+import aitta.core.request.Request;
 import aitta.core.strong.DecimalText;
 import aitta.server.frontend.http.response.Refusal;
 import java.nio.charset.StandardCharsets;

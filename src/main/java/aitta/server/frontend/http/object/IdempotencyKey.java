@@ -1,6 +1,6 @@
 package aitta.server.frontend.http.object;
 
-import aitta.core.quorum.Request;
+import aitta.core.request.Request;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.frontend.http.response.Refusal;
 import java.nio.charset.StandardCharsets;

@@ -5,7 +5,7 @@ import aitta.api.Problem;
 import aitta.api.ProblemType;
 import aitta.api.SiblingList;
 import aitta.core.model.Key;
-import aitta.core.quorum.Outcome;
+import aitta.core.request.Outcome;
 import aitta.core.version.ClientContext;
 import aitta.core.version.ClientView;
 import aitta.core.version.Context;

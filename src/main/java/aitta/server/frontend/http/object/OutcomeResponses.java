@@ -2,7 +2,7 @@ package aitta.server.frontend.http.object;
 
 import aitta.api.Problem;
 import aitta.api.ProblemType;
-import aitta.core.quorum.Outcome;
+import aitta.core.request.Outcome;
 import aitta.server.frontend.http.limit.BodyMemory;
 import aitta.server.frontend.http.response.Problems;
 import aitta.server.frontend.http.response.Refusal;

@@ -1,8 +1,8 @@
 package aitta.server.frontend.http.object;
 
 import aitta.core.model.Key;
-import aitta.core.quorum.ConsistencyLevel;
-import aitta.core.quorum.Request;
+import aitta.core.request.ConsistencyLevel;
+import aitta.core.request.Request;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.syntax.Query;

@@ -1,8 +1,8 @@
 package aitta.server.frontend.http.object;
 
 import aitta.core.model.Key;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.frontend.http.response.Refusal;
 

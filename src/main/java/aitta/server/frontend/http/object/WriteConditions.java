@@ -1,7 +1,7 @@
 package aitta.server.frontend.http.object;
 
 import aitta.core.model.Key;
-import aitta.core.quorum.Request.Supersedes;
+import aitta.core.request.Request.Supersedes;
 import aitta.core.version.ContextTokens;
 import aitta.core.version.ContextTokens.InvalidContextException;
 import aitta.core.version.Precondition;

@@ -1,7 +1,7 @@
 package aitta.server.frontend.http.syntax;
 
 import aitta.api.DurationText;
-import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.request.ConsistencyLevel;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.settings.HttpServerSettings;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package aitta.server.frontend.redis.command;
 
-import aitta.core.quorum.Request.Waiter;
+import aitta.core.request.Request.Waiter;
 import aitta.server.frontend.redis.protocol.RedisError;
 import java.math.BigDecimal;
 import java.math.RoundingMode;

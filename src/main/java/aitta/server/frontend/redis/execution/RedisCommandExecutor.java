@@ -1,8 +1,8 @@
 package aitta.server.frontend.redis.execution;
 
 import aitta.core.model.Key;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.request.RequestExecutor;
 import aitta.core.strong.row.EntryFullException;

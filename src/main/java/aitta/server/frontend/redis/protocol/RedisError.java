@@ -1,6 +1,6 @@
 package aitta.server.frontend.redis.protocol;
 
-import aitta.core.quorum.Outcome;
+import aitta.core.request.Outcome;
 import aitta.server.support.config.Sizes;
 
 /**

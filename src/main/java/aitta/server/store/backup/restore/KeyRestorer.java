@@ -1,10 +1,10 @@
 package aitta.server.store.backup.restore;
 
 import aitta.core.model.Key;
-import aitta.core.quorum.ConsistencyLevel;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
-import aitta.core.quorum.Request.Supersedes;
+import aitta.core.request.ConsistencyLevel;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
+import aitta.core.request.Request.Supersedes;
 import aitta.core.version.ClientView;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;

@@ -3,7 +3,7 @@ package aitta.server.store.backup.restore;
 import aitta.api.Json;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
-import aitta.core.quorum.Request;
+import aitta.core.request.Request;
 import aitta.core.ring.Route;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.control.ControlRequests;
@@ -39,7 +39,7 @@ public record RestoreIntake(
     Function<Key, Route> routes,
     Supplier<List<byte[]>> secrets,
     Function<String, BucketProperties> buckets,
-    Function<Request, CompletionStage<aitta.core.quorum.Outcome>> requests) {
+    Function<Request, CompletionStage<aitta.core.request.Outcome>> requests) {
   /**
    * The control-plane topic of the request that makes a node accept another cluster's secrets for
    * context tokens.
@@ -83,7 +83,7 @@ public record RestoreIntake(
     record StrongBucketRequired(String bucket) implements Failed {
       @Override
       public String detail() {
-        return new aitta.core.quorum.Outcome.StrongBucketRequired(bucket).detail();
+        return new aitta.core.request.Outcome.StrongBucketRequired(bucket).detail();
       }
     }
   }

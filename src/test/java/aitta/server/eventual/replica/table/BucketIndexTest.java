@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.merkle.MerkleTree;
 import aitta.core.model.Key;
-import aitta.core.quorum.Request;
+import aitta.core.request.Request;
 import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
 import aitta.core.version.NextVersion;

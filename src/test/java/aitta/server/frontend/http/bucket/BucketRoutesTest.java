@@ -3,7 +3,7 @@ package aitta.server.frontend.http.bucket;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.api.Json;
-import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.request.ConsistencyLevel;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.cluster.settings.BucketSamples;
 import aitta.server.cluster.settings.TooManySettingsException;

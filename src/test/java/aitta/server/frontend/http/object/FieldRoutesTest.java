@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
-import aitta.core.quorum.ConsistencyLevel;
-import aitta.core.quorum.Request;
+import aitta.core.request.ConsistencyLevel;
+import aitta.core.request.Request;
 import aitta.server.frontend.http.RawConnection;
 import aitta.server.frontend.http.TestHttpServer;
 import aitta.server.frontend.http.syntax.Cursor;

@@ -3,7 +3,7 @@ package aitta.server.frontend.http.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.api.Problem;
-import aitta.core.quorum.Outcome;
+import aitta.core.request.Outcome;
 import aitta.core.version.Siblings;
 import java.util.List;
 import java.util.Set;

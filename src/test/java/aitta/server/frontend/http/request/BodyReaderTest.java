@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.api.Json;
 import aitta.api.Problem;
 import aitta.core.model.Key;
-import aitta.core.quorum.Request;
+import aitta.core.request.Request;
 import aitta.server.frontend.http.RawConnection;
 import aitta.server.frontend.http.TestHttpServer;
 import aitta.server.frontend.http.object.BatchHandlers;

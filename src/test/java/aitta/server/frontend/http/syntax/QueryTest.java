@@ -3,7 +3,7 @@ package aitta.server.frontend.http.syntax;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import aitta.core.quorum.ConsistencyLevel;
+import aitta.core.request.ConsistencyLevel;
 import aitta.server.frontend.http.response.Refusal;
 import java.time.Duration;
 import java.util.List;

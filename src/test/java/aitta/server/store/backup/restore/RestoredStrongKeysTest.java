@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
-import aitta.core.quorum.ConsistencyLevel;
-import aitta.core.quorum.Outcome;
-import aitta.core.quorum.Request;
-import aitta.core.quorum.Request.Supersedes;
+import aitta.core.request.ConsistencyLevel;
+import aitta.core.request.Outcome;
+import aitta.core.request.Request;
+import aitta.core.request.Request.Supersedes;
 import aitta.core.strong.DecidedRows;
 import aitta.core.strong.SavedObjects;
 import aitta.core.strong.request.ObjectRequestExecutor;

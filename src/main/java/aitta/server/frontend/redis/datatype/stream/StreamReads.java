@@ -1,7 +1,7 @@
 package aitta.server.frontend.redis.datatype.stream;
 
 import aitta.core.model.Key;
-import aitta.core.quorum.Request.Waiter;
+import aitta.core.request.Request.Waiter;
 import aitta.core.strong.ConsumerGroup;
 import aitta.core.strong.GroupRecord.Consumer;
 import aitta.core.strong.GroupRecord.Pending;

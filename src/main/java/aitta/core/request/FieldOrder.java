@@ -1,4 +1,4 @@
-package aitta.core.quorum;
+package aitta.core.request;
 
 import aitta.core.model.FieldNames;
 import aitta.core.model.Key;

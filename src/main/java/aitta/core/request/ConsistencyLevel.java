@@ -1,4 +1,4 @@
-package aitta.core.quorum;
+package aitta.core.request;
 
 import java.util.Optional;
 

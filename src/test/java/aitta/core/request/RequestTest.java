@@ -1,10 +1,10 @@
-package aitta.core.quorum;
+package aitta.core.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.Key;
-import aitta.core.quorum.Request.Content;
-import aitta.core.quorum.Request.Supersedes;
+import aitta.core.request.Request.Content;
+import aitta.core.request.Request.Supersedes;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Precondition;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package aitta.core.quorum;
+package aitta.core.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;

@@ -1,4 +1,4 @@
-package aitta.core.quorum;
+package aitta.core.request;
 
 /**
  * Selects the fields of an object that a read returns.
