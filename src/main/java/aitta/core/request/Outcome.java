@@ -9,11 +9,6 @@ import java.util.Set;
 
 /** The result of a {@link Request}. Every request gets exactly one outcome before its timeout. */
 public sealed interface Outcome {
-  /** Returns whether this is the failure of a write that has taken effect, or still may. */
-  default boolean failedWithPossibleEffect() {
-    return this instanceof QuorumNotMet notMet && notMet.effect() != QuorumNotMet.Effect.NONE;
-  }
-
   /**
    * A read succeeded.
    *
@@ -26,16 +21,6 @@ public sealed interface Outcome {
   record ReadDone(Siblings siblings, int answered, int n, boolean hasFields) implements Outcome {}
 
   /**
-   * A page of the fields of an object in a strong bucket.
-   *
-   * @param answered the number of replicas to report to the client, which is a majority of the
-   *     owners
-   * @param object the causal context of the object's last change
-   */
-  record FieldsRead(StoredFieldPage page, int answered, int n, ClientContext object)
-      implements Outcome {}
-
-  /**
    * A write succeeded and is durable on w replicas.
    *
    * @param siblings the coordinator's merged versions of the key after the write
@@ -45,63 +30,6 @@ public sealed interface Outcome {
    */
   record WriteDone(Siblings siblings, Dot dot, ClientContext seen, int answered, int n)
       implements Outcome {}
-
-  /**
-   * The commands of a {@link Request.RunCommands} were executed.
-   *
-   * @param reply the reply, encoded in the client's protocol (Redis)
-   */
-  record CommandsDone(byte[] reply) implements Outcome {}
-
-  /**
-   * All requests of an atomic batch were executed.
-   *
-   * @param outcomes one outcome per request, in request order
-   */
-  record BatchDone(List<Outcome> outcomes) implements Outcome {
-    public BatchDone {
-      outcomes = List.copyOf(outcomes);
-    }
-  }
-
-  /**
-   * One request of an atomic batch was refused, so none of the requests was executed.
-   *
-   * @param index zero-based index of the refused request
-   * @param outcome the outcome that this request would have had on its own
-   */
-  record BatchRefused(int index, Outcome outcome) implements Outcome {}
-
-  /**
-   * The request or its response would exceed a limit, so the request was not executed.
-   *
-   * @param maxBytes the limit that was exceeded or, for Redis commands, the limit that would
-   *     suffice
-   * @param detail names the limit that the request itself exceeds, as it would on every retry;
-   *     empty if only the response is too large
-   */
-  record TooLarge(long maxBytes, String detail) implements Outcome {
-    /** Creates the outcome for a response that is too large. */
-    public TooLarge(long maxBytes) {
-      this(maxBytes, "");
-    }
-  }
-
-  /**
-   * A blocking command, such as BLPOP, has no result yet and has changed nothing. The reply is sent
-   * later, once there is a result.
-   *
-   * @param keys the client stays blocked until one of these keys changes
-   * @param commands the commands, rewritten so that they keep their meaning when they are retried
-   */
-  record Blocked(List<Key> keys, byte[] commands) implements Outcome {
-    public Blocked {
-      keys = List.copyOf(keys);
-    }
-  }
-
-  /** The precondition did not hold, so nothing was written. */
-  record PreconditionFailed(Siblings current) implements Outcome {}
 
   /**
    * Too few replicas responded in time.
@@ -149,23 +77,41 @@ public sealed interface Outcome {
     }
   }
 
+  /** Returns whether this is the failure of a write that has taken effect, or still may. */
+  default boolean failedWithPossibleEffect() {
+    return this instanceof QuorumNotMet notMet && notMet.effect() != QuorumNotMet.Effect.NONE;
+  }
+
   /**
    * The write was refused because the key would exceed its limit on the number or total size of
    * siblings.
    */
   record TooManySiblings(int count, long bytes) implements Outcome {}
 
-  /**
-   * The request was refused because it does not apply to the type of the stored object.
-   *
-   * @param detail the actual type, such as "a list"
-   */
-  record WrongKind(String detail) implements Outcome {
-    private static final Set<String> OF_REDIS = Set.of("a list", "a stream");
+  /** The write was refused because its causal context names versions that were never written. */
+  record InvalidContext(String detail) implements Outcome {}
 
-    /** Returns whether the object is a list or a stream, which only Redis commands can access. */
-    public boolean isRedisOnly() {
-      return OF_REDIS.contains(detail);
+  /** The node is overloaded and refused the request without executing it. */
+  record Overloaded(String detail) implements Outcome {}
+
+  /**
+   * The request was not executed, because the node is starting or leaving, or the client has
+   * disconnected.
+   */
+  record NotReady(String detail) implements Outcome {}
+
+  /**
+   * The request or its response would exceed a limit, so the request was not executed.
+   *
+   * @param maxBytes the limit that was exceeded or, for Redis commands, the limit that would
+   *     suffice
+   * @param detail names the limit that the request itself exceeds, as it would on every retry;
+   *     empty if only the response is too large
+   */
+  record TooLarge(long maxBytes, String detail) implements Outcome {
+    /** Creates the outcome for a response that is too large. */
+    public TooLarge(long maxBytes) {
+      this(maxBytes, "");
     }
   }
 
@@ -185,27 +131,83 @@ public sealed interface Outcome {
     }
   }
 
-  /** The write was refused because its causal context names versions that were never written. */
-  record InvalidContext(String detail) implements Outcome {}
-
   /**
    * The request triggered a bug in the leader of its range and was rolled back. It must not be
    * resent, because it would trigger the bug again.
    */
   record Failed(String detail) implements Outcome {}
 
-  /** The node is overloaded and refused the request without executing it. */
-  record Overloaded(String detail) implements Outcome {}
+  // The remaining outcomes come only from strong buckets.
+
+  /** The precondition did not hold, so nothing was written. */
+  record PreconditionFailed(Siblings current) implements Outcome {}
+
+  /**
+   * The request was refused because it does not apply to the type of the stored object.
+   *
+   * @param detail the actual type, such as "a list"
+   */
+  record WrongKind(String detail) implements Outcome {
+    private static final Set<String> OF_REDIS = Set.of("a list", "a stream");
+
+    /** Returns whether the object is a list or a stream, which only Redis commands can access. */
+    public boolean isRedisOnly() {
+      return OF_REDIS.contains(detail);
+    }
+  }
+
+  /**
+   * A page of the fields of an object in a strong bucket.
+   *
+   * @param answered the number of replicas to report to the client, which is a majority of the
+   *     owners
+   * @param object the causal context of the object's last change
+   */
+  record FieldsRead(StoredFieldPage page, int answered, int n, ClientContext object)
+      implements Outcome {}
+
+  /**
+   * All requests of an atomic batch were executed.
+   *
+   * @param outcomes one outcome per request, in request order
+   */
+  record BatchDone(List<Outcome> outcomes) implements Outcome {
+    public BatchDone {
+      outcomes = List.copyOf(outcomes);
+    }
+  }
+
+  /**
+   * One request of an atomic batch was refused, so none of the requests was executed.
+   *
+   * @param index zero-based index of the refused request
+   * @param outcome the outcome that this request would have had on its own
+   */
+  record BatchRefused(int index, Outcome outcome) implements Outcome {}
+
+  /**
+   * The commands of a {@link Request.RunCommands} were executed.
+   *
+   * @param reply the reply, encoded in the client's protocol (Redis)
+   */
+  record CommandsDone(byte[] reply) implements Outcome {}
+
+  /**
+   * A blocking command, such as BLPOP, has no result yet and has changed nothing. The reply is sent
+   * later, once there is a result.
+   *
+   * @param keys the client stays blocked until one of these keys changes
+   * @param commands the commands, rewritten so that they keep their meaning when they are retried
+   */
+  record Blocked(List<Key> keys, byte[] commands) implements Outcome {
+    public Blocked {
+      keys = List.copyOf(keys);
+    }
+  }
 
   /**
    * The request was not executed, because another request kept the leader of the key's range busy
    * until the timeout.
    */
   record Busy(String detail) implements Outcome {}
-
-  /**
-   * The request was not executed, because the node is starting or leaving, or the client has
-   * disconnected.
-   */
-  record NotReady(String detail) implements Outcome {}
 }

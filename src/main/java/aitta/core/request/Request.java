@@ -16,159 +16,6 @@ public sealed interface Request {
   /** Returns how long the client waits for the outcome, counted from now: 1 ms to 60 s. */
   Duration timeout();
 
-  /** Returns whether the request is read-only, and therefore safe to retry. */
-  default boolean isRead() {
-    return !(this instanceof Write);
-  }
-
-  /** Returns the size of the values or commands that the request writes, in bytes. */
-  default long writtenBytes() {
-    if (this instanceof Write write) {
-      return write.content() == null ? 0 : write.content().value().length;
-    }
-    if (this instanceof Batch batch) {
-      return batch.requests().stream().mapToLong(Request::writtenBytes).sum();
-    }
-    return this instanceof RunCommands run && !run.isRead() ? run.commands().length : 0;
-  }
-
-  /** Returns whether the request is safe to resend when its response may have been lost. */
-  default boolean mayRepeat() {
-    return isRead();
-  }
-
-  /**
-   * Returns whether only a strong bucket can execute this request. An eventual bucket supports only
-   * reads, unconditional writes and deletes of whole values; for anything else the outcome is
-   * {@link Outcome.StrongBucketRequired}.
-   */
-  default boolean needsStrongBucket() {
-    if (key().isPart()) {
-      return true;
-    }
-    if (this instanceof Write write) {
-      boolean isTouch = write.content() != null && write.content().isPresent();
-      return write.precondition() != null || write.isIncrement() || isTouch;
-    }
-    return !(this instanceof Read);
-  }
-
-  /**
-   * Executes Redis commands in a strong bucket, on the leader of the key's range. The outcome is
-   * {@link Outcome.CommandsDone}.
-   *
-   * @param commands the commands, encoded in the client's protocol
-   * @param isRead whether the commands are read-only
-   * @param waiter the client of a blocking command; null if the commands do not block
-   * @param dedupId lets a leader deduplicate retries of this request; may be null
-   */
-  record RunCommands(
-      Key key,
-      byte[] commands,
-      boolean isRead,
-      Duration timeout,
-      @Nullable Waiter waiter,
-      @Nullable DedupId dedupId)
-      implements Request {
-    public RunCommands(Key key, byte[] commands, boolean isRead, Duration timeout) {
-      this(key, commands, isRead, timeout, null, null);
-    }
-
-    public RunCommands(
-        Key key, byte[] commands, boolean isRead, Duration timeout, @Nullable Waiter waiter) {
-      this(key, commands, isRead, timeout, waiter, null);
-    }
-
-    /** Returns a copy with the given state of the blocked client. */
-    public RunCommands with(Waiter other) {
-      return new RunCommands(key, commands, isRead, timeout, other, dedupId);
-    }
-
-    /** Returns a copy with the given commands. */
-    public RunCommands with(byte[] other) {
-      return new RunCommands(key, other, isRead, timeout, waiter, dedupId);
-    }
-
-    /** Returns a copy with the given deduplication id. */
-    public RunCommands at(DedupId other) {
-      return new RunCommands(key, commands, isRead, timeout, waiter, other);
-    }
-
-    @Override
-    public boolean mayRepeat() {
-      return isRead || waiter != null || dedupId != null;
-    }
-  }
-
-  /**
-   * Identifies a write so that a leader can deduplicate retries. Each write that a node has in
-   * flight occupies one numbered slot. The next write in the same slot has a higher sequence
-   * number, so a leader has to remember only the last write per slot. Lee et al., <i>Implementing
-   * Linearizability at Large Scale and Low Latency</i>, 2015, section 3.
-   *
-   * @param node random id of the sender, which changes at every restart
-   * @param isRepeated whether an earlier attempt at this write may still be in flight
-   */
-  record DedupId(long node, int number, long sequence, boolean isRepeated) {
-    public DedupId(long node, int number, long sequence) {
-      this(node, number, sequence, false);
-    }
-
-    public DedupId repeated() {
-      return new DedupId(node, number, sequence, true);
-    }
-
-    public DedupId next() {
-      return new DedupId(node, number, sequence + 1);
-    }
-  }
-
-  /**
-   * A client that is blocked in a command such as BLPOP. Its request is safe to retry: it is
-   * executed once, and every retry gets the same reply.
-   *
-   * @param id random id of the client, which has at most one blocking request at a time
-   * @param number sequence number of the request, higher than those of the client's earlier
-   *     requests
-   * @param maxMillis total time that the client may block; {@link #FOR_EVER} for no limit
-   * @param waitedMillis time that the client has been blocked; the longest-waiting client is served
-   *     first
-   * @param replyId request id to which a deferred reply is sent; 0 to reply now instead of blocking
-   */
-  record Waiter(long id, long number, long maxMillis, long waitedMillis, long replyId) {
-    public static final long FOR_EVER = Long.MAX_VALUE;
-
-    public Waiter(long id, long number, long maxMillis) {
-      this(id, number, maxMillis, 0, 0);
-    }
-
-    public boolean mayWait() {
-      return replyId != 0;
-    }
-  }
-
-  /**
-   * An atomic batch of requests on strong objects in one range: either all are executed, or none.
-   * The outcome is {@link Outcome.BatchDone} or {@link Outcome.BatchRefused}.
-   *
-   * @param requests at least one read or write; their own timeouts are ignored
-   */
-  record Batch(List<Request> requests, Duration timeout) implements Request {
-    public Batch {
-      requests = List.copyOf(requests);
-    }
-
-    @Override
-    public Key key() {
-      return requests.get(0).key();
-    }
-
-    @Override
-    public boolean isRead() {
-      return requests.stream().allMatch(Request::isRead);
-    }
-  }
-
   /**
    * Reads all siblings of a key.
    *
@@ -177,13 +24,6 @@ public sealed interface Request {
    *     nodes count too
    */
   record Read(Key key, ConsistencyLevel r, boolean strict, Duration timeout) implements Request {}
-
-  /**
-   * Reads a page of the fields of an object in a strong bucket.
-   *
-   * @param key the key of the object
-   */
-  record ReadFields(Key key, FieldRange range, Duration timeout) implements Request {}
 
   /**
    * Writes a value or a tombstone.
@@ -363,6 +203,168 @@ public sealed interface Request {
      */
     enum Increment implements Supersedes {
       INSTANCE
+    }
+  }
+
+  /** Returns whether the request is read-only, and therefore safe to retry. */
+  default boolean isRead() {
+    return !(this instanceof Write);
+  }
+
+  /** Returns the size of the values or commands that the request writes, in bytes. */
+  default long writtenBytes() {
+    if (this instanceof Write write) {
+      return write.content() == null ? 0 : write.content().value().length;
+    }
+    if (this instanceof Batch batch) {
+      return batch.requests().stream().mapToLong(Request::writtenBytes).sum();
+    }
+    return this instanceof RunCommands run && !run.isRead() ? run.commands().length : 0;
+  }
+
+  /** Returns whether the request is safe to resend when its response may have been lost. */
+  default boolean mayRepeat() {
+    return isRead();
+  }
+
+  /**
+   * Returns whether only a strong bucket can execute this request. An eventual bucket supports only
+   * reads, unconditional writes and deletes of whole values; for anything else the outcome is
+   * {@link Outcome.StrongBucketRequired}.
+   */
+  default boolean needsStrongBucket() {
+    if (key().isPart()) {
+      return true;
+    }
+    if (this instanceof Write write) {
+      boolean isTouch = write.content() != null && write.content().isPresent();
+      return write.precondition() != null || write.isIncrement() || isTouch;
+    }
+    return !(this instanceof Read);
+  }
+
+  // Only strong buckets execute the remaining requests.
+
+  /**
+   * Reads a page of the fields of an object in a strong bucket.
+   *
+   * @param key the key of the object
+   */
+  record ReadFields(Key key, FieldRange range, Duration timeout) implements Request {}
+
+  /**
+   * An atomic batch of requests on strong objects in one range: either all are executed, or none.
+   * The outcome is {@link Outcome.BatchDone} or {@link Outcome.BatchRefused}.
+   *
+   * @param requests at least one read or write; their own timeouts are ignored
+   */
+  record Batch(List<Request> requests, Duration timeout) implements Request {
+    public Batch {
+      requests = List.copyOf(requests);
+    }
+
+    @Override
+    public Key key() {
+      return requests.get(0).key();
+    }
+
+    @Override
+    public boolean isRead() {
+      return requests.stream().allMatch(Request::isRead);
+    }
+  }
+
+  /**
+   * Executes Redis commands in a strong bucket, on the leader of the key's range. The outcome is
+   * {@link Outcome.CommandsDone}.
+   *
+   * @param commands the commands, encoded in the client's protocol
+   * @param isRead whether the commands are read-only
+   * @param waiter the client of a blocking command; null if the commands do not block
+   * @param dedupId lets a leader deduplicate retries of this request; may be null
+   */
+  record RunCommands(
+      Key key,
+      byte[] commands,
+      boolean isRead,
+      Duration timeout,
+      @Nullable Waiter waiter,
+      @Nullable DedupId dedupId)
+      implements Request {
+    public RunCommands(Key key, byte[] commands, boolean isRead, Duration timeout) {
+      this(key, commands, isRead, timeout, null, null);
+    }
+
+    public RunCommands(
+        Key key, byte[] commands, boolean isRead, Duration timeout, @Nullable Waiter waiter) {
+      this(key, commands, isRead, timeout, waiter, null);
+    }
+
+    /** Returns a copy with the given state of the blocked client. */
+    public RunCommands with(Waiter other) {
+      return new RunCommands(key, commands, isRead, timeout, other, dedupId);
+    }
+
+    /** Returns a copy with the given commands. */
+    public RunCommands with(byte[] other) {
+      return new RunCommands(key, other, isRead, timeout, waiter, dedupId);
+    }
+
+    /** Returns a copy with the given deduplication id. */
+    public RunCommands at(DedupId other) {
+      return new RunCommands(key, commands, isRead, timeout, waiter, other);
+    }
+
+    @Override
+    public boolean mayRepeat() {
+      return isRead || waiter != null || dedupId != null;
+    }
+  }
+
+  /**
+   * Identifies a write so that a leader can deduplicate retries. Each write that a node has in
+   * flight occupies one numbered slot. The next write in the same slot has a higher sequence
+   * number, so a leader has to remember only the last write per slot. Lee et al., <i>Implementing
+   * Linearizability at Large Scale and Low Latency</i>, 2015, section 3.
+   *
+   * @param node random id of the sender, which changes at every restart
+   * @param isRepeated whether an earlier attempt at this write may still be in flight
+   */
+  record DedupId(long node, int number, long sequence, boolean isRepeated) {
+    public DedupId(long node, int number, long sequence) {
+      this(node, number, sequence, false);
+    }
+
+    public DedupId repeated() {
+      return new DedupId(node, number, sequence, true);
+    }
+
+    public DedupId next() {
+      return new DedupId(node, number, sequence + 1);
+    }
+  }
+
+  /**
+   * A client that is blocked in a command such as BLPOP. Its request is safe to retry: it is
+   * executed once, and every retry gets the same reply.
+   *
+   * @param id random id of the client, which has at most one blocking request at a time
+   * @param number sequence number of the request, higher than those of the client's earlier
+   *     requests
+   * @param maxMillis total time that the client may block; {@link #FOR_EVER} for no limit
+   * @param waitedMillis time that the client has been blocked; the longest-waiting client is served
+   *     first
+   * @param replyId request id to which a deferred reply is sent; 0 to reply now instead of blocking
+   */
+  record Waiter(long id, long number, long maxMillis, long waitedMillis, long replyId) {
+    public static final long FOR_EVER = Long.MAX_VALUE;
+
+    public Waiter(long id, long number, long maxMillis) {
+      this(id, number, maxMillis, 0, 0);
+    }
+
+    public boolean mayWait() {
+      return replyId != 0;
     }
   }
 }
