@@ -13,7 +13,7 @@ import aitta.cli.TrainingRun;
 import aitta.cli.local.ClusterPlan;
 import aitta.cli.transfer.DirectoryExport;
 import aitta.cli.transfer.Restorer;
-import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.cluster.request.RequestActor;
 import aitta.server.eventual.replica.VersionRequester;
 import aitta.server.store.Engines;
@@ -183,16 +183,7 @@ class LayersTest {
             "aitta.core.quorum..",
             "aitta.core.merkle.."),
         resideInAnyPackage(SERVER + "strong..", "aitta.core.raft..", "aitta.core.strong..")
-            .or(
-                belongToAnyOf(
-                    PeerMessage.ForwardToLeader.class,
-                    PeerMessage.LeaderSuspected.class,
-                    PeerMessage.LeaderHint.class,
-                    PeerMessage.RaftPayload.class,
-                    PeerMessage.FetchObjects.class,
-                    PeerMessage.FetchRows.class,
-                    PeerMessage.RowsPage.class,
-                    PeerMessage.ObjectsPage.class)));
+            .or(belongToAnyOf(StrongMessage.class)));
   }
 
   @Test

@@ -4,6 +4,7 @@ import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.Envelope;
 import aitta.server.cluster.peer.PeerFormat;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -28,10 +29,11 @@ import org.openjdk.jmh.annotations.Warmup;
 @Measurement(iterations = 5, time = 1)
 public class PeerFormatBenchmark {
   private final Key key = Key.of("bucket", "some-key-of-usual-length");
-  private final Envelope store = with(new PeerMessage.Store(7, key, BenchSiblings.one(3, 1_000)));
+  private final Envelope store =
+      with(new EventualMessage.Store(7, key, BenchSiblings.one(3, 1_000)));
   private final Envelope dataReply =
-      with(new PeerMessage.DataReply(7, BenchSiblings.one(3, 1_000), true));
-  private final Envelope fetch = with(new PeerMessage.Fetch(7, key, false));
+      with(new EventualMessage.DataReply(7, BenchSiblings.one(3, 1_000), true));
+  private final Envelope fetch = with(new EventualMessage.Fetch(7, key, false));
   private final byte[] storeBytes = PeerFormat.encode(store);
   private final byte[] dataReplyBytes = PeerFormat.encode(dataReply);
   private final byte[] fetchBytes = PeerFormat.encode(fetch);

@@ -4,6 +4,7 @@ import aitta.core.request.ConsistencyLevel;
 import aitta.core.request.Request;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Version;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.store.RequestScope;
@@ -39,8 +40,8 @@ final class AcknowledgementBugs {
   static BugHooks firstAttemptSurvives() {
     return BugHooks.asked(
         (node, request, reply) ->
-            request instanceof PeerMessage.Forward forward
-                ? new PeerMessage.Forward(
+            request instanceof EventualMessage.Forward forward
+                ? new EventualMessage.Forward(
                     forward.id(), forward.write(), forward.extraWaitMillis(), ClientContext.NOTHING)
                 : request);
   }
@@ -50,7 +51,7 @@ final class AcknowledgementBugs {
         (node, request, reply) -> {
           long max = node.limits().maxSiblingsBytes();
           boolean large =
-              request instanceof PeerMessage.Store store
+              request instanceof EventualMessage.Store store
                   ? store.siblings().valueBytes() > max
                   : request instanceof RangeMessage.StoreSiblings several
                       && several.siblings().stream()
@@ -85,9 +86,9 @@ final class AcknowledgementBugs {
   static BugHooks earlyAcknowledgement() {
     return BugHooks.asked(
         (node, request, reply) -> {
-          if (request instanceof PeerMessage.Store store) {
-            reply.tell(new PeerMessage.Stored(store.id(), 0));
-            return new PeerMessage.Store(0, store.key(), store.siblings(), store.epoch());
+          if (request instanceof EventualMessage.Store store) {
+            reply.tell(new EventualMessage.Stored(store.id(), 0));
+            return new EventualMessage.Store(0, store.key(), store.siblings(), store.epoch());
           }
           return request;
         });
@@ -96,8 +97,8 @@ final class AcknowledgementBugs {
   static BugHooks siblingNotReported() {
     return BugHooks.rewritingResponses(
         (node, request, reply) ->
-            reply instanceof PeerMessage.Stored stored
-                ? new PeerMessage.Stored(
+            reply instanceof EventualMessage.Stored stored
+                ? new EventualMessage.Stored(
                     stored.id(),
                     stored.newestTimestamp(),
                     stored.caughtUp(),
@@ -108,19 +109,19 @@ final class AcknowledgementBugs {
   }
 
   static BugHooks droppedWrite() {
-    return acknowledging(PeerMessage.Store.class);
+    return acknowledging(EventualMessage.Store.class);
   }
 
   static BugHooks droppedHint() {
-    return acknowledging(PeerMessage.StoreHint.class);
+    return acknowledging(EventualMessage.StoreHint.class);
   }
 
   static BugHooks refusalCounts() {
     return BugHooks.rewritingResponses(
         (node, request, reply) -> {
           boolean refused = reply instanceof PeerMessage.Refused;
-          return refused && request instanceof PeerMessage.Store
-              ? new PeerMessage.Stored(reply.id(), 0)
+          return refused && request instanceof EventualMessage.Store
+              ? new EventualMessage.Stored(reply.id(), 0)
               : reply;
         });
   }
@@ -153,9 +154,9 @@ final class AcknowledgementBugs {
   static BugHooks droppedDelete() {
     return BugHooks.asked(
         (node, request, reply) -> {
-          if (request instanceof PeerMessage.Store store
+          if (request instanceof EventualMessage.Store store
               && store.siblings().versions().stream().allMatch(Version::deleted)) {
-            reply.tell(new PeerMessage.Stored(store.id(), 0));
+            reply.tell(new EventualMessage.Stored(store.id(), 0));
             return null;
           }
           return request;
@@ -165,9 +166,9 @@ final class AcknowledgementBugs {
   static BugHooks earlyHintAcknowledgement() {
     return BugHooks.asked(
         (node, request, reply) -> {
-          if (request instanceof PeerMessage.StoreHint storeHint) {
-            reply.tell(new PeerMessage.HintStored(storeHint.id(), storeHint.targets()));
-            return new PeerMessage.StoreHint(
+          if (request instanceof EventualMessage.StoreHint storeHint) {
+            reply.tell(new EventualMessage.HintStored(storeHint.id(), storeHint.targets()));
+            return new EventualMessage.StoreHint(
                 0, storeHint.key(), storeHint.targets(), storeHint.siblings());
           }
           return request;
@@ -177,8 +178,9 @@ final class AcknowledgementBugs {
   static BugHooks hintCountsForAnyOwner() {
     return BugHooks.rewritingResponses(
         (node, request, reply) ->
-            request instanceof PeerMessage.StoreHint hint && reply instanceof PeerMessage.HintStored
-                ? new PeerMessage.HintStored(
+            request instanceof EventualMessage.StoreHint hint
+                    && reply instanceof EventualMessage.HintStored
+                ? new EventualMessage.HintStored(
                     reply.id(),
                     Set.copyOf(
                         node.process()
@@ -206,7 +208,7 @@ final class AcknowledgementBugs {
   private static BugHooks approvingForwards() {
     return BugHooks.rewritingResponses(
         (node, request, reply) -> {
-          if (request instanceof PeerMessage.Forward
+          if (request instanceof EventualMessage.Forward
               && reply instanceof PeerMessage.InProgress underway
               && underway.proceedId() != 0) {
             node.process().peers().tell(node.id, new PeerMessage.Proceed(underway.proceedId()));
@@ -223,9 +225,9 @@ final class AcknowledgementBugs {
             return request;
           }
           reply.tell(
-              request instanceof PeerMessage.StoreHint storeHint
-                  ? new PeerMessage.HintStored(storeHint.id(), storeHint.targets())
-                  : new PeerMessage.Stored(request.id(), 0));
+              request instanceof EventualMessage.StoreHint storeHint
+                  ? new EventualMessage.HintStored(storeHint.id(), storeHint.targets())
+                  : new EventualMessage.Stored(request.id(), 0));
           return null;
         });
   }

@@ -2,6 +2,7 @@ package aitta.simulation;
 
 import aitta.core.request.ConsistencyLevel;
 import aitta.core.request.Request;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.replica.ReplicaStatistics;
 import java.util.function.BiPredicate;
@@ -53,11 +54,11 @@ final class AvailabilityBugs {
   static BugHooks sealedOwnerRefusesHint() {
     return refusedWhileSealed(
         (node, request) ->
-            request instanceof PeerMessage.StoreHint hint && hint.targets().contains(node.id));
+            request instanceof EventualMessage.StoreHint hint && hint.targets().contains(node.id));
   }
 
   static BugHooks sealedOwnerRefusesSloppyRead() {
-    return refusedWhileSealed((node, request) -> request instanceof PeerMessage.Fetch);
+    return refusedWhileSealed((node, request) -> request instanceof EventualMessage.Fetch);
   }
 
   private static BugHooks refusedWhileSealed(

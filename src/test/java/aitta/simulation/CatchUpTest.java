@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.Envelope;
 import aitta.server.cluster.peer.PeerFormat;
-import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.simulation.Plan.Kind;
 import org.junit.jupiter.api.Test;
 
@@ -40,9 +40,9 @@ class CatchUpTest extends SimulationTestBase {
 
   private void count(NodeId to, Envelope envelope) {
     if (to.equals(FAILING_ID) && world.timeline().now() > failureNanos) {
-      if (envelope.message() instanceof PeerMessage.RaftPayload) {
+      if (envelope.message() instanceof StrongMessage.RaftPayload) {
         entryBytes += PeerFormat.encode(envelope).length;
-      } else if (envelope.message() instanceof PeerMessage.ObjectsPage) {
+      } else if (envelope.message() instanceof StrongMessage.ObjectsPage) {
         snapshotBytes += PeerFormat.encode(envelope).length;
       }
     }

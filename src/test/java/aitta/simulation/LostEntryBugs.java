@@ -5,6 +5,7 @@ import aitta.core.raft.Entry;
 import aitta.core.raft.Members;
 import aitta.core.raft.Message;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.strong.table.RaftMessages;
 import java.util.HashMap;
 import java.util.List;
@@ -64,7 +65,7 @@ final class LostEntryBugs {
 
     @Override
     void sent(SimulatedNode node, NodeId to, PeerMessage message) {
-      if (message instanceof PeerMessage.RaftPayload ofLog) {
+      if (message instanceof StrongMessage.RaftPayload ofLog) {
         Message raftMessage = RaftMessages.of(ofLog);
         if (raftMessage.body() instanceof Message.Append append && !append.entries().isEmpty()) {
           sentBy(node).put(new Link(to, ofLog.range(), raftMessage.term()), append);
@@ -78,7 +79,7 @@ final class LostEntryBugs {
         NodeId from,
         PeerMessage.PeerRequest request,
         ActorRef<PeerMessage.PeerResponse> reply) {
-      if (!(request instanceof PeerMessage.RaftPayload ofLog)) {
+      if (!(request instanceof StrongMessage.RaftPayload ofLog)) {
         return request;
       }
       Message response = RaftMessages.of(ofLog);
@@ -133,7 +134,7 @@ final class LostEntryBugs {
         NodeId from,
         PeerMessage.PeerRequest request,
         ActorRef<PeerMessage.PeerResponse> reply) {
-      if (request instanceof PeerMessage.RaftPayload ofLog
+      if (request instanceof StrongMessage.RaftPayload ofLog
           && RaftMessages.of(ofLog).body() instanceof Message.Append append) {
         List<Entry> older = older(append, RaftMessages.of(ofLog).term());
         return older.isEmpty()
@@ -158,7 +159,7 @@ final class LostEntryBugs {
         NodeId from,
         PeerMessage.PeerRequest request,
         ActorRef<PeerMessage.PeerResponse> reply) {
-      if (request instanceof PeerMessage.RaftPayload ofLog
+      if (request instanceof StrongMessage.RaftPayload ofLog
           && RaftMessages.of(ofLog).body() instanceof Message.Append append
           && RaftMessages.of(ofLog).epoch()
               < node.process().state().replicaSetOf(ofLog.range()).epoch()) {

@@ -2,6 +2,7 @@ package aitta.simulation;
 
 import aitta.core.model.NodeId;
 import aitta.core.ring.Acceptor;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
@@ -125,14 +126,17 @@ final class OwnerBugs {
   static BugHooks sealedReplicaRead() {
     return BugHooks.asked(
         (node, request, reply) -> {
-          if (request instanceof PeerMessage.Fetch fetch
-              && fetch.epoch() != PeerMessage.ReplicaRequest.ANY_EPOCH
+          if (request instanceof EventualMessage.Fetch fetch
+              && fetch.epoch() != EventualMessage.ReplicaRequest.ANY_EPOCH
               && isOf(
                   node,
                   fetch,
                   replica -> replica.sealed() && fetch.epoch() == replica.replicaSet().epoch())) {
-            return new PeerMessage.Fetch(
-                fetch.id(), fetch.key(), fetch.maxBytes(), PeerMessage.ReplicaRequest.ANY_EPOCH);
+            return new EventualMessage.Fetch(
+                fetch.id(),
+                fetch.key(),
+                fetch.maxBytes(),
+                EventualMessage.ReplicaRequest.ANY_EPOCH);
           }
           return request;
         });
@@ -195,7 +199,7 @@ final class OwnerBugs {
 
   private static boolean isOf(
       SimulatedNode node,
-      PeerMessage.ReplicaRequest request,
+      EventualMessage.ReplicaRequest request,
       Predicate<ReplicaStatistics.ReplicaSummary> is) {
     int range = request.key().range(SimulatedCluster.RANGES);
     return node.process().state().statistics().of(range).filter(is).isPresent();
@@ -209,19 +213,19 @@ final class OwnerBugs {
   private static BugHooks.RequestRewriter takingWrites(
       BiPredicate<ReplicaStatistics.ReplicaSummary, Integer> where) {
     return (node, request, reply) -> {
-      if (!(request instanceof PeerMessage.Store store)
-          || store.epoch() == PeerMessage.ReplicaRequest.ANY_EPOCH) {
+      if (!(request instanceof EventualMessage.Store store)
+          || store.epoch() == EventualMessage.ReplicaRequest.ANY_EPOCH) {
         return request;
       }
       boolean taken = isOf(node, store, replica -> where.test(replica, store.epoch()));
       return taken
-          ? new PeerMessage.Store(
+          ? new EventualMessage.Store(
               store.id(),
               store.key(),
               store.siblings(),
               store.incarnation(),
               store.seqNr(),
-              PeerMessage.ReplicaRequest.ANY_EPOCH)
+              EventualMessage.ReplicaRequest.ANY_EPOCH)
           : request;
     };
   }

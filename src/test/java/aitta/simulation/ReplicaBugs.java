@@ -2,7 +2,7 @@ package aitta.simulation;
 
 import aitta.core.request.ConsistencyLevel;
 import aitta.core.request.ListOutcome;
-import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.antientropy.LocalReplicas;
 import aitta.server.eventual.replica.ReplicaStatistics;
@@ -79,11 +79,11 @@ final class ReplicaBugs {
   static BugHooks catchingUpRead() {
     return BugHooks.rewritingResponses(
         (node, request, reply) -> {
-          if (reply instanceof PeerMessage.DataReply full) {
-            return new PeerMessage.DataReply(full.id(), full.siblings(), true);
+          if (reply instanceof EventualMessage.DataReply full) {
+            return new EventualMessage.DataReply(full.id(), full.siblings(), true);
           }
-          return reply instanceof PeerMessage.DigestReply known
-              ? new PeerMessage.DigestReply(known.id(), known.digest(), true)
+          return reply instanceof EventualMessage.DigestReply known
+              ? new EventualMessage.DigestReply(known.id(), known.digest(), true)
               : reply;
         });
   }
@@ -91,16 +91,16 @@ final class ReplicaBugs {
   static BugHooks catchingUpContext() {
     return BugHooks.rewritingResponses(
         (node, request, reply) ->
-            reply instanceof PeerMessage.ContextReply known
-                ? new PeerMessage.ContextReply(known.id(), known.context(), true)
+            reply instanceof EventualMessage.ContextReply known
+                ? new EventualMessage.ContextReply(known.id(), known.context(), true)
                 : reply);
   }
 
   static BugHooks catchingUpTimestamp() {
     return BugHooks.rewritingResponses(
         (node, request, reply) ->
-            reply instanceof PeerMessage.Stored stored
-                ? new PeerMessage.Stored(
+            reply instanceof EventualMessage.Stored stored
+                ? new EventualMessage.Stored(
                     stored.id(),
                     stored.newestTimestamp(),
                     true,
@@ -133,7 +133,7 @@ final class ReplicaBugs {
     return BugHooks.asked(
         (node, request, reply) -> {
           if (request instanceof RangeMessage.StoreSiblings) {
-            reply.tell(new PeerMessage.Stored(request.id(), 0));
+            reply.tell(new EventualMessage.Stored(request.id(), 0));
             return null;
           }
           return request;

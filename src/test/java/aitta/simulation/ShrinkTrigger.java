@@ -3,9 +3,11 @@ package aitta.simulation;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Message;
 import aitta.core.ring.ReplicaSet;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.strong.table.RaftMessages;
 import aitta.simulation.Plan.Action;
 import aitta.simulation.Plan.Kind;
@@ -79,10 +81,10 @@ final class ShrinkTrigger {
   /** Returns whether a request is lost, because it could spread the writes to further nodes. */
   boolean drops(NodeId from, NodeId to, PeerMessage.PeerRequest request) {
     return holders.contains(from) != holders.contains(to)
-        && (request instanceof PeerMessage.Store
+        && (request instanceof EventualMessage.Store
             || request instanceof RangeMessage.Compare
             || dropsEntries
-                && request instanceof PeerMessage.RaftPayload raft
+                && request instanceof StrongMessage.RaftPayload raft
                 && RaftMessages.of(raft).body() instanceof Message.Append append
                 && !append.entries().isEmpty());
   }

@@ -7,6 +7,7 @@ import aitta.core.version.Context;
 import aitta.core.version.Digest;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.coordinator.VersionAssigner;
 import aitta.server.eventual.replica.RangeReplica;
@@ -44,8 +45,8 @@ final class SiblingsBugs {
   static BugHooks cartSiblingHidden() {
     return BugHooks.rewritingResponses(
         (node, request, reply) ->
-            reply instanceof PeerMessage.DataReply data && data.siblings().versions().size() > 1
-                ? new PeerMessage.DataReply(
+            reply instanceof EventualMessage.DataReply data && data.siblings().versions().size() > 1
+                ? new EventualMessage.DataReply(
                     data.id(),
                     new Siblings(
                         data.siblings().context(),
@@ -76,8 +77,8 @@ final class SiblingsBugs {
   static BugHooks newerTimestampIgnored() {
     return BugHooks.rewritingResponses(
         (node, request, reply) ->
-            reply instanceof PeerMessage.Stored stored
-                ? new PeerMessage.Stored(
+            reply instanceof EventualMessage.Stored stored
+                ? new EventualMessage.Stored(
                     stored.id(),
                     0,
                     stored.caughtUp(),
@@ -90,8 +91,8 @@ final class SiblingsBugs {
   static BugHooks readWithoutContext() {
     return BugHooks.rewritingResponses(
         (node, request, reply) ->
-            reply instanceof PeerMessage.DataReply full
-                ? new PeerMessage.DataReply(
+            reply instanceof EventualMessage.DataReply full
+                ? new EventualMessage.DataReply(
                     full.id(),
                     new Siblings(
                         ofVersions(full.siblings()),
@@ -113,12 +114,12 @@ final class SiblingsBugs {
   static BugHooks storeWithoutMerge() {
     return BugHooks.asked(
         (node, request, reply) -> {
-          if (!(request instanceof PeerMessage.Store store)) {
+          if (!(request instanceof EventualMessage.Store store)) {
             return request;
           }
           Siblings held = node.process().state().held(store.key());
           Siblings incoming = store.siblings();
-          return new PeerMessage.Store(
+          return new EventualMessage.Store(
               store.id(),
               store.key(),
               new Siblings(
@@ -149,16 +150,16 @@ final class SiblingsBugs {
     return BugHooks.asked(
         (node, request, reply) -> {
           boolean repair =
-              request instanceof PeerMessage.Store store
+              request instanceof EventualMessage.Store store
                   && store.id() == 0
-                  && store.epoch() == PeerMessage.ReplicaRequest.ANY_EPOCH;
+                  && store.epoch() == EventualMessage.ReplicaRequest.ANY_EPOCH;
           if (!repair) {
             return request;
           }
-          PeerMessage.Store store = (PeerMessage.Store) request;
+          EventualMessage.Store store = (EventualMessage.Store) request;
           Siblings bare =
               new Siblings(store.siblings().context(), List.of(), store.siblings().newest());
-          return new PeerMessage.Store(0, store.key(), bare);
+          return new EventualMessage.Store(0, store.key(), bare);
         });
   }
 
@@ -187,8 +188,8 @@ final class SiblingsBugs {
   private static BugHooks changing(UnaryOperator<Siblings> change) {
     return BugHooks.asked(
         (node, request, reply) ->
-            request instanceof PeerMessage.Store store
-                ? new PeerMessage.Store(
+            request instanceof EventualMessage.Store store
+                ? new EventualMessage.Store(
                     store.id(),
                     store.key(),
                     change.apply(store.siblings()),
@@ -231,14 +232,14 @@ final class SiblingsBugs {
         PeerMessage.PeerRequest request,
         PeerMessage.PeerResponse reply) {
       if (isNextFetchForHistory
-          && request instanceof PeerMessage.Fetch fetch
-          && fetch.epoch() == PeerMessage.ReplicaRequest.ANY_EPOCH) {
+          && request instanceof EventualMessage.Fetch fetch
+          && fetch.epoch() == EventualMessage.ReplicaRequest.ANY_EPOCH) {
         isNextFetchForHistory = false;
         historyFetch = fetch.id();
       }
-      return reply instanceof PeerMessage.DigestReply digestReply
+      return reply instanceof EventualMessage.DigestReply digestReply
               && digestReply.id() == historyFetch
-          ? new PeerMessage.DigestReply(
+          ? new EventualMessage.DigestReply(
               digestReply.id(),
               new Digest(digestReply.digest().context(), List.of(), digestReply.digest().newest()),
               digestReply.caughtUp())

@@ -11,9 +11,11 @@ import aitta.core.ring.SettledRings;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.Envelope;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.eventual.hint.HintDelivery;
 import aitta.server.eventual.replica.SiblingLimits;
 import aitta.server.strong.table.RaftMessages;
@@ -436,7 +438,7 @@ final class SimulatedCluster {
   void send(NodeId to, Envelope envelope) {
     if (MESSAGES) {
       Object message =
-          envelope.message() instanceof PeerMessage.RaftPayload ofLog
+          envelope.message() instanceof StrongMessage.RaftPayload ofLog
               ? RaftMessages.of(ofLog)
               : envelope.message();
       log(() -> envelope.from() + " to " + to + ": " + message);
@@ -462,7 +464,7 @@ final class SimulatedCluster {
         && voted.reply() instanceof Acceptor.Sealed) {
       trigger.accepted(by, to, accept.next());
     }
-    if (request instanceof PeerMessage.ForwardToLeader ask
+    if (request instanceof StrongMessage.ForwardToLeader ask
         && answer instanceof PeerMessage.InProgress) {
       Optional.ofNullable(strongExecutor.requestIn(ask.request())).ifPresent(progressListener);
     }
@@ -475,9 +477,9 @@ final class SimulatedCluster {
 
   /** Called whenever a peer request arrives at a node. */
   void onRequest(SimulatedNode to, PeerMessage.PeerRequest request) {
-    if (request instanceof PeerMessage.Store store) {
+    if (request instanceof EventualMessage.Store store) {
       ledger.sent(store.key(), store.siblings());
-    } else if (request instanceof PeerMessage.StoreHint hint) {
+    } else if (request instanceof EventualMessage.StoreHint hint) {
       copies.hinted(to, hint.key(), hint.targets(), hint.siblings());
     } else if (request instanceof RangeMessage.ApplyCollection apply) {
       apply.keys().forEach(dead -> ledger.collected(dead.key(), dead.digest()));

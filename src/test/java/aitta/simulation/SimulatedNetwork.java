@@ -5,8 +5,10 @@ import aitta.server.cluster.peer.Backlog;
 import aitta.server.cluster.peer.Envelope;
 import aitta.server.cluster.peer.PeerFormat;
 import aitta.server.cluster.peer.PeerTransport;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RelayMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -193,7 +195,8 @@ final class SimulatedNetwork {
     if (message instanceof RelayMessage.Carried carried) {
       return isDoneTwice(PeerFormat.decode(carried.envelope()).message());
     }
-    return message instanceof PeerMessage.Forward || message instanceof PeerMessage.ForwardToLeader;
+    return message instanceof EventualMessage.Forward
+        || message instanceof StrongMessage.ForwardToLeader;
   }
 
   private SplittableRandom randomOf(Link link) {

@@ -5,8 +5,10 @@ import aitta.core.raft.Message;
 import aitta.server.cluster.control.ControlPlane;
 import aitta.server.cluster.peer.LocalHandlers;
 import aitta.server.cluster.peer.message.ControlMessage;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.FeedMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.store.PeerRequests;
 import aitta.server.strong.table.RaftMessages;
 import aitta.testing.DirectRef;
@@ -60,13 +62,13 @@ final class SimulatedPeerHandlers implements LocalHandlers {
    * {@link WriteLedger} still records the version as sent, since it may arrive later as a hint.
    */
   private boolean isLostVersion(PeerMessage.PeerRequest request) {
-    return request instanceof PeerMessage.Store
+    return request instanceof EventualMessage.Store
         && cluster.timeline().now() < node.losesVersionsUntil;
   }
 
   private boolean isLost(PeerMessage.PeerRequest request) {
     return cluster.timeline().now() < node.losesEntriesUntil
-        && request instanceof PeerMessage.RaftPayload ofLog
+        && request instanceof StrongMessage.RaftPayload ofLog
         && RaftMessages.of(ofLog).body() instanceof Message.Append append
         && !append.entries().isEmpty();
   }

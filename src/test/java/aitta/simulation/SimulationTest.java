@@ -3,8 +3,10 @@ package aitta.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.server.cluster.peer.DroppedResponse;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -116,10 +118,10 @@ class SimulationTest extends SimulationTestBase {
             BugHooks.rewritingResponses(
                 (node, request, reply) -> {
                   boolean isRepeatable =
-                      !(request instanceof PeerMessage.ForwardToLeader forward)
+                      !(request instanceof StrongMessage.ForwardToLeader forward)
                           || forward.request().mayRepeat();
                   boolean mayBeLarge =
-                      reply instanceof PeerMessage.DataReply
+                      reply instanceof EventualMessage.DataReply
                           || reply instanceof PeerMessage.Forwarded;
                   return isRepeatable && mayBeLarge && responses.getAndIncrement() % 10 < 6
                       ? DroppedResponse.noticeFor(reply)

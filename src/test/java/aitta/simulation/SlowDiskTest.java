@@ -11,6 +11,7 @@ import aitta.core.request.Request;
 import aitta.core.strong.request.ObjectRequestExecutor;
 import aitta.core.strong.request.RequestExecutor;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.strong.table.RaftMessages;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ class SlowDiskTest extends SimulationTestBase {
         new BugHooks() {
           @Override
           void sent(SimulatedNode node, NodeId to, PeerMessage message) {
-            if (message instanceof PeerMessage.RaftPayload raft
+            if (message instanceof StrongMessage.RaftPayload raft
                 && RaftMessages.of(raft).body() instanceof Message.RequestVote) {
               voteRequests++;
             }

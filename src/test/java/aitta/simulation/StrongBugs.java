@@ -11,6 +11,7 @@ import aitta.core.strong.request.RequestExecutor;
 import aitta.core.strong.row.OtherTime;
 import aitta.core.strong.row.Rows.Row;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.strong.table.LostRaftLogs;
 import aitta.server.strong.table.RaftMessages;
 import java.nio.charset.StandardCharsets;
@@ -57,7 +58,7 @@ final class StrongBugs {
   static BugHooks applyBeforeCommit() {
     return BugHooks.asked(
         (node, request, reply) ->
-            request instanceof PeerMessage.RaftPayload ofLog
+            request instanceof StrongMessage.RaftPayload ofLog
                     && RaftMessages.of(ofLog).body() instanceof Message.Append append
                 ? RaftMessages.with(
                     ofLog,
@@ -80,9 +81,9 @@ final class StrongBugs {
   static BugHooks duplicateNotDetected() {
     return BugHooks.asked(
         (node, request, reply) ->
-            request instanceof PeerMessage.ForwardToLeader ask
+            request instanceof StrongMessage.ForwardToLeader ask
                     && ask.request() instanceof Request.RunCommands run
-                ? new PeerMessage.ForwardToLeader(ask.id(), ask.range(), run.at(null))
+                ? new StrongMessage.ForwardToLeader(ask.id(), ask.range(), run.at(null))
                 : request);
   }
 
@@ -90,7 +91,9 @@ final class StrongBugs {
     return new BugHooks() {
       @Override
       long deadline(PeerMessage.PeerRequest request, long deadlineNanos) {
-        return request instanceof PeerMessage.ForwardToLeader ? Long.MAX_VALUE / 2 : deadlineNanos;
+        return request instanceof StrongMessage.ForwardToLeader
+            ? Long.MAX_VALUE / 2
+            : deadlineNanos;
       }
     };
   }
@@ -154,7 +157,7 @@ final class StrongBugs {
         NodeId from,
         PeerMessage.PeerRequest request,
         ActorRef<PeerMessage.PeerResponse> reply) {
-      return request instanceof PeerMessage.RaftPayload ofLog
+      return request instanceof StrongMessage.RaftPayload ofLog
               && RaftMessages.of(ofLog).body() instanceof Message.RecoveryResponse reported
           ? RaftMessages.with(
               ofLog,
@@ -172,7 +175,7 @@ final class StrongBugs {
       SimulatedNode node,
       PeerMessage.PeerRequest request,
       ActorRef<PeerMessage.PeerResponse> reply) {
-    if (!(request instanceof PeerMessage.RaftPayload ofLog)
+    if (!(request instanceof StrongMessage.RaftPayload ofLog)
         || !(RaftMessages.of(ofLog).body() instanceof Message.Append append)) {
       return request;
     }
@@ -235,7 +238,7 @@ final class StrongBugs {
     return new BugHooks() {
       @Override
       void sent(SimulatedNode node, NodeId to, PeerMessage message) {
-        if (message instanceof PeerMessage.RaftPayload ofLog) {
+        if (message instanceof StrongMessage.RaftPayload ofLog) {
           Message.Body answer = forged.answer(RaftMessages.of(ofLog).body());
           if (answer != null) {
             node.process().handleRequest(to, RaftMessages.with(ofLog, answer));
@@ -263,7 +266,7 @@ final class StrongBugs {
         NodeId from,
         PeerMessage.PeerRequest request,
         ActorRef<PeerMessage.PeerResponse> reply) {
-      if (request instanceof PeerMessage.ForwardToLeader ask
+      if (request instanceof StrongMessage.ForwardToLeader ask
           && ask.request() instanceof Request.RunCommands) {
         waiting.put(number(ask.request()), reply);
         ids.put(number(ask.request()), ask.id());

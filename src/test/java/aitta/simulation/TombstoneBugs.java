@@ -3,7 +3,7 @@ package aitta.simulation;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.version.Siblings;
-import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage.PeerRequest;
 import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
 import aitta.server.cluster.peer.message.RangeMessage;
@@ -73,7 +73,7 @@ final class TombstoneBugs {
   static BugHooks collectedByAge() {
     return BugHooks.asked(
         (node, request, reply) -> {
-          if (request instanceof PeerMessage.Store store && !store.siblings().isEmpty()) {
+          if (request instanceof EventualMessage.Store store && !store.siblings().isEmpty()) {
             collect(node, store.key());
           }
           return request;

@@ -4,6 +4,7 @@ import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.ReplicaStatus;
@@ -97,7 +98,7 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
     PeerMessage.PeerResponse cached = reads.tryRead(range, message);
     if (cached != null) {
       message.replyTo().tell(cached);
-    } else if (storage.isStalled() && message.request() instanceof PeerMessage.ReplicaRequest) {
+    } else if (storage.isStalled() && message.request() instanceof EventualMessage.ReplicaRequest) {
       message.replyTo().tell(stalled(message.request()));
     } else if (!tell(range, message)) {
       message.replyTo().tell(noReplica(range, message.request()));
@@ -120,7 +121,7 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
   private PeerMessage.PeerResponse noReplica(int range, PeerMessage.PeerRequest request) {
     ReplicaSet replicaSet = owners.replicaSet(range);
     boolean isOld =
-        request instanceof PeerMessage.ReplicaRequest ofReplica
+        request instanceof EventualMessage.ReplicaRequest ofReplica
             && ofReplica.epoch() < replicaSet.epoch();
     return isOld
         ? new OwnerMessage.NewerReplicaSet(request.id(), replicaSet)

@@ -3,9 +3,11 @@ package aitta.server.store;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.LocalHandlers;
 import aitta.server.cluster.peer.PeerFormat;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.eventual.ReplicaRouter;
 import aitta.server.eventual.coordinator.CoordinatorActor;
 import aitta.server.eventual.hint.HintedHandoff;
@@ -72,14 +74,14 @@ public final class PeerRequests implements LocalHandlers {
         || parts.owners.test(request, replyTo)) {
       return;
     }
-    if (request instanceof PeerMessage.ReplicaRequest ofReplica) {
+    if (request instanceof EventualMessage.ReplicaRequest ofReplica) {
       int range = ofReplica.key().range(parts.ranges);
       if (!from.equals(parts.replicas.self())) {
         parts.onRemoteRequest.run();
       }
       parts.replicas.ask(
           range, new ReplicaGuardian.HandleReplicaRequest(from, request, deadlineNanos, replyTo));
-    } else if (request instanceof PeerMessage.Forward forward) {
+    } else if (request instanceof EventualMessage.Forward forward) {
       parts.coordinators.accept(new CoordinatorActor.Accept(forward, deadlineNanos, replyTo));
     } else if (parts.replicas.storage().isStalled() && shed(request, replyTo)) {
       return;
@@ -87,7 +89,7 @@ public final class PeerRequests implements LocalHandlers {
       return;
     } else if (request instanceof RangeMessage.FindHints about) {
       parts.hints.tell(new HintedHandoff.HandleHintRequest(about, deadlineNanos, replyTo));
-    } else if (request instanceof PeerMessage.HintRequest ofHints) {
+    } else if (request instanceof EventualMessage.HintRequest ofHints) {
       parts.hints.tell(new HintedHandoff.HandleHintRequest(ofHints, deadlineNanos, replyTo));
     } else if (request instanceof RangeMessage.ApproveCollection approve
         && parts.isNeededByBackup.test(approve)) {
@@ -124,12 +126,12 @@ public final class PeerRequests implements LocalHandlers {
    */
   private static boolean shed(
       PeerMessage.PeerRequest request, ActorRef<PeerMessage.PeerResponse> replyTo) {
-    if (request instanceof PeerMessage.HintRequest) {
+    if (request instanceof EventualMessage.HintRequest) {
       replyTo.tell(ReplicaRouter.stalled(request));
       return true;
     }
-    return request instanceof PeerMessage.ForwardToLeader
-        || request instanceof PeerMessage.RaftPayload;
+    return request instanceof StrongMessage.ForwardToLeader
+        || request instanceof StrongMessage.RaftPayload;
   }
 
   private static boolean isRangeTransfer(PeerMessage.PeerRequest request) {

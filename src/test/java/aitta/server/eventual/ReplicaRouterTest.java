@@ -6,6 +6,7 @@ import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.replica.MemoryReads;
 import aitta.server.eventual.replica.NewVersion;
@@ -22,8 +23,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that a replica's mailbox does not grow while the storage dispatcher runs no task. */
 class ReplicaRouterTest {
-  private static final PeerMessage.Store STORE =
-      new PeerMessage.Store(7, Key.of("barn", "rye"), Siblings.EMPTY, 0, 0, 0);
+  private static final EventualMessage.Store STORE =
+      new EventualMessage.Store(7, Key.of("barn", "rye"), Siblings.EMPTY, 0, 0, 0);
 
   private final NodeClock clock = new NodeClock(() -> 0, () -> 0, Duration.ZERO);
   private final ReplicaRouter router =

@@ -3,6 +3,7 @@ package aitta.server.cluster.peer;
 import aitta.core.codec.Rope;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.support.memory.Account;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -90,7 +91,7 @@ public final class ArteryTransport implements PeerTransport {
       return route.outbox().add(bytes);
     }
     boolean isAwaited =
-        envelope.message() instanceof PeerMessage.ForwardToLeader
+        envelope.message() instanceof StrongMessage.ForwardToLeader
             || envelope.message() instanceof PeerMessage.PeerResponse;
     if (bytes.size() <= MAX_WHOLE_BYTES) {
       return route.window().send(bytes.size(), isAwaited, () -> route.outbox().add(bytes));

@@ -1,7 +1,9 @@
 package aitta.server.cluster.peer;
 
 import aitta.core.model.NodeId;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.support.throttle.HeapPressure;
 import java.util.function.BiConsumer;
 
@@ -24,11 +26,11 @@ public record BulkShedder(HeapPressure heap, BiConsumer<NodeId, PeerMessage.Peer
   public boolean shed(Envelope envelope) {
     PeerMessage message = envelope.message();
     boolean isWrite =
-        message instanceof PeerMessage.Store || message instanceof PeerMessage.StoreHint;
+        message instanceof EventualMessage.Store || message instanceof EventualMessage.StoreHint;
     boolean isResent =
-        message instanceof PeerMessage.RaftPayload
-            || message instanceof PeerMessage.ObjectsPage
-            || message instanceof PeerMessage.RowsPage;
+        message instanceof StrongMessage.RaftPayload
+            || message instanceof StrongMessage.ObjectsPage
+            || message instanceof StrongMessage.RowsPage;
     if (!(isWrite || isResent) || !heap.isHigh()) {
       return false;
     }

@@ -16,6 +16,7 @@ import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 import aitta.server.cluster.peer.message.ChannelMessage;
 import aitta.server.cluster.peer.message.ControlMessage;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.FeedMessage;
 import aitta.server.cluster.peer.message.ListingMessage;
 import aitta.server.cluster.peer.message.NodeReport;
@@ -23,6 +24,7 @@ import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RelayMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.support.serialization.Cbor;
 import java.time.Duration;
 import java.util.Map;
@@ -36,14 +38,14 @@ import java.util.Set;
 public final class ColdFormat {
   private static final Map<String, Class<?>> MESSAGES =
       Map.ofEntries(
-          entry("forward", PeerMessage.Forward.class),
+          entry("forward", EventualMessage.Forward.class),
           entry("forwarded", PeerMessage.Forwarded.class),
-          entry("doubt-leader", PeerMessage.LeaderSuspected.class),
-          entry("leader-is", PeerMessage.LeaderHint.class),
-          entry("fetch-objects", PeerMessage.FetchObjects.class),
-          entry("objects", PeerMessage.ObjectsPage.class),
-          entry("fetch-strong-rows", PeerMessage.FetchRows.class),
-          entry("strong-rows", PeerMessage.RowsPage.class),
+          entry("doubt-leader", StrongMessage.LeaderSuspected.class),
+          entry("leader-is", StrongMessage.LeaderHint.class),
+          entry("fetch-objects", StrongMessage.FetchObjects.class),
+          entry("objects", StrongMessage.ObjectsPage.class),
+          entry("fetch-strong-rows", StrongMessage.FetchRows.class),
+          entry("strong-rows", StrongMessage.RowsPage.class),
           entry("greet", PeerMessage.Greet.class),
           entry("greeted", PeerMessage.Greeted.class),
           entry("relay-probe", RelayMessage.Probe.class),

@@ -12,8 +12,10 @@ import aitta.core.version.Context;
 import aitta.core.version.Digest;
 import aitta.core.version.Dot;
 import aitta.core.version.SiblingsFormat;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -84,24 +86,24 @@ public final class PeerFormat {
   }
 
   private static void writeRequest(PeerMessage.PeerRequest message, Output out) {
-    if (message instanceof PeerMessage.Fetch fetch) {
+    if (message instanceof EventualMessage.Fetch fetch) {
       writeKey(fetch.key(), start(out, 1, fetch)).putVarint(fetch.maxBytes());
       out.putVarint(fetch.epoch());
-    } else if (message instanceof PeerMessage.Store store) {
+    } else if (message instanceof EventualMessage.Store store) {
       SiblingsFormat.write(store.siblings(), writeKey(store.key(), start(out, 2, store)));
       out.putLong(store.incarnation()).putVarint(store.seqNr()).putVarint(store.epoch());
-    } else if (message instanceof PeerMessage.FetchContext fetch) {
+    } else if (message instanceof EventualMessage.FetchContext fetch) {
       writeKey(fetch.key(), start(out, 7, fetch)).putVarint(fetch.epoch());
-    } else if (message instanceof PeerMessage.FetchHint fetch) {
+    } else if (message instanceof EventualMessage.FetchHint fetch) {
       writeNodes(fetch.owners(), writeKey(fetch.key(), start(out, 5, fetch)));
       out.putByte(fetch.full() ? 1 : 0);
-    } else if (message instanceof PeerMessage.ForwardToLeader ask) {
+    } else if (message instanceof StrongMessage.ForwardToLeader ask) {
       RequestFormat.write(ask.request(), start(out, 8, ask).putVarint(ask.range()));
       RequestFormat.writeConfirmation(ask.confirmation(), out);
-    } else if (message instanceof PeerMessage.RaftPayload raftPayload) {
+    } else if (message instanceof StrongMessage.RaftPayload raftPayload) {
       start(out, 9, raftPayload).putVarint(raftPayload.range()).putBytes(raftPayload.message());
     } else {
-      PeerMessage.StoreHint hint = (PeerMessage.StoreHint) message;
+      EventualMessage.StoreHint hint = (EventualMessage.StoreHint) message;
       writeNodes(hint.targets(), writeKey(hint.key(), start(out, 6, hint)));
       SiblingsFormat.write(hint.siblings(), out);
     }
@@ -110,20 +112,20 @@ public final class PeerFormat {
   private static void writeReply(PeerMessage.PeerResponse message, Output out) {
     if (message instanceof PeerMessage.Forwarded forwarded) {
       writeForwarded(forwarded, out);
-    } else if (message instanceof PeerMessage.DataReply data) {
+    } else if (message instanceof EventualMessage.DataReply data) {
       SiblingsFormat.write(data.siblings(), start(out, 65, data));
       out.putByte(data.caughtUp() ? 1 : 0);
-    } else if (message instanceof PeerMessage.DigestReply reply) {
+    } else if (message instanceof EventualMessage.DigestReply reply) {
       reply.digest().writeTo(start(out, 66, reply));
       out.putByte(reply.caughtUp() ? 1 : 0);
-    } else if (message instanceof PeerMessage.ContextReply reply) {
+    } else if (message instanceof EventualMessage.ContextReply reply) {
       writeContext(reply.context(), start(out, 69, reply)).putByte(reply.caughtUp() ? 1 : 0);
-    } else if (message instanceof PeerMessage.Stored stored) {
+    } else if (message instanceof EventualMessage.Stored stored) {
       start(out, 67, stored).putLong(stored.newestTimestamp());
       out.putByte((stored.caughtUp() ? 1 : 0) | (stored.concurrent() ? 2 : 0))
           .putLong(stored.incarnation())
           .putVarint(stored.seqNr());
-    } else if (message instanceof PeerMessage.HintStored stored) {
+    } else if (message instanceof EventualMessage.HintStored stored) {
       writeNodes(stored.targets(), start(out, 68, stored));
     } else if (message instanceof PeerMessage.Refused refused) {
       start(out, 70, refused).putByte(refused.reason().ordinal()).putString(refused.detail());
@@ -232,9 +234,9 @@ public final class PeerFormat {
   private static PeerMessage readRequest(int kind, long id, Input in) {
     switch (kind) {
       case 1:
-        return new PeerMessage.Fetch(id, readKey(in), intOf(in.optional()), intOf(in));
+        return new EventualMessage.Fetch(id, readKey(in), intOf(in.optional()), intOf(in));
       case 2:
-        return new PeerMessage.Store(
+        return new EventualMessage.Store(
             id,
             readKey(in),
             SiblingsFormat.read(in),
@@ -242,18 +244,18 @@ public final class PeerFormat {
             in.getVarint(),
             intOf(in));
       case 5:
-        return new PeerMessage.FetchHint(
+        return new EventualMessage.FetchHint(
             id, readKey(in), readNodes(in), in.optional().getByte() == 1);
       case 6:
-        return new PeerMessage.StoreHint(
+        return new EventualMessage.StoreHint(
             id, readKey(in), new HashSet<>(readNodes(in)), SiblingsFormat.read(in));
       case 7:
-        return new PeerMessage.FetchContext(id, readKey(in), intOf(in.optional()));
+        return new EventualMessage.FetchContext(id, readKey(in), intOf(in.optional()));
       case 8:
-        return new PeerMessage.ForwardToLeader(
+        return new StrongMessage.ForwardToLeader(
             id, intOf(in), RequestFormat.read(in), RequestFormat.readConfirmation(in));
       case 9:
-        return new PeerMessage.RaftPayload(id, intOf(in), in.getBytes());
+        return new StrongMessage.RaftPayload(id, intOf(in), in.getBytes());
       default:
         throw new MalformedException("unknown request kind " + kind);
     }
@@ -262,20 +264,22 @@ public final class PeerFormat {
   private static PeerMessage readReply(int kind, long id, Input in) {
     switch (kind) {
       case 65:
-        return new PeerMessage.DataReply(id, SiblingsFormat.read(in), in.optional().getByte() == 1);
+        return new EventualMessage.DataReply(
+            id, SiblingsFormat.read(in), in.optional().getByte() == 1);
       case 66:
-        return new PeerMessage.DigestReply(id, Digest.readFrom(in), in.optional().getByte() == 1);
+        return new EventualMessage.DigestReply(
+            id, Digest.readFrom(in), in.optional().getByte() == 1);
       case 67:
         long newest = in.getLong();
         int flags = in.getByte();
         long incarnation = in.getLong();
         long seqNr = in.getVarint();
-        return new PeerMessage.Stored(
+        return new EventualMessage.Stored(
             id, newest, (flags & 1) != 0, (flags & 2) != 0, incarnation, seqNr);
       case 68:
-        return new PeerMessage.HintStored(id, new HashSet<>(readNodes(in)));
+        return new EventualMessage.HintStored(id, new HashSet<>(readNodes(in)));
       case 69:
-        return new PeerMessage.ContextReply(id, readContext(in), in.optional().getByte() == 1);
+        return new EventualMessage.ContextReply(id, readContext(in), in.optional().getByte() == 1);
       case 70:
         return new PeerMessage.Refused(id, reason(in.getByte()), in.optional().getString());
       case 71:

@@ -1,8 +1,10 @@
 package aitta.server.cluster.peer;
 
 import aitta.core.model.NodeId;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.ListingMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import java.util.function.Consumer;
 
 /**
@@ -29,10 +31,10 @@ public final class PeerInbox implements Consumer<Envelope> {
   }
 
   private static boolean servesClient(PeerMessage message) {
-    return message instanceof PeerMessage.ForwardToLeader
-        || message instanceof PeerMessage.Forward
-        || message instanceof PeerMessage.ReplicaRequest
-        || message instanceof PeerMessage.HintRequest
+    return message instanceof StrongMessage.ForwardToLeader
+        || message instanceof EventualMessage.Forward
+        || message instanceof EventualMessage.ReplicaRequest
+        || message instanceof EventualMessage.HintRequest
         || message instanceof ListingMessage.ListRows;
   }
 

@@ -4,6 +4,7 @@ import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.message.NodeReport;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.support.clock.NodeClock;
 import java.security.SecureRandom;
 import java.util.List;
@@ -199,7 +200,7 @@ public final class Peers {
 
   private void waitOrRefuse(NodeId to, Envelope envelope) {
     long id = envelope.message().id();
-    if (envelope.message() instanceof PeerMessage.ForwardToLeader) {
+    if (envelope.message() instanceof StrongMessage.ForwardToLeader) {
       String why = "the request could not be queued for node " + to;
       deliver(to, new PeerMessage.Refused(id, PeerMessage.Reason.OVERLOADED, why));
       return;
@@ -257,7 +258,7 @@ public final class Peers {
     long now = upMillis(clock.nanos());
     // A page of a snapshot is requested again anyway, and a refusal would restart the transfer.
     if (!send(to, new Envelope(self, startMillis, now, 0, reply))
-        && !(reply instanceof PeerMessage.ObjectsPage)) {
+        && !(reply instanceof StrongMessage.ObjectsPage)) {
       send(to, new Envelope(self, startMillis, now, 0, DroppedResponse.noticeFor(reply)));
     }
   }

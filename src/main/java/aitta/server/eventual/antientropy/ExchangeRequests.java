@@ -1,6 +1,7 @@
 package aitta.server.eventual.antientropy;
 
 import aitta.core.model.Invariant;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -58,7 +59,7 @@ final class ExchangeRequests {
         side,
         request,
         reply -> {
-          if (reply instanceof PeerMessage.Stored) {
+          if (reply instanceof EventualMessage.Stored) {
             stored.run();
           } else if (hasOtherCollections(reply)) {
             open.clear();

@@ -2,6 +2,7 @@ package aitta.server.eventual.antientropy;
 
 import aitta.core.feed.FeedPosition;
 import aitta.core.merkle.MerkleTree;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.cluster.peer.message.RangeMessage;
@@ -255,7 +256,7 @@ public final class ExchangeRound {
             new RangeMessage.ApplyCollection(
                 id, range, last.number(), last.proposal(), last.keys()),
         reply -> {
-          if (reply instanceof PeerMessage.Stored) {
+          if (reply instanceof EventualMessage.Stored) {
             next.run();
           } else if (ExchangeRequests.hasOtherCollections(reply)) {
             requests.end(oldReplica(to));

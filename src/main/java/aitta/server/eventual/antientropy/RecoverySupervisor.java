@@ -5,6 +5,7 @@ import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
 import aitta.server.cluster.peer.SharedContext;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.RangeIncarnation;
@@ -386,7 +387,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
       probes.put(
           range,
           new Probe(id, replica.incarnation(), key, shared.clock().nanos(), new HashSet<>()));
-      PeerMessage.Fetch fetch = new PeerMessage.Fetch(id, key, false);
+      EventualMessage.Fetch fetch = new EventualMessage.Fetch(id, key, false);
       owners
           .othersOf(range)
           .forEach(node -> shared.peers().ask(node, fetch, (int) RESPONSE_TIMEOUT.toMillis()));
@@ -397,7 +398,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
     int range = message.range();
     Probe probe = probes.get(range);
     if (probe != null
-        && message.reply() instanceof PeerMessage.DigestReply reply
+        && message.reply() instanceof EventualMessage.DigestReply reply
         && reply.id() == probe.id()
         && reply.caughtUp()) {
       probe.intact().add(message.from());

@@ -4,6 +4,7 @@ import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
 import aitta.server.cluster.peer.SharedContext;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
@@ -389,7 +390,7 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
     if (reply instanceof RangeMessage.HeldHints hints) {
       return one.pass.round().hinted(from, hints.held());
     }
-    if (reply instanceof PeerMessage.Stored) {
+    if (reply instanceof EventualMessage.Stored) {
       return one.pass.round().applied(from);
     }
     return one.pass

@@ -6,6 +6,7 @@ import aitta.core.quorum.ContextRound;
 import aitta.core.quorum.EventualWrite;
 import aitta.core.ring.Route;
 import aitta.core.version.ClientContext;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.RunningRequest;
 import java.util.HashMap;
@@ -97,7 +98,7 @@ final class ContextReader {
 
   private void ask(NodeId node, int inEpoch) {
     askedNanos.put(node, shared.clock().nanos());
-    PeerMessage.PeerRequest request = new PeerMessage.FetchContext(id, key, inEpoch);
+    PeerMessage.PeerRequest request = new EventualMessage.FetchContext(id, key, inEpoch);
     running.send(node, request);
   }
 
@@ -108,7 +109,7 @@ final class ContextReader {
    */
   void sealed(NodeId from, PeerMessage.PeerResponse refusal) {
     if (Retry.hasReplica(refusal)) {
-      ask(from, PeerMessage.ReplicaRequest.ANY_EPOCH);
+      ask(from, EventualMessage.ReplicaRequest.ANY_EPOCH);
     } else {
       replied(from, refusal);
     }
@@ -122,7 +123,7 @@ final class ContextReader {
     if (asked != null) {
       shared.health().answered(from, (shared.clock().nanos() - asked) / 1000);
     }
-    if (reply instanceof PeerMessage.ContextReply found) {
+    if (reply instanceof EventualMessage.ContextReply found) {
       round.replied(from, found.context(), found.caughtUp());
     } else {
       round.failed(from);

@@ -4,6 +4,7 @@ import aitta.core.request.Outcome;
 import aitta.core.request.Request;
 import aitta.core.ring.Route;
 import aitta.core.version.ClientContext;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.Coordinator;
 import aitta.server.cluster.request.RequestActor;
@@ -32,7 +33,9 @@ public final class CoordinatorActor extends RequestActor {
    * @param replyTo receives progress reports, and then the outcome or a refusal
    */
   public record Accept(
-      PeerMessage.Forward forward, long deadlineNanos, ActorRef<PeerMessage.PeerResponse> replyTo)
+      EventualMessage.Forward forward,
+      long deadlineNanos,
+      ActorRef<PeerMessage.PeerResponse> replyTo)
       implements Command {}
 
   private final CoordinatorContext shared;
@@ -75,7 +78,7 @@ public final class CoordinatorActor extends RequestActor {
   }
 
   private Behavior<Command> onAccept(Accept message) {
-    PeerMessage.Forward forward = message.forward();
+    EventualMessage.Forward forward = message.forward();
     Route route = shared.routes().of(forward.write().key());
     if (shared.clock().nanos() - message.deadlineNanos() >= 0) {
       return refuse(message, PeerMessage.Reason.LATE);

@@ -4,6 +4,7 @@ import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Route;
 import aitta.server.cluster.peer.Peers;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.ExplainedReplica;
 import aitta.server.support.concurrent.Stages;
@@ -34,7 +35,7 @@ public final class Explanation {
       answers.add(
           route.reachable().contains(owner)
               ? peers
-                  .request(owner, id -> new PeerMessage.Fetch(id, key, true), timeoutMillis)
+                  .request(owner, id -> new EventualMessage.Fetch(id, key, true), timeoutMillis)
                   .thenApply(reply -> replica(owner, true, reply))
               : CompletableFuture.completedFuture(replica(owner, true, null)));
     }
@@ -47,7 +48,7 @@ public final class Explanation {
                     peers
                         .request(
                             node,
-                            id -> new PeerMessage.FetchHint(id, key, route.owners(), true),
+                            id -> new EventualMessage.FetchHint(id, key, route.owners(), true),
                             timeoutMillis)
                         .thenApply(reply -> replica(node, false, reply))));
     return Stages.all(answers)
@@ -60,7 +61,7 @@ public final class Explanation {
 
   private static ExplainedReplica replica(
       NodeId node, boolean owner, PeerMessage.@Nullable PeerResponse reply) {
-    return reply instanceof PeerMessage.DataReply data
+    return reply instanceof EventualMessage.DataReply data
         ? new ExplainedReplica(node, owner, data.siblings(), data.caughtUp())
         : new ExplainedReplica(node, owner, null, true);
   }

@@ -5,6 +5,7 @@ import aitta.core.ring.Route;
 import aitta.core.version.AssignedVersion;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Context;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.Coordinator;
 import aitta.server.cluster.request.RunningRequest;
@@ -61,7 +62,7 @@ final class ForwardedWrite extends WriteCoordinator {
       CoordinatorActor.Accept origin,
       Route route,
       RunningRequest running) {
-    PeerMessage.Forward forward = origin.forward();
+    EventualMessage.Forward forward = origin.forward();
     RoutedWrite task = new RoutedWrite(forward.write(), forward.replaced(), route);
     long workTimeout = TimeUnit.MILLISECONDS.toNanos(forward.extraWaitMillis());
     return new ForwardedWrite(shared, origin, task, origin.deadlineNanos() + workTimeout, running)

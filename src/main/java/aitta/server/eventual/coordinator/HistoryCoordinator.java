@@ -5,6 +5,7 @@ import aitta.core.quorum.HistoryRound;
 import aitta.core.request.Request;
 import aitta.core.ring.Route;
 import aitta.core.version.ClientContext;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.Coordinator;
 import aitta.server.cluster.request.RunningRequest;
@@ -50,7 +51,7 @@ final class HistoryCoordinator implements Coordinator {
   @Override
   public Coordinator onResponse(NodeId from, PeerMessage.PeerResponse reply) {
     running.trace().add("history from", from);
-    if (reply instanceof PeerMessage.DigestReply found) {
+    if (reply instanceof EventualMessage.DigestReply found) {
       round.replied(from, found.digest());
     } else {
       round.failed(from);
@@ -66,7 +67,7 @@ final class HistoryCoordinator implements Coordinator {
   private Coordinator follow() {
 
     for (NodeId owner : round.nextTargets()) {
-      running.send(owner, new PeerMessage.Fetch(id, write.key(), false));
+      running.send(owner, new EventualMessage.Fetch(id, write.key(), false));
     }
     return round.isDone() ? startWrite() : this;
   }

@@ -7,6 +7,7 @@ import aitta.core.request.Request;
 import aitta.core.ring.Route;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.DroppedResponse;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.Coordinator;
 import aitta.server.cluster.request.LocalResponse;
@@ -127,9 +128,9 @@ final class ReadCoordinator implements Coordinator {
     }
     boolean bypassesSeal =
         Retry.awaitsDecision(reply) && Retry.hasWaitedEnough(shared, request, running);
-    if (reply instanceof PeerMessage.DataReply data) {
+    if (reply instanceof EventualMessage.DataReply data) {
       round.replied(from, data.siblings(), data.caughtUp());
-    } else if (reply instanceof PeerMessage.DigestReply digested) {
+    } else if (reply instanceof EventualMessage.DigestReply digested) {
       round.replied(from, digested.digest(), digested.caughtUp());
     } else if (ReadMemory.isTooLarge(reply)) {
       ask(new ReadRound.ReplicaRequest(from, false, true));
@@ -155,11 +156,12 @@ final class ReadCoordinator implements Coordinator {
     if (hintsId == 0) {
       hintsId = running.open();
     }
-    running.send(owner, new PeerMessage.FetchHint(hintsId, request.key(), route.owners(), true));
+    running.send(
+        owner, new EventualMessage.FetchHint(hintsId, request.key(), route.owners(), true));
   }
 
   private Coordinator onHints(NodeId owner, PeerMessage.PeerResponse reply) {
-    if (reply instanceof PeerMessage.DataReply hints) {
+    if (reply instanceof EventualMessage.DataReply hints) {
       round.hinted(hints.siblings());
     }
     ask(new ReadRound.ReplicaRequest(owner, false, true));
@@ -288,12 +290,13 @@ final class ReadCoordinator implements Coordinator {
     if (!route.isLocal(ask.node())) {
       setTimer();
     }
-    int epoch = sealed.contains(ask.node()) ? PeerMessage.ReplicaRequest.ANY_EPOCH : route.epoch();
+    int epoch =
+        sealed.contains(ask.node()) ? EventualMessage.ReplicaRequest.ANY_EPOCH : route.epoch();
     running.send(
         ask.node(),
         ask.fallback()
-            ? new PeerMessage.FetchHint(id, request.key(), route.owners(), ask.full())
-            : new PeerMessage.Fetch(id, request.key(), maxBytes, epoch));
+            ? new EventualMessage.FetchHint(id, request.key(), route.owners(), ask.full())
+            : new EventualMessage.Fetch(id, request.key(), maxBytes, epoch));
   }
 
   private int reserve(NodeId node) {
@@ -303,7 +306,7 @@ final class ReadCoordinator implements Coordinator {
 
   private void repair(NodeId stale, Siblings merged) {
     shared.statistics().repaired();
-    running.send(stale, new PeerMessage.Store(0, request.key(), merged), REPAIR_BUDGET_MILLIS);
+    running.send(stale, new EventualMessage.Store(0, request.key(), merged), REPAIR_BUDGET_MILLIS);
   }
 
   private String describe(ReadRound.GiveUp gaveUp) {

@@ -1,6 +1,7 @@
 package aitta.server.eventual.coordinator;
 
 import aitta.core.model.NodeId;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Permit;
@@ -61,13 +62,13 @@ final class ReadMemory {
   /** Counts a node's response, and records whether its value exceeded the size limit. */
   void replied(NodeId from, PeerMessage.PeerResponse reply) {
     Integer limit = asked.remove(from);
-    if (reply instanceof PeerMessage.DataReply data) {
+    if (reply instanceof EventualMessage.DataReply data) {
       received += data.siblings().valueBytes();
       if (received > reserved && !isWaiting) {
         permit.forceGrow(Math.max(0, received - permit.bytes()));
       }
     } else if (limit != null && limit == limit()) {
-      isExceeded |= reply instanceof PeerMessage.DigestReply || isTooLarge(reply);
+      isExceeded |= reply instanceof EventualMessage.DigestReply || isTooLarge(reply);
     }
   }
 

@@ -13,6 +13,7 @@ import aitta.core.version.ClientContext;
 import aitta.core.version.Context;
 import aitta.core.version.NextVersion;
 import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.ReplicaStatus;
 import aitta.server.cluster.request.Coordinator;
@@ -430,19 +431,19 @@ class WriteCoordinator implements Coordinator {
       shared.statistics().fallbackAsked();
       running.send(
           hint.to(),
-          new PeerMessage.StoreHint(sent.hintId(), request.key(), hint.targets(), siblings),
+          new EventualMessage.StoreHint(sent.hintId(), request.key(), hint.targets(), siblings),
           HINT_BUDGET_MILLIS);
     } else if (send instanceof WriteRound.SendOptionalHint hint) {
       if (shared.hasSpaceForOptionalHints().getAsBoolean()) {
         running.send(
             hint.to(),
-            new PeerMessage.StoreHint(0, request.key(), hint.targets(), siblings),
+            new EventualMessage.StoreHint(0, request.key(), hint.targets(), siblings),
             HINT_BUDGET_MILLIS);
       }
     } else {
       running.send(
           send.to(),
-          new PeerMessage.Store(
+          new EventualMessage.Store(
               sent.storeId(),
               request.key(),
               siblings,
@@ -481,7 +482,7 @@ class WriteCoordinator implements Coordinator {
   /** Counts a node's acknowledgement or refusal of the version, or of a hint for it. */
   private Coordinator count(NodeId from, PeerMessage.PeerResponse reply, boolean isHint) {
     WriteRound.Reply counted;
-    if (reply instanceof PeerMessage.Stored stored) {
+    if (reply instanceof EventualMessage.Stored stored) {
       if (request.writtenBytes() > QueuedWrite.SMALL_WRITE_BYTES) {
         sent().holders().add(from);
       }
@@ -495,7 +496,7 @@ class WriteCoordinator implements Coordinator {
       counted =
           new WriteRound.Stored(
               from, stored.caughtUp(), stored.concurrent(), stored.newestTimestamp());
-    } else if (reply instanceof PeerMessage.HintStored hint) {
+    } else if (reply instanceof EventualMessage.HintStored hint) {
       counted = new WriteRound.HintStored(from, hint.targets());
     } else {
       counted = isHint ? new WriteRound.HintNotStored(from) : new WriteRound.NotStored(from);

@@ -5,6 +5,7 @@ import aitta.core.request.Outcome;
 import aitta.core.request.Request;
 import aitta.core.ring.Route;
 import aitta.server.cluster.peer.DroppedResponse;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.request.Coordinator;
 import aitta.server.cluster.request.RequestTrace;
@@ -143,8 +144,8 @@ final class WriteForwarder implements Coordinator {
     long until = shared.clock().nanos() + TimeUnit.MILLISECONDS.toNanos(firstResponseTimeout);
     asked = new ForwardAttempt(next, workTimeout, false, until, task);
     int timeout = left - Math.min(MAX_RETURN_MILLIS, left / 8);
-    PeerMessage.Forward forward =
-        new PeerMessage.Forward(
+    EventualMessage.Forward forward =
+        new EventualMessage.Forward(
             id,
             write.within(Duration.ofMillis(timeout)),
             workTimeout - firstResponseTimeout,

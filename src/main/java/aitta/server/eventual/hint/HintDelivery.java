@@ -4,7 +4,7 @@ import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Siblings;
-import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.eventual.hint.HintedHandoff.DeliveryReplied;
 import aitta.server.support.throttle.Rate;
 import aitta.server.support.throttle.RateLimiter;
@@ -156,8 +156,10 @@ public final class HintDelivery {
         .ask(
             recipient,
             asHint
-                ? new PeerMessage.StoreHint(requestId, id.key(), Set.of(target), hint.siblings())
-                : new PeerMessage.Store(requestId, id.key(), hint.siblings(), replicaSet.epoch()),
+                ? new EventualMessage.StoreHint(
+                    requestId, id.key(), Set.of(target), hint.siblings())
+                : new EventualMessage.Store(
+                    requestId, id.key(), hint.siblings(), replicaSet.epoch()),
             REPLY_TIMEOUT_MILLIS);
   }
 

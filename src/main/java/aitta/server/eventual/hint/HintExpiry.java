@@ -4,6 +4,7 @@ import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.version.HybridTime;
 import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.hint.HintedHandoff.ExpiryReplied;
 import java.util.HashMap;
@@ -89,7 +90,8 @@ final class HintExpiry {
     long requestId = setup.peers().open(replyTo, ExpiryReplied::new);
     ReplicaSet replicaSet = setup.targets().replicaSetOf(id.key());
     open.put(requestId, new Expired(id, siblings, replicaSet.majority()));
-    PeerMessage.Fetch fetch = new PeerMessage.Fetch(requestId, id.key(), false, replicaSet.epoch());
+    EventualMessage.Fetch fetch =
+        new EventualMessage.Fetch(requestId, id.key(), false, replicaSet.epoch());
     for (NodeId owner : replicaSet.owners()) {
       if (setup.targets().isReachable(owner)) {
         setup.peers().ask(owner, fetch, REPLY_TIMEOUT_MILLIS);
@@ -107,7 +109,7 @@ final class HintExpiry {
     Expired expired = open.get(reply.id());
     boolean has =
         expired != null
-            && reply instanceof PeerMessage.DigestReply digested
+            && reply instanceof EventualMessage.DigestReply digested
             && digested.caughtUp()
             && digested.digest().includes(expired.siblings().digest());
     if (!has) {

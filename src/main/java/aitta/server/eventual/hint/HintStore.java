@@ -11,6 +11,7 @@ import aitta.core.version.Dot;
 import aitta.core.version.NextVersion;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
@@ -86,9 +87,10 @@ public final class HintStore
   }
 
   /**
-   * Merges siblings into the hints for some owners. Responds with {@link PeerMessage.HintStored}.
+   * Merges siblings into the hints for some owners. Responds with {@link
+   * EventualMessage.HintStored}.
    */
-  record Put(PeerMessage.StoreHint request, long deadlineNanos, ActorRef<PeerResponse> replyTo)
+  record Put(EventualMessage.StoreHint request, long deadlineNanos, ActorRef<PeerResponse> replyTo)
       implements Write {
     @Override
     public Key key() {
@@ -440,9 +442,10 @@ public final class HintStore
   }
 
   private void onPut(Put put) {
-    PeerMessage.StoreHint request = put.request();
+    EventualMessage.StoreHint request = put.request();
     setup.clock().observe(request.siblings().highestTimestamp());
-    PeerMessage.HintStored response = new PeerMessage.HintStored(request.id(), request.targets());
+    EventualMessage.HintStored response =
+        new EventualMessage.HintStored(request.id(), request.targets());
     store(request.key(), request.siblings(), response, put.replyTo()::tell);
   }
 
@@ -471,13 +474,17 @@ public final class HintStore
     if (outcome instanceof AssignedVersion version) {
       pending.writers().assigned(key, version.dot());
       setup.clock().observe(version.timestamp());
-      PeerMessage.HintStored response = new PeerMessage.HintStored(0, Set.copyOf(command.owners()));
+      EventualMessage.HintStored response =
+          new EventualMessage.HintStored(0, Set.copyOf(command.owners()));
       store(key, version.siblings(), response, command.requester()::stored);
     }
   }
 
   private void store(
-      Key key, Siblings siblings, PeerMessage.HintStored response, Consumer<PeerResponse> send) {
+      Key key,
+      Siblings siblings,
+      EventualMessage.HintStored response,
+      Consumer<PeerResponse> send) {
     setup.statistics().stored();
     long now = setup.clock().millis();
     for (NodeId target : response.targets()) {

@@ -4,6 +4,7 @@ import aitta.core.codec.MalformedException;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
@@ -65,7 +66,7 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
   /**
    * A request from a coordinator or a tombstone collector, on this node or another.
    *
-   * @param request a {@link PeerMessage.HintRequest} or {@link RangeMessage.FindHints}
+   * @param request a {@link EventualMessage.HintRequest} or {@link RangeMessage.FindHints}
    * @param deadlineNanos when the sender stops waiting, on this node's monotonic clock
    */
   public record HandleHintRequest(
@@ -193,7 +194,7 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
   }
 
   private Behavior<Command> onPeerRequest(HandleHintRequest message) {
-    if (message.request() instanceof PeerMessage.StoreHint hint) {
+    if (message.request() instanceof EventualMessage.StoreHint hint) {
       return onWrite(new HintStore.Put(hint, message.deadlineNanos(), message.replyTo()));
     }
     message.replyTo().tell(read(message.request(), message.deadlineNanos()));
@@ -210,11 +211,11 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
       return new PeerMessage.Refused(request.id(), Reason.LATE, "hints");
     }
     try {
-      if (request instanceof PeerMessage.FetchHint fetch) {
+      if (request instanceof EventualMessage.FetchHint fetch) {
         Siblings known = HintLookup.joined(fetch.key(), fetch.owners(), lookup::stored);
         return fetch.full()
-            ? new PeerMessage.DataReply(fetch.id(), known, true)
-            : new PeerMessage.DigestReply(fetch.id(), known.digest(), true);
+            ? new EventualMessage.DataReply(fetch.id(), known, true)
+            : new EventualMessage.DigestReply(fetch.id(), known.digest(), true);
       }
       return heldHints((RangeMessage.FindHints) request);
     } catch (StorageException | MalformedException e) {
@@ -355,8 +356,8 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
   private Behavior<Command> onDeliveryReplied(DeliveryReplied message) {
     // A node that is leaving passes its hints on to another node, which responds with HintStored.
     boolean isAccepted =
-        message.reply() instanceof PeerMessage.Stored
-            || message.reply() instanceof PeerMessage.HintStored;
+        message.reply() instanceof EventualMessage.Stored
+            || message.reply() instanceof EventualMessage.HintStored;
     HintDelivery.Sent sent = deliveries.replied(message.target(), message.reply().id(), isAccepted);
     if (sent != null && isAccepted) {
       setup.statistics().delivered(message.target());

@@ -3,7 +3,7 @@ package aitta.server.eventual.replica;
 import aitta.core.model.BoundedMap;
 import aitta.core.model.Key;
 import aitta.core.version.Siblings;
-import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.EventualMessage;
 import java.util.Map;
 
 /**
@@ -19,7 +19,7 @@ final class LargeRows {
   private final Map<Key, Long> sizes = BoundedMap.ofLastUsed(MAX_KEYS);
 
   /** Returns whether the key, when last read, was larger than this request's byte limit. */
-  boolean isTooLargeFor(PeerMessage.Fetch fetch) {
+  boolean isTooLargeFor(EventualMessage.Fetch fetch) {
     return fetch.maxBytes() > 0
         && !sizes.isEmpty()
         && sizes.getOrDefault(fetch.key(), 0L) > fetch.maxBytes();

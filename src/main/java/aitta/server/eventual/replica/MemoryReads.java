@@ -1,6 +1,7 @@
 package aitta.server.eventual.replica;
 
 import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.replica.table.RowCache;
 import aitta.server.support.clock.NodeClock;
@@ -20,11 +21,11 @@ public record MemoryReads(RowCache cache, NodeClock clock) {
    */
   public PeerMessage.@Nullable PeerResponse tryRead(
       int range, ReplicaGuardian.HandleReplicaRequest message) {
-    if (!(message.request() instanceof PeerMessage.ReplicaRequest request)
+    if (!(message.request() instanceof EventualMessage.ReplicaRequest request)
         || message.deadlineNanos() - clock.nanos() < 0) {
       return null;
     }
-    if (request instanceof PeerMessage.Fetch fetch) {
+    if (request instanceof EventualMessage.Fetch fetch) {
       boolean isDigestOnly = fetch.maxBytes() == 0;
       Siblings stored =
           isDigestOnly
@@ -32,7 +33,7 @@ public record MemoryReads(RowCache cache, NodeClock clock) {
               : cache.published(range, fetch.epoch(), fetch.key());
       return stored == null ? null : fetch.toResponse(stored, true);
     }
-    if (request instanceof PeerMessage.FetchContext fetch) {
+    if (request instanceof EventualMessage.FetchContext fetch) {
       Siblings stored = cache.publishedMetadata(range, fetch.epoch(), fetch.key());
       return stored == null ? null : fetch.toResponse(stored, true);
     }

@@ -6,6 +6,7 @@ import aitta.core.model.NodeId;
 import aitta.core.ring.Acceptor;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
@@ -230,7 +231,8 @@ final class PendingBatch {
 
   /**
    * Sends a response once the whole batch is durable, or a refusal if the flush fails. A {@link
-   * PeerMessage.Stored} response gets the replica's incarnation and sequence number at that time.
+   * EventualMessage.Stored} response gets the replica's incarnation and sequence number at that
+   * time.
    */
   void respondWhenDurable(PeerResponse reply, Consumer<PeerResponse> send) {
     responses.add(new Response(reply, send));
@@ -243,9 +245,9 @@ final class PendingBatch {
   void complete(long incarnation, long seqNr) {
     for (Response response : clear()) {
       PeerResponse reply = response.reply();
-      if (reply instanceof PeerMessage.Stored stored) {
+      if (reply instanceof EventualMessage.Stored stored) {
         reply =
-            new PeerMessage.Stored(
+            new EventualMessage.Stored(
                 stored.id(),
                 stored.newestTimestamp(),
                 stored.caughtUp(),

@@ -14,6 +14,7 @@ import aitta.core.version.Dot;
 import aitta.core.version.NextVersion;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
@@ -127,9 +128,12 @@ public final class RangeReplica
     }
   }
 
-  /** Merges a key's siblings into the replica. Responds with {@link PeerMessage.Stored}. */
+  /** Merges a key's siblings into the replica. Responds with {@link EventualMessage.Stored}. */
   record Put(
-      NodeId from, PeerMessage.Store request, long deadlineNanos, ActorRef<PeerResponse> replyTo)
+      NodeId from,
+      EventualMessage.Store request,
+      long deadlineNanos,
+      ActorRef<PeerResponse> replyTo)
       implements PeerCommand {
     @Override
     public long addedBytes() {
@@ -766,7 +770,7 @@ public final class RangeReplica
   }
 
   private void onPut(State state, Put put) {
-    PeerMessage.Store store = put.request();
+    EventualMessage.Store store = put.request();
     PeerResponse refusal = epoch.refusal(store.id(), store.epoch());
     if (refusal != null) {
       put.replyTo().tell(refusal);
@@ -785,7 +789,7 @@ public final class RangeReplica
     long newest = merged.timestampToExceed(store.siblings());
     boolean isConcurrent = merged.versions().size() > 1;
     pending.respondWhenDurable(
-        new PeerMessage.Stored(store.id(), newest, tracker.isCaughtUp(), isConcurrent, 0, 0),
+        new EventualMessage.Stored(store.id(), newest, tracker.isCaughtUp(), isConcurrent, 0, 0),
         put.replyTo()::tell);
   }
 
@@ -841,7 +845,7 @@ public final class RangeReplica
       writer.rememberSent(key, version.siblings());
     }
     pending.respondWhenDurable(
-        new PeerMessage.Stored(0, version.timestamp(), tracker.isCaughtUp(), false, 0, 0),
+        new EventualMessage.Stored(0, version.timestamp(), tracker.isCaughtUp(), false, 0, 0),
         waiting::stored);
   }
 

@@ -3,6 +3,7 @@ package aitta.server.eventual.replica;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
@@ -188,7 +189,7 @@ final class RangeRequests {
 
   private void acknowledgeWhenDurable(long id, ActorRef<PeerResponse> replyTo) {
     pending.respondWhenDurable(
-        new PeerMessage.Stored(id, 0, tracker.isCaughtUp(), false, 0, 0), replyTo::tell);
+        new EventualMessage.Stored(id, 0, tracker.isCaughtUp(), false, 0, 0), replyTo::tell);
   }
 
   // Tombstone garbage collection

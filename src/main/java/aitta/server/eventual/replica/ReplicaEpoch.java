@@ -4,6 +4,7 @@ import aitta.core.model.NodeId;
 import aitta.core.ring.Acceptor;
 import aitta.core.ring.AcceptorState;
 import aitta.core.ring.ReplicaSet;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
@@ -93,7 +94,7 @@ final class ReplicaEpoch {
    */
   static @Nullable PeerResponse refusal(
       NodeId self, ReplicaSet replicaSet, boolean isSealed, long id, int epoch) {
-    if (epoch == PeerMessage.ReplicaRequest.ANY_EPOCH) {
+    if (epoch == EventualMessage.ReplicaRequest.ANY_EPOCH) {
       return null;
     }
     if (epoch < replicaSet.epoch()) {

@@ -5,6 +5,7 @@ import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
@@ -65,7 +66,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   /**
    * A request from a coordinator or another owner, on this node or another.
    *
-   * @param request a {@link PeerMessage.ReplicaRequest}, {@link
+   * @param request a {@link EventualMessage.ReplicaRequest}, {@link
    *     RangeMessage.RangeMaintenanceRequest}, {@link OwnerMessage.Prepare} or {@link
    *     OwnerMessage.Accept}
    * @param deadlineNanos when the sender stops waiting, on this node's monotonic clock
@@ -186,10 +187,10 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     PeerMessage.PeerRequest request = message.request();
     long deadline = message.deadlineNanos();
     ActorRef<PeerResponse> replyTo = message.replyTo();
-    if (request instanceof PeerMessage.Store store) {
+    if (request instanceof EventualMessage.Store store) {
       return submit(new RangeReplica.Put(message.from(), store, deadline, replyTo));
     }
-    if (request instanceof PeerMessage.ReplicaRequest read) {
+    if (request instanceof EventualMessage.ReplicaRequest read) {
       replyTo.tell(read(read, deadline));
       return Behaviors.same();
     }
@@ -202,7 +203,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
 
   // Reads
 
-  private PeerResponse read(PeerMessage.ReplicaRequest request, long deadlineNanos) {
+  private PeerResponse read(EventualMessage.ReplicaRequest request, long deadlineNanos) {
     ReplicaStatistics.ReplicaSummary summary = published();
     if (summary == null || !isServing()) {
       return new PeerMessage.Refused(request.id(), Reason.STARTING, "range " + range);
@@ -222,12 +223,13 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
                 && summary.replicaSet().equals(gatheredFrom)
                 && !tables.mayLack(request.key());
     try {
-      if (tables.isRepairing() && !isCaughtUp && request instanceof PeerMessage.Fetch fetch) {
+      if (tables.isRepairing() && !isCaughtUp && request instanceof EventualMessage.Fetch fetch) {
         return fetchDuringRepair(fetch);
       }
-      return request instanceof PeerMessage.Fetch fetch
+      return request instanceof EventualMessage.Fetch fetch
           ? fetch(fetch, isCaughtUp)
-          : ((PeerMessage.FetchContext) request).toResponse(committed(request.key()), isCaughtUp);
+          : ((EventualMessage.FetchContext) request)
+              .toResponse(committed(request.key()), isCaughtUp);
     } catch (StorageException | MalformedException e) {
       onReadFailure(e);
       return new PeerMessage.Refused(request.id(), LocalDisk.reasonOf(e), e.getMessage());
@@ -249,7 +251,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     }
   }
 
-  private PeerResponse fetch(PeerMessage.Fetch fetch, boolean isCaughtUp) {
+  private PeerResponse fetch(EventualMessage.Fetch fetch, boolean isCaughtUp) {
     if (largeRows.isTooLargeFor(fetch)) {
       return new PeerMessage.Refused(
           fetch.id(),
@@ -262,7 +264,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   }
 
   /** Never reports a key as absent that a damaged table may have had. */
-  private PeerResponse fetchDuringRepair(PeerMessage.Fetch fetch) {
+  private PeerResponse fetchDuringRepair(EventualMessage.Fetch fetch) {
     Siblings siblings = committed(fetch.key());
     boolean mayLack = tables.mayLack(fetch.key());
     try {

@@ -6,6 +6,7 @@ import aitta.core.request.Outcome;
 import aitta.core.request.Request;
 import aitta.core.version.ClientContext;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -155,6 +156,6 @@ public final class LeaderRequest {
    * @param leader the node to retry at, or null if the leader is unknown
    */
   public void redirect(NodeId leader) {
-    replyTo.tell(new PeerMessage.LeaderHint(id, leader == null ? List.of() : List.of(leader)));
+    replyTo.tell(new StrongMessage.LeaderHint(id, leader == null ? List.of() : List.of(leader)));
   }
 }

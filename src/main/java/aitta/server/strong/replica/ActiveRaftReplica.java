@@ -22,6 +22,7 @@ import aitta.core.strong.row.EntryEffects;
 import aitta.core.strong.row.Layout;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.persistence.RequestGuard;
 import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.TableId;
@@ -510,7 +511,7 @@ final class ActiveRaftReplica {
         last = outgoing.message();
         encoded = RaftFormat.encode(last);
       }
-      setup.peers().ask(outgoing.to(), new PeerMessage.RaftPayload(0, range, encoded), 0);
+      setup.peers().ask(outgoing.to(), new StrongMessage.RaftPayload(0, range, encoded), 0);
     }
   }
 

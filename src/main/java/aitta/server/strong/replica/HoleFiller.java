@@ -13,6 +13,7 @@ import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Rows.Row;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.Holes.Span;
 import aitta.server.persistence.state.table.RowChange;
@@ -106,7 +107,7 @@ final class HoleFiller {
   /**
    * Reads a page for another replica. The page ends where one of the local holes begins or ends.
    */
-  PeerMessage.RowsPage read(PeerMessage.FetchRows fetch, Position tableAt) {
+  StrongMessage.RowsPage read(StrongMessage.FetchRows fetch, Position tableAt) {
     byte[] from = fetch.from();
     Span hole = raft.isWhole() ? holeFrom(from) : new Span(from, fetch.to());
     boolean isComplete = hole == null || !Arrays.equals(hole.from(), from);
@@ -124,7 +125,7 @@ final class HoleFiller {
     if (rows.unlessLost(Layout.REBUILD) != null) {
       found.add(new Row(Layout.REBUILD, new byte[0]));
     }
-    return new PeerMessage.RowsPage(
+    return new StrongMessage.RowsPage(
         fetch.id(), new SnapshotChunk(tableAt, found, to).encode(), isComplete);
   }
 
@@ -144,14 +145,14 @@ final class HoleFiller {
           .peers()
           .ask(
               from,
-              new PeerMessage.FetchObjects(
+              new StrongMessage.FetchObjects(
                   requestId, table.range(), wanted.from(), setup.transfers().minBatchBytes()),
               0);
     } else if (response.id() != requestId) {
       return null;
-    } else if (response instanceof PeerMessage.RowsPage page) {
+    } else if (response instanceof StrongMessage.RowsPage page) {
       pages.put(from, new Page(SnapshotChunk.decode(page.part()), page.isComplete()));
-    } else if (response instanceof PeerMessage.ObjectsPage page) {
+    } else if (response instanceof StrongMessage.ObjectsPage page) {
       pages.put(from, new Page(SnapshotChunk.decode(page.part()), true));
     } else if (response instanceof PeerMessage.Refused refused
         && refused.reason() == PeerMessage.Reason.NOT_UNDERSTOOD) {
@@ -160,7 +161,7 @@ final class HoleFiller {
           .peers()
           .ask(
               from,
-              new PeerMessage.FetchObjects(snapshotRequestId, table.range(), new byte[0], 1),
+              new StrongMessage.FetchObjects(snapshotRequestId, table.range(), new byte[0], 1),
               0);
     }
     Page page = pages.get(from);
@@ -240,8 +241,8 @@ final class HoleFiller {
       snapshotRequestId = peers.open(replica, RaftReplica.RowsReceived::new);
       wanted = span;
       isDue = false;
-      PeerMessage.FetchRows fetch =
-          new PeerMessage.FetchRows(
+      StrongMessage.FetchRows fetch =
+          new StrongMessage.FetchRows(
               requestId,
               table.range(),
               span.from(),
@@ -392,7 +393,8 @@ final class HoleFiller {
         int range = table.range();
         byte[] at = RaftFormat.encode(Position.START);
         Peers peers = setup.peers();
-        peers.ask(owner, new PeerMessage.FetchRows(id, range, cursor, DETACHED.to(), at, true), 0);
+        peers.ask(
+            owner, new StrongMessage.FetchRows(id, range, cursor, DETACHED.to(), at, true), 0);
       } else if (owner != null) {
         continueAt(DETACHED.to());
       }
@@ -402,7 +404,7 @@ final class HoleFiller {
     void take(PeerMessage.PeerResponse response) {
       if (owners.isEmpty() || response.id() != id) {
         return;
-      } else if (response instanceof PeerMessage.RowsPage page) {
+      } else if (response instanceof StrongMessage.RowsPage page) {
         SnapshotChunk chunk = SnapshotChunk.decode(page.part());
         chunk.rows().stream()
             .filter(row -> row.startsWith(DETACHED.from()))

@@ -16,6 +16,7 @@ import aitta.core.raft.ReplicaProgress;
 import aitta.core.strong.row.EntryEffects;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.persistence.Damage;
 import aitta.server.persistence.journal.DeferrableEvent;
 import aitta.server.persistence.journal.OfflineJournal;
@@ -78,16 +79,18 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
 
   /**
    * Executes a client's request if this node leads the range. The response is {@link
-   * PeerMessage.Forwarded} with the outcome, or the redirect {@link PeerMessage.LeaderHint}.
+   * PeerMessage.Forwarded} with the outcome, or the redirect {@link StrongMessage.LeaderHint}.
    */
   public record Execute(LeaderRequest request) implements Command {}
 
   /** A Raft message from another replica of the range. */
   public record RaftMessage(NodeId from, Message message) implements Command {}
 
-  /** Reads a chunk of a snapshot. The response is {@link PeerMessage.ObjectsPage} or a refusal. */
+  /**
+   * Reads a chunk of a snapshot. The response is {@link StrongMessage.ObjectsPage} or a refusal.
+   */
   public record FetchSnapshotChunk(
-      NodeId from, PeerMessage.FetchObjects request, ActorRef<PeerMessage.PeerResponse> replyTo)
+      NodeId from, StrongMessage.FetchObjects request, ActorRef<PeerMessage.PeerResponse> replyTo)
       implements Command {}
 
   /**
@@ -146,7 +149,7 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   }
 
   /** Reads rows that another replica has lost. A replica that is not ready does not respond. */
-  record FetchRows(PeerMessage.FetchRows request, ActorRef<PeerMessage.PeerResponse> replyTo)
+  record FetchRows(StrongMessage.FetchRows request, ActorRef<PeerMessage.PeerResponse> replyTo)
       implements Command {}
 
   /** A response to a request of the {@link HoleFiller}. */
@@ -496,7 +499,7 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
     byte[] message = RaftFormat.encode(new Message(epoch, 0, Message.Signal.NEWER_TERM));
     for (NodeId owner : owners) {
       if (!owner.equals(setup.self())) {
-        setup.peers().ask(owner, new PeerMessage.RaftPayload(0, range, message), 0);
+        setup.peers().ask(owner, new StrongMessage.RaftPayload(0, range, message), 0);
       }
     }
     timers().startSingleTimer(Timeout.RETRY_ACTIVATION, Timeout.RETRY_ACTIVATION, RETRY_DELAY);

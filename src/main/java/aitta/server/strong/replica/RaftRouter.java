@@ -9,6 +9,7 @@ import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Ring;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.execution.LeaderRequest;
 import aitta.server.strong.table.RaftFormat;
@@ -227,18 +228,18 @@ public record RaftRouter(
       PeerMessage.PeerRequest peerRequest,
       long deadlineNanos,
       ActorRef<PeerMessage.PeerResponse> replyTo) {
-    if (peerRequest instanceof PeerMessage.ForwardToLeader ask) {
+    if (peerRequest instanceof StrongMessage.ForwardToLeader ask) {
       LeaderRequest request =
           new LeaderRequest(
               ask.id(), from, ask.request(), ask.confirmation(), deadlineNanos, replyTo);
       tell(ask.range(), new RaftReplica.Execute(request));
-    } else if (peerRequest instanceof PeerMessage.RaftPayload raft) {
+    } else if (peerRequest instanceof StrongMessage.RaftPayload raft) {
       deliver(from, raft.range(), RaftFormat.decodeMessage(raft.message()));
-    } else if (peerRequest instanceof PeerMessage.FetchObjects fetch) {
+    } else if (peerRequest instanceof StrongMessage.FetchObjects fetch) {
       tell(fetch.range(), new RaftReplica.FetchSnapshotChunk(from, fetch, replyTo));
-    } else if (peerRequest instanceof PeerMessage.FetchRows fetch) {
+    } else if (peerRequest instanceof StrongMessage.FetchRows fetch) {
       tell(fetch.range(), new RaftReplica.FetchRows(fetch, replyTo));
-    } else if (peerRequest instanceof PeerMessage.LeaderSuspected suspicion) {
+    } else if (peerRequest instanceof StrongMessage.LeaderSuspected suspicion) {
       tell(suspicion.range(), new RaftReplica.LeaderSuspected(suspicion.leader()));
     } else if (peerRequest instanceof RangeMessage.FetchChanges fetch && fetch.strong()) {
       tell(fetch.range(), new RaftReplica.FetchChanges(fetch, deadlineNanos, replyTo));
@@ -256,7 +257,7 @@ public record RaftRouter(
     Confirmation confirmation = states().confirmation(range);
     if (confirmation != null && confirmation.isRequestedBy(message)) {
       byte[] response = RaftFormat.encode(confirmation.responseTo(message));
-      setup.peers().ask(from, new PeerMessage.RaftPayload(0, range, response), 0);
+      setup.peers().ask(from, new StrongMessage.RaftPayload(0, range, response), 0);
       return;
     }
     if (message.body() == Message.Signal.NEWER_TERM) {

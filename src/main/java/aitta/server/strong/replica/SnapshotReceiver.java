@@ -6,6 +6,7 @@ import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Rows.Row;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.table.SnapshotChunk;
@@ -151,7 +152,7 @@ final class SnapshotReceiver {
     phase = Phase.REQUESTED;
     int millis = REPEAT_MILLIS << Math.min(silentRequests, MAX_REPEAT_DOUBLINGS);
     int maxBytes = transfers.chunksFrom(source).bytes();
-    peers.ask(source, new PeerMessage.FetchObjects(requestId, range, from, maxBytes), millis);
+    peers.ask(source, new StrongMessage.FetchObjects(requestId, range, from, maxBytes), millis);
     startTimer.accept(millis);
   }
 
@@ -170,7 +171,7 @@ final class SnapshotReceiver {
       return;
     }
     closeRequest();
-    if (reply instanceof PeerMessage.ObjectsPage page) {
+    if (reply instanceof StrongMessage.ObjectsPage page) {
       SnapshotChunk rows = SnapshotChunk.decode(page.part());
       if (at == null || at.equals(rows.at())) {
         long millis = TimeUnit.NANOSECONDS.toMillis(clock.nanos() - requestedNanos);

@@ -5,6 +5,7 @@ import aitta.core.raft.Message;
 import aitta.core.raft.Position;
 import aitta.core.version.ClientContext;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.replica.RaftReplica.FetchSnapshotChunk;
@@ -111,7 +112,7 @@ final class SnapshotSender {
    * higher id may come from before the follower's restart. The refusal then makes the follower
    * start over, so a new request for the first chunk is never overtaken.
    */
-  private static boolean isOvertaken(PeerMessage.FetchObjects request, Transfer transfer) {
+  private static boolean isOvertaken(StrongMessage.FetchObjects request, Transfer transfer) {
     long id = request.id();
     boolean belongsToTransfer =
         request.from().length == 0 ? id == transfer.firstRequestId : id > transfer.firstRequestId;
@@ -175,12 +176,12 @@ final class SnapshotSender {
   }
 
   private void send(FetchSnapshotChunk fetch, Transfer transfer, RowScan scan) {
-    PeerMessage.FetchObjects request = fetch.request();
+    StrongMessage.FetchObjects request = fetch.request();
     SnapshotChunk chunk = SnapshotChunk.read(scan, transfer.at, request.from(), chunkBytes(fetch));
     scan.suspend();
     byte[] encoded = chunk.encode();
     permit.loaded(encoded.length);
-    fetch.replyTo().tell(new PeerMessage.ObjectsPage(request.id(), encoded));
+    fetch.replyTo().tell(new StrongMessage.ObjectsPage(request.id(), encoded));
     permit.free(encoded.length);
     if (transfer.filter == null || transfer.requestId != request.id()) {
       transfer.sentBytes += encoded.length;

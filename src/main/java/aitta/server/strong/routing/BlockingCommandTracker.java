@@ -8,6 +8,7 @@ import aitta.core.ring.Route;
 import aitta.server.cluster.peer.DroppedResponse;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.cluster.request.RequestActor;
 import aitta.server.cluster.request.RequestPool;
 import aitta.server.cluster.request.RequestTrace;
@@ -423,7 +424,7 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
               client.id(), client.number(), client.maxMillis(), client.waitedMillis(), 0);
       Request last =
           new Request.RunCommands(request.key(), new byte[0], true, request.timeout(), gone);
-      peers.ask(leader, new PeerMessage.ForwardToLeader(0, range, last), 0);
+      peers.ask(leader, new StrongMessage.ForwardToLeader(0, range, last), 0);
     }
   }
 

@@ -7,6 +7,7 @@ import aitta.core.request.Request;
 import aitta.core.ring.Route;
 import aitta.server.cluster.peer.DroppedResponse;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.cluster.request.Coordinator;
 import aitta.server.cluster.request.RequestTrace;
 import aitta.server.cluster.request.RunningRequest;
@@ -144,8 +145,8 @@ final class LeaderCoordinator implements Coordinator {
         isRepeatedChange() ? ((Request.RunCommands) request).at(dedupId().repeated()) : request;
     Confirmation confirmation =
         request.isRead() ? shared.leaders().confirmation(route.range()) : null;
-    PeerMessage.ForwardToLeader message =
-        new PeerMessage.ForwardToLeader(id, route.range(), sent, confirmation);
+    StrongMessage.ForwardToLeader message =
+        new StrongMessage.ForwardToLeader(id, route.range(), sent, confirmation);
     if (request instanceof Request.RunCommands commands && commands.waiter() != null) {
       // The leader later wakes a blocked client by sending a second response to the same replyTo,
       // under an id that BlockingCommandTracker has registered with Peers. So the request must go
@@ -338,7 +339,7 @@ final class LeaderCoordinator implements Coordinator {
     }
 
     void refused(PeerMessage.PeerResponse reply) {
-      if (reply instanceof PeerMessage.LeaderHint is
+      if (reply instanceof StrongMessage.LeaderHint is
           && !is.leader().isEmpty()
           && search.countRedirect()) {
         ask(is.leader().get(0));
@@ -415,7 +416,7 @@ final class LeaderCoordinator implements Coordinator {
     private void reportSuspect() {
       for (NodeId owner : route.owners()) {
         if (!owner.equals(asked) && route.reachable().contains(owner)) {
-          running.send(owner, new PeerMessage.LeaderSuspected(0, route.range(), asked), 0);
+          running.send(owner, new StrongMessage.LeaderSuspected(0, route.range(), asked), 0);
         }
       }
     }

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.support.throttle.HeapPressure;
 import java.lang.management.MemoryUsage;
 import java.util.ArrayList;
@@ -15,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class BulkShedderTest {
   private static final PeerMessage STORE =
-      new PeerMessage.Store(7, Key.of("bucket", "key"), Siblings.EMPTY);
+      new EventualMessage.Store(7, Key.of("bucket", "key"), Siblings.EMPTY);
 
   private final List<PeerMessage.PeerResponse> responses = new ArrayList<>();
   private long livePercent;
@@ -46,9 +48,9 @@ class BulkShedderTest {
   @Test
   void dropsRaftMessagesSilentlyButDeliversTheResultsOfReads() {
     livePercent = 95;
-    assertThat(shed(new PeerMessage.RaftPayload(0, 1, new byte[0]))).isTrue();
-    assertThat(shed(new PeerMessage.ObjectsPage(8, new byte[0]))).isTrue();
-    assertThat(shed(new PeerMessage.DataReply(9, Siblings.EMPTY, true))).isFalse();
+    assertThat(shed(new StrongMessage.RaftPayload(0, 1, new byte[0]))).isTrue();
+    assertThat(shed(new StrongMessage.ObjectsPage(8, new byte[0]))).isTrue();
+    assertThat(shed(new EventualMessage.DataReply(9, Siblings.EMPTY, true))).isFalse();
     assertThat(responses).isEmpty();
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
@@ -130,11 +131,11 @@ class GrowingMessagesTest {
             }
           }
           boolean endsWithOptional =
-              sent.message() instanceof PeerMessage.Fetch
-                  || sent.message() instanceof PeerMessage.Store
-                  || sent.message() instanceof PeerMessage.DataReply
-                  || sent.message() instanceof PeerMessage.DigestReply
-                  || sent.message() instanceof PeerMessage.ContextReply;
+              sent.message() instanceof EventualMessage.Fetch
+                  || sent.message() instanceof EventualMessage.Store
+                  || sent.message() instanceof EventualMessage.DataReply
+                  || sent.message() instanceof EventualMessage.DigestReply
+                  || sent.message() instanceof EventualMessage.ContextReply;
           assertThat(whole > 0 || !endsWithOptional).as(name).isTrue();
         });
   }

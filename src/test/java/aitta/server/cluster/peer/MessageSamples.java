@@ -27,6 +27,7 @@ import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import aitta.server.cluster.peer.message.ChannelMessage;
 import aitta.server.cluster.peer.message.ControlMessage;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.FeedMessage;
 import aitta.server.cluster.peer.message.ListingMessage;
 import aitta.server.cluster.peer.message.NodeReport;
@@ -36,6 +37,7 @@ import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeTransfer;
 import aitta.server.cluster.peer.message.RelayMessage;
 import aitta.server.cluster.peer.message.ReplicaStatus;
+import aitta.server.cluster.peer.message.StrongMessage;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -75,11 +77,11 @@ final class MessageSamples {
 
   private static Map<String, PeerMessage> messages() {
     Map<String, PeerMessage> all = new LinkedHashMap<>();
-    all.put("fetch", new PeerMessage.Fetch(1, KEY, true, 3));
-    all.put("fetch-context", new PeerMessage.FetchContext(1, KEY, 3));
-    all.put("store", new PeerMessage.Store(2, KEY, SET, -3, 400, 3));
-    all.put("fetch-hint", new PeerMessage.FetchHint(5, KEY, List.of(NODE), false));
-    all.put("keep", new PeerMessage.StoreHint(6, KEY, Set.of(NODE), SET));
+    all.put("fetch", new EventualMessage.Fetch(1, KEY, true, 3));
+    all.put("fetch-context", new EventualMessage.FetchContext(1, KEY, 3));
+    all.put("store", new EventualMessage.Store(2, KEY, SET, -3, 400, 3));
+    all.put("fetch-hint", new EventualMessage.FetchHint(5, KEY, List.of(NODE), false));
+    all.put("keep", new EventualMessage.StoreHint(6, KEY, Set.of(NODE), SET));
     List<RangeTransfer> transfers =
         List.of(
             new RangeTransfer(12, NODE, 13, 14, 15, 16),
@@ -107,14 +109,14 @@ final class MessageSamples {
     writes()
         .forEach(
             (name, write) ->
-                all.put("forward-" + name, new PeerMessage.Forward(7, write, 1500, SEEN)));
-    all.put("full", new PeerMessage.DataReply(8, SET, true));
-    all.put("known", new PeerMessage.DigestReply(9, SET.digest(), false));
-    all.put("context", new PeerMessage.ContextReply(9, SEEN, true));
-    all.put("stored", new PeerMessage.Stored(10, 1L << 41, true, false, -3, 400));
-    all.put("stored-behind", new PeerMessage.Stored(10, 1L << 41, false, false, -3, 400));
-    all.put("stored-concurrent", new PeerMessage.Stored(10, 1L << 41, true, true, -3, 400));
-    all.put("kept", new PeerMessage.HintStored(11, Set.of(NODE)));
+                all.put("forward-" + name, new EventualMessage.Forward(7, write, 1500, SEEN)));
+    all.put("full", new EventualMessage.DataReply(8, SET, true));
+    all.put("known", new EventualMessage.DigestReply(9, SET.digest(), false));
+    all.put("context", new EventualMessage.ContextReply(9, SEEN, true));
+    all.put("stored", new EventualMessage.Stored(10, 1L << 41, true, false, -3, 400));
+    all.put("stored-behind", new EventualMessage.Stored(10, 1L << 41, false, false, -3, 400));
+    all.put("stored-concurrent", new EventualMessage.Stored(10, 1L << 41, true, true, -3, 400));
+    all.put("kept", new EventualMessage.HintStored(11, Set.of(NODE)));
     all.putAll(ofRanges());
     all.putAll(ofOwners());
     all.put("greet", new PeerMessage.Greet(13, 1));
@@ -163,27 +165,27 @@ final class MessageSamples {
   private static Map<String, PeerMessage> ofLogs() {
     Map<String, PeerMessage> all = new LinkedHashMap<>();
     Duration time = Duration.ofMillis(1500);
-    all.put("of-log", new PeerMessage.RaftPayload(0, 17, new byte[] {1, 2}));
-    all.put("doubt-leader", new PeerMessage.LeaderSuspected(0, 17, NODE));
+    all.put("of-log", new StrongMessage.RaftPayload(0, 17, new byte[] {1, 2}));
+    all.put("doubt-leader", new StrongMessage.LeaderSuspected(0, 17, NODE));
     NodeId origin = new NodeId("node-3");
     all.put("relay-probe", new RelayMessage.Probe(0, origin, NODE, -5_000_000_000L));
     all.put("relay-probe-response", new RelayMessage.ProbeResponse(0, origin, NODE, 7));
     all.put("relay-carried", new RelayMessage.Carried(0, NODE, new byte[] {1, 2}));
-    all.put("fetch-objects", new PeerMessage.FetchObjects(36, 17, new byte[] {3}, 0));
+    all.put("fetch-objects", new StrongMessage.FetchObjects(36, 17, new byte[] {3}, 0));
     all.put(
         "fetch-strong-rows",
-        new PeerMessage.FetchRows(36, 17, new byte[] {3}, new byte[] {4}, new byte[] {5}, true));
-    all.put("strong-rows", new PeerMessage.RowsPage(36, new byte[] {4, 5}, true));
-    all.put("objects", new PeerMessage.ObjectsPage(36, new byte[] {4, 5}));
-    all.put("leader-is", new PeerMessage.LeaderHint(37, List.of(NODE)));
-    all.put("leader-unknown", new PeerMessage.LeaderHint(37, List.of()));
+        new StrongMessage.FetchRows(36, 17, new byte[] {3}, new byte[] {4}, new byte[] {5}, true));
+    all.put("strong-rows", new StrongMessage.RowsPage(36, new byte[] {4, 5}, true));
+    all.put("objects", new StrongMessage.ObjectsPage(36, new byte[] {4, 5}));
+    all.put("leader-is", new StrongMessage.LeaderHint(37, List.of(NODE)));
+    all.put("leader-unknown", new StrongMessage.LeaderHint(37, List.of()));
     all.put(
         "ask-leader-read",
-        new PeerMessage.ForwardToLeader(
+        new StrongMessage.ForwardToLeader(
             37, 17, new Request.Read(KEY, ConsistencyLevel.ONE, true, time)));
     all.put(
         "ask-leader-confirmed",
-        new PeerMessage.ForwardToLeader(
+        new StrongMessage.ForwardToLeader(
             37,
             17,
             new Request.RunCommands(KEY, new byte[] {6, 7}, true, time),
@@ -191,28 +193,28 @@ final class MessageSamples {
     FieldRange range = new FieldRange(FieldOrder.HIGHEST, new byte[] {7}, new byte[0], 10);
     all.put(
         "ask-leader-parts",
-        new PeerMessage.ForwardToLeader(37, 17, new Request.ReadFields(KEY, range, time)));
+        new StrongMessage.ForwardToLeader(37, 17, new Request.ReadFields(KEY, range, time)));
     all.put(
         "ask-leader-run",
-        new PeerMessage.ForwardToLeader(
+        new StrongMessage.ForwardToLeader(
             37, 17, new Request.RunCommands(KEY, new byte[] {6, 7}, true, time)));
     all.put(
         "ask-leader-several",
-        new PeerMessage.ForwardToLeader(
+        new StrongMessage.ForwardToLeader(
             37, 17, new Request.Batch(List.copyOf(writes().values()), time)));
     Request.Waiter waiter = new Request.Waiter(-5, 6, 7_000, 8, 9);
     all.put(
         "ask-leader-wait",
-        new PeerMessage.ForwardToLeader(
+        new StrongMessage.ForwardToLeader(
             37, 17, new Request.RunCommands(KEY, new byte[] {6, 7}, false, time, waiter)));
     Request.DedupId place = new Request.DedupId(-5, 300, 7);
     all.put(
         "ask-leader-again",
-        new PeerMessage.ForwardToLeader(
+        new StrongMessage.ForwardToLeader(
             37, 17, new Request.RunCommands(KEY, new byte[] {6, 7}, false, time).at(place)));
     all.put(
         "ask-leader-repeated",
-        new PeerMessage.ForwardToLeader(
+        new StrongMessage.ForwardToLeader(
             37,
             17,
             new Request.RunCommands(KEY, new byte[] {6, 7}, false, time).at(place.repeated())));
@@ -220,7 +222,7 @@ final class MessageSamples {
         new Request.Content(new byte[] {6, 7}, "text/plain", "gzip", 0).withTtl(time, 9_000);
     all.put(
         "ask-leader-overwrite",
-        new PeerMessage.ForwardToLeader(
+        new StrongMessage.ForwardToLeader(
             37,
             17,
             new Request.Write(
@@ -236,11 +238,11 @@ final class MessageSamples {
     Request.Supersedes restored = new Request.Supersedes.Restored(new Dot(-5, 7), 9);
     all.put(
         "ask-leader-restored",
-        new PeerMessage.ForwardToLeader(37, 17, write(restored, null, ConsistencyLevel.QUORUM)));
+        new StrongMessage.ForwardToLeader(37, 17, write(restored, null, ConsistencyLevel.QUORUM)));
     writes()
         .forEach(
             (name, write) ->
-                all.put("ask-leader-" + name, new PeerMessage.ForwardToLeader(37, 17, write)));
+                all.put("ask-leader-" + name, new StrongMessage.ForwardToLeader(37, 17, write)));
     return all;
   }
 

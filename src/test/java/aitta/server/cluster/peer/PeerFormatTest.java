@@ -8,6 +8,7 @@ import aitta.core.model.NodeId;
 import aitta.core.request.Outcome;
 import aitta.core.request.Request;
 import aitta.core.version.ClientContext;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import java.io.IOException;
 import java.io.InputStream;
@@ -56,9 +57,9 @@ class PeerFormatTest {
             9,
             1,
             2,
-            new PeerMessage.Forward(3, write, 1500, ClientContext.NOTHING));
+            new EventualMessage.Forward(3, write, 1500, ClientContext.NOTHING));
     Envelope back = PeerFormat.decode(PeerFormat.encode(envelope));
-    assertThat(((PeerMessage.Forward) back.message()).write())
+    assertThat(((EventualMessage.Forward) back.message()).write())
         .usingRecursiveComparison()
         .isEqualTo(write);
   }

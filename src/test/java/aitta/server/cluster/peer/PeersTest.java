@@ -10,7 +10,9 @@ import aitta.core.request.Outcome;
 import aitta.core.request.Request;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.eventual.replica.Writes;
 import aitta.server.support.clock.NodeClock;
 import aitta.testing.DirectRef;
@@ -42,8 +44,8 @@ class PeersTest {
           (to, envelope) -> fits.test(to, envelope.message()) && sent.add(envelope),
           DirectRef::of);
 
-  private static PeerMessage.Fetch request(long id) {
-    return new PeerMessage.Fetch(id, Key.of("b", "k"), true);
+  private static EventualMessage.Fetch request(long id) {
+    return new EventualMessage.Fetch(id, Key.of("b", "k"), true);
   }
 
   @Test
@@ -81,9 +83,9 @@ class PeersTest {
   @Test
   void responseWithoutRoomBecomesANoticeThatDoesNotDenyAWrite() {
     fits = (to, message) -> DroppedResponse.isNotice((PeerMessage.PeerResponse) message);
-    peers.tell(B, new PeerMessage.DataReply(1, Siblings.EMPTY, true));
+    peers.tell(B, new EventualMessage.DataReply(1, Siblings.EMPTY, true));
     peers.tell(B, new PeerMessage.Forwarded(2, new Outcome.Failed("any outcome")));
-    peers.tell(B, new PeerMessage.ObjectsPage(3, new byte[0]));
+    peers.tell(B, new StrongMessage.ObjectsPage(3, new byte[0]));
 
     assertThat(sent)
         .map(envelope -> PeerFormat.decode(PeerFormat.encode(envelope)).message())
@@ -104,7 +106,7 @@ class PeersTest {
     long id = full.open((from, reply) -> replies.add(reply));
     Request read =
         new Request.Read(Key.of("b", "k"), ConsistencyLevel.QUORUM, false, Duration.ofSeconds(1));
-    full.ask(B, new PeerMessage.ForwardToLeader(id, 0, read), 100);
+    full.ask(B, new StrongMessage.ForwardToLeader(id, 0, read), 100);
     assertThat(replies).singleElement().isInstanceOf(PeerMessage.Refused.class);
   }
 
@@ -120,10 +122,11 @@ class PeersTest {
             });
     List<PeerMessage.PeerResponse> replies = new ArrayList<>();
     long id = peers.open((from, reply) -> replies.add(reply));
-    peers.ask(B, new PeerMessage.ForwardToLeader(id, 0, MessageSamples.writeWithContent()), 100);
+    peers.ask(B, new StrongMessage.ForwardToLeader(id, 0, MessageSamples.writeWithContent()), 100);
     peers.ask(B, forward(id), 100);
     peers.ask(B, request(id), 100);
-    peers.ask(B, new PeerMessage.FetchHint(id, forward(id).write().key(), List.of(A), true), 100);
+    peers.ask(
+        B, new EventualMessage.FetchHint(id, forward(id).write().key(), List.of(A), true), 100);
     peers.ask(B, new PeerMessage.Greet(id, 2), 100);
     List<Envelope> requests = List.copyOf(sent);
     requests.forEach(inbox);
@@ -175,7 +178,7 @@ class PeersTest {
     List<PeerMessage.PeerResponse> taken = new ArrayList<>();
     long earlier = peers.open((from, reply) -> {});
     again.open((from, reply) -> taken.add(reply));
-    again.received(new Envelope(B, 0, 0, 0, new PeerMessage.Stored(earlier, 0)));
+    again.received(new Envelope(B, 0, 0, 0, new EventualMessage.Stored(earlier, 0)));
     assertThat(taken).isEmpty();
   }
 
@@ -218,8 +221,8 @@ class PeersTest {
             refused -> assertThat(refused.reason()).isEqualTo(PeerMessage.Reason.NOT_UNDERSTOOD));
   }
 
-  private static PeerMessage.Forward forward(long id) {
-    return new PeerMessage.Forward(
+  private static EventualMessage.Forward forward(long id) {
+    return new EventualMessage.Forward(
         id, Writes.add(Key.of("b", "k"), "value"), 0, ClientContext.NOTHING);
   }
 

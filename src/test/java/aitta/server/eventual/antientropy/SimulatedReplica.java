@@ -6,6 +6,7 @@ import aitta.core.model.Key;
 import aitta.core.ring.AcceptorState;
 import aitta.core.version.Digest;
 import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.cluster.peer.message.RangeMessage;
@@ -120,7 +121,7 @@ final class SimulatedReplica {
       }
       store.siblings().forEach(set -> join(set.key(), set.siblings()));
       store.siblings().forEach(set -> stored.add(set.key()));
-      return new PeerMessage.Stored(id, 0);
+      return new EventualMessage.Stored(id, 0);
     }
     if (request instanceof RangeMessage.FetchCollection fetch) {
       long round = collected.containsKey(fetch.number()) ? fetch.number() : collections;
@@ -182,7 +183,7 @@ final class SimulatedReplica {
     }
     collections = apply.number();
     collected.put(collections, apply.keys());
-    return new PeerMessage.Stored(id, 0);
+    return new EventualMessage.Stored(id, 0);
   }
 
   private ReplicaStatus status() {

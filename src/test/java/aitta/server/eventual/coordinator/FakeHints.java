@@ -7,6 +7,7 @@ import aitta.core.version.AssignedVersion;
 import aitta.core.version.Dot;
 import aitta.core.version.NextVersion;
 import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.eventual.hint.HintStore;
@@ -43,21 +44,21 @@ final class FakeHints {
   }
 
   synchronized void answer(
-      PeerMessage.HintRequest request, ActorRef<PeerMessage.PeerResponse> reply) {
-    if (request instanceof PeerMessage.FetchHint fetch) {
+      EventualMessage.HintRequest request, ActorRef<PeerMessage.PeerResponse> reply) {
+    if (request instanceof EventualMessage.FetchHint fetch) {
       Siblings known = known(fetch.key(), fetch.owners());
       reply.tell(
           fetch.full()
-              ? new PeerMessage.DataReply(fetch.id(), known, true)
-              : new PeerMessage.DigestReply(fetch.id(), known.digest(), true));
+              ? new EventualMessage.DataReply(fetch.id(), known, true)
+              : new EventualMessage.DigestReply(fetch.id(), known.digest(), true));
       return;
     }
-    PeerMessage.StoreHint storeHint = (PeerMessage.StoreHint) request;
+    EventualMessage.StoreHint storeHint = (EventualMessage.StoreHint) request;
     if (full) {
       reply.tell(new PeerMessage.Refused(storeHint.id(), Reason.OVERLOADED, "full"));
     } else {
       storeHint.targets().forEach(target -> store(target, storeHint.key(), storeHint.siblings()));
-      reply.tell(new PeerMessage.HintStored(storeHint.id(), storeHint.targets()));
+      reply.tell(new EventualMessage.HintStored(storeHint.id(), storeHint.targets()));
     }
   }
 
@@ -90,7 +91,7 @@ final class FakeHints {
     waiting.assigned(outcome);
     if (outcome instanceof AssignedVersion version) {
       owners.forEach(owner -> store(owner, write.key(), version.siblings()));
-      waiting.stored(new PeerMessage.HintStored(0, Set.copyOf(owners)));
+      waiting.stored(new EventualMessage.HintStored(0, Set.copyOf(owners)));
     }
   }
 }

@@ -4,7 +4,7 @@ import aitta.VirtualTime;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.Envelope;
 import aitta.server.cluster.peer.PeerFormat;
-import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.EventualMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -103,6 +103,6 @@ final class FakeNetwork {
   }
 
   static boolean isStore(Envelope envelope) {
-    return envelope.message() instanceof PeerMessage.Store;
+    return envelope.message() instanceof EventualMessage.Store;
   }
 }

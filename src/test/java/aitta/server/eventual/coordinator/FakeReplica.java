@@ -7,6 +7,7 @@ import aitta.core.version.ClientContext;
 import aitta.core.version.Dot;
 import aitta.core.version.NextVersion;
 import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.eventual.replica.RangeReplica;
@@ -87,19 +88,19 @@ final class FakeReplica {
   }
 
   synchronized void answer(
-      PeerMessage.ReplicaRequest request,
+      EventualMessage.ReplicaRequest request,
       long deadlineNanos,
       ActorRef<PeerMessage.PeerResponse> reply) {
     Reason reason = deadlineNanos - clock.nanos() < 0 ? Reason.LATE : refusal;
     if (reason != null) {
       reply.tell(new PeerMessage.Refused(request.id(), reason, "fake"));
-    } else if (request instanceof PeerMessage.Fetch fetch) {
+    } else if (request instanceof EventualMessage.Fetch fetch) {
       Siblings found = stored(fetch.key());
       reply.tell(fetch.toResponse(found, caughtUp));
-    } else if (request instanceof PeerMessage.FetchContext fetch) {
+    } else if (request instanceof EventualMessage.FetchContext fetch) {
       reply.tell(fetch.toResponse(stored(fetch.key()), caughtUp));
     } else {
-      PeerMessage.Store store = (PeerMessage.Store) request;
+      EventualMessage.Store store = (EventualMessage.Store) request;
       join(store.key(), store.siblings(), store.id(), reply);
     }
   }
@@ -132,8 +133,8 @@ final class FakeReplica {
     if (stores && outcome instanceof AssignedVersion version) {
       nextBatch.put(write.key(), current.join(version.siblings()));
       clock.observe(version.timestamp());
-      PeerMessage.Stored stored =
-          new PeerMessage.Stored(0, version.timestamp(), caughtUp, false, 0, 0);
+      EventualMessage.Stored stored =
+          new EventualMessage.Stored(0, version.timestamp(), caughtUp, false, 0, 0);
       await(() -> waiting.stored(stored), () -> failed(0, DirectRef.of(waiting::stored)));
     }
   }
@@ -144,8 +145,8 @@ final class FakeReplica {
       nextBatch.put(key, newest(key).join(incoming));
     }
     Siblings joined = newest(key);
-    PeerMessage.Stored stored =
-        new PeerMessage.Stored(
+    EventualMessage.Stored stored =
+        new EventualMessage.Stored(
             id, joined.timestampToExceed(incoming), caughtUp, joined.versions().size() > 1, 0, 0);
     await(() -> reply.tell(stored), () -> failed(id, reply));
   }

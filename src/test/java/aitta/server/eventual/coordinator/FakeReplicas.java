@@ -14,9 +14,11 @@ import aitta.core.version.ClientContext;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.LocalHandlers;
 import aitta.server.cluster.peer.Peers;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.ReplicaStatus;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.cluster.request.CoordinatorStatistics;
 import aitta.server.cluster.request.PeerHealth;
 import aitta.server.cluster.request.RequestActor;
@@ -213,10 +215,10 @@ final class FakeReplicas implements AutoCloseable {
      */
     private PeerMessage.PeerResponse refusal(long id, int version) {
       ReplicaSet now = replicaSet;
-      if (version == PeerMessage.ReplicaRequest.ANY_EPOCH && now.isOwner(this.id)) {
+      if (version == EventualMessage.ReplicaRequest.ANY_EPOCH && now.isOwner(this.id)) {
         return null;
       }
-      if (version != PeerMessage.ReplicaRequest.ANY_EPOCH && version < now.epoch()) {
+      if (version != EventualMessage.ReplicaRequest.ANY_EPOCH && version < now.epoch()) {
         return new OwnerMessage.NewerReplicaSet(id, now);
       }
       PeerMessage.Reason reason = version > now.epoch() ? PeerMessage.Reason.UNAWARE : null;
@@ -231,24 +233,24 @@ final class FakeReplicas implements AutoCloseable {
         PeerMessage.PeerRequest request,
         long deadlineNanos,
         ActorRef<PeerMessage.PeerResponse> reply) {
-      if (request instanceof PeerMessage.ReplicaRequest ofReplica) {
+      if (request instanceof EventualMessage.ReplicaRequest ofReplica) {
         PeerMessage.PeerResponse refusal = refusal(request.id(), ofReplica.epoch());
         if (refusal != null) {
           reply.tell(refusal);
         } else {
           replica.answer(ofReplica, deadlineNanos, reply);
         }
-      } else if (request instanceof PeerMessage.ForwardToLeader ask) {
+      } else if (request instanceof StrongMessage.ForwardToLeader ask) {
         if (id.equals(leader)) {
           executedBy.add(id.value());
           leadersReplyTo = reply;
           reply.tell(new PeerMessage.Forwarded(ask.id(), leadersOutcome));
         } else {
-          reply.tell(new PeerMessage.LeaderHint(ask.id(), Stream.ofNullable(leader).toList()));
+          reply.tell(new StrongMessage.LeaderHint(ask.id(), Stream.ofNullable(leader).toList()));
         }
-      } else if (request instanceof PeerMessage.HintRequest ofHints) {
+      } else if (request instanceof EventualMessage.HintRequest ofHints) {
         hints.answer(ofHints, reply);
-      } else if (request instanceof PeerMessage.Forward forward) {
+      } else if (request instanceof EventualMessage.Forward forward) {
         coordinators.tell(new CoordinatorActor.Accept(forward, deadlineNanos, reply));
       } else {
         reply.tell(new PeerMessage.Refused(request.id(), PeerMessage.Reason.NOT_OWNER, "fake"));

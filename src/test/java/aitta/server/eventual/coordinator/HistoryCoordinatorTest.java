@@ -16,7 +16,7 @@ import aitta.core.request.Outcome;
 import aitta.core.request.Request;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Siblings;
-import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.request.RequestActor;
 import java.time.Duration;
 import java.util.List;
@@ -80,7 +80,7 @@ class HistoryCoordinatorTest {
   @CsvSource({"a, new", "a,", "d, new", "d,"}) // A missing value means a delete.
   void staleCoordinatorDoesNotKeepASupersededValueAsASibling(String through, String value) {
     cluster.network.holdWhere(
-        (to, envelope) -> envelope.message() instanceof PeerMessage.Forward && !to.equals(A));
+        (to, envelope) -> envelope.message() instanceof EventualMessage.Forward && !to.equals(A));
     Siblings written = write(through, after(value, seen));
     cluster.network.lose();
     cluster.settle();
@@ -93,7 +93,8 @@ class HistoryCoordinatorTest {
 
   @Test
   void upToDateOwnerExpandsAShortenedCausalContextWithoutReadingFromOtherNodes() {
-    cluster.network.holdWhere((to, envelope) -> envelope.message() instanceof PeerMessage.Fetch);
+    cluster.network.holdWhere(
+        (to, envelope) -> envelope.message() instanceof EventualMessage.Fetch);
     assertThat(valuesOf(write("b", after("new", seen)))).containsExactly("new");
     assertThat(cluster.network.heldCount()).isZero();
   }
@@ -148,7 +149,7 @@ class HistoryCoordinatorTest {
     List<RequestActor.FromNode> digests = new CopyOnWriteArrayList<>();
     cluster.network.holdWhere(
         (to, envelope) ->
-            envelope.message() instanceof PeerMessage.DigestReply digest
+            envelope.message() instanceof EventualMessage.DigestReply digest
                 && digests.add(new RequestActor.FromNode(envelope.from(), digest)));
     CompletableFuture<Outcome> outcome = d.submit(after("new", storedAt("a").seen()));
     cluster.passUntil(() -> digests.size() == cluster.owners.size());

@@ -20,6 +20,7 @@ import aitta.core.version.Dot;
 import aitta.core.version.HybridTime;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.testing.DirectRef;
 import java.time.Duration;
@@ -62,7 +63,7 @@ class ReplicaSetChangeTest {
         .node("d")
         .replica
         .answer(
-            new PeerMessage.Store(0, KEY, held),
+            new EventualMessage.Store(0, KEY, held),
             Long.MAX_VALUE / 2,
             DirectRef.of(stored::complete));
     cluster.get(stored);
@@ -139,7 +140,7 @@ class ReplicaSetChangeTest {
     Siblings newest = Siblings.EMPTY.write(Context.EMPTY, newer);
     for (String owner : now) {
       CompletableFuture<PeerMessage.PeerResponse> stored = new CompletableFuture<>();
-      PeerMessage.Store store = new PeerMessage.Store(0, KEY, newest);
+      EventualMessage.Store store = new EventualMessage.Store(0, KEY, newest);
       cluster.node(owner).replica.answer(store, Long.MAX_VALUE / 2, DirectRef.of(stored::complete));
       cluster.get(stored);
       cluster.node(owner).learn(changed);

@@ -19,6 +19,7 @@ import aitta.core.version.ClientContext;
 import aitta.core.version.Precondition;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.cluster.request.RequestActor;
 import aitta.server.store.Engines;
 import aitta.server.store.RequestScope;
@@ -142,7 +143,7 @@ class StrongBucketTest {
         d.submit(new Request.RunCommands(STRONG_KEY, new byte[] {1}, false, TIMEOUT, client));
     cluster.passUntil(() -> requests.size() == 1);
     d.leaderRouter.tell(new RequestActor.Cancel(client.id()));
-    respond(new PeerMessage.LeaderHint(requests.get(0).id(), List.of(new NodeId("b"))));
+    respond(new StrongMessage.LeaderHint(requests.get(0).id(), List.of(new NodeId("b"))));
     assertThat(cluster.get(outcome)).isInstanceOf(Outcome.QuorumNotMet.class);
     assertThat(requests).hasSize(1);
   }
@@ -240,7 +241,7 @@ class StrongBucketTest {
       cluster.pass(Duration.ZERO);
     }
     cluster.skip(TIMEOUT.plusMillis(1));
-    respond(new PeerMessage.LeaderHint(id, List.of(new NodeId("b"))));
+    respond(new StrongMessage.LeaderHint(id, List.of(new NodeId("b"))));
     assertThat(((Outcome.QuorumNotMet) cluster.get(outcome)).leavesEffectUnknown()).isTrue();
     assertThat(requests).hasSize(1);
   }
@@ -335,7 +336,7 @@ class StrongBucketTest {
     List<PeerMessage> requests = new CopyOnWriteArrayList<>();
     cluster.network.holdWhere(
         (to, envelope) ->
-            envelope.message() instanceof PeerMessage.ForwardToLeader
+            envelope.message() instanceof StrongMessage.ForwardToLeader
                 && requests.add(envelope.message()));
     return requests;
   }
@@ -366,7 +367,7 @@ class StrongBucketTest {
   @Test
   void silentOwnerIsNotCalledTheLeaderBeforeAnyLeaderIsKnown() {
     cluster.network.holdWhere(
-        (to, envelope) -> envelope.message() instanceof PeerMessage.ForwardToLeader);
+        (to, envelope) -> envelope.message() instanceof StrongMessage.ForwardToLeader);
     Outcome outcome = d.ask(WRITE.within(Duration.ofMillis(300)));
     assertThat(((Outcome.QuorumNotMet) outcome).detail())
         .contains("may still be electing a leader");
@@ -404,7 +405,7 @@ class StrongBucketTest {
       int timeoutSeconds, int tenthsWaited) {
     d.ask(WRITE);
     cluster.network.holdWhere(
-        (to, envelope) -> envelope.message() instanceof PeerMessage.ForwardToLeader);
+        (to, envelope) -> envelope.message() instanceof StrongMessage.ForwardToLeader);
     var outcome = d.submit(read(STRONG_KEY, Duration.ofSeconds(timeoutSeconds)));
     for (int tenths = 1; tenths <= tenthsWaited + 3; tenths++) {
       d.shared.health().answeredAsLeader(cluster.node("a").id, d.clock.nanos());
@@ -431,7 +432,7 @@ class StrongBucketTest {
     cluster.passUntil(() -> requests.size() == 2);
 
     PeerMessage.PeerResponse redirect =
-        new PeerMessage.LeaderHint(requests.get(0).id(), List.of(new NodeId("c")));
+        new StrongMessage.LeaderHint(requests.get(0).id(), List.of(new NodeId("c")));
     d.leaderRouter.tell(new RequestActor.FromNode(a, redirect));
     cluster.pass(Duration.ofMillis(20));
 

@@ -16,6 +16,7 @@ import aitta.core.request.ConsistencyLevel;
 import aitta.core.request.Outcome;
 import aitta.core.request.Request;
 import aitta.server.cluster.peer.Envelope;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.cluster.request.RequestTrace;
@@ -110,7 +111,8 @@ class WriteTest {
    */
   @Test
   void forwardedWriteIsNotApprovedAfterItsDeadline() {
-    cluster.network.holdWhere((to, envelope) -> envelope.message() instanceof PeerMessage.Forward);
+    cluster.network.holdWhere(
+        (to, envelope) -> envelope.message() instanceof EventualMessage.Forward);
     FakeReplicas.Node d = cluster.node("d");
     CompletableFuture<Outcome> outcome = d.submit(put("late"));
     cluster.passUntil(() -> cluster.network.heldCount() == 1);
@@ -255,7 +257,7 @@ class WriteTest {
         (to, envelope) ->
             to.equals(A)
                 && (FakeNetwork.isStore(envelope)
-                    || envelope.message() instanceof PeerMessage.ContextReply));
+                    || envelope.message() instanceof EventualMessage.ContextReply));
     done(cluster.node("b").ask(put("missed")));
     CompletableFuture<Outcome> outcome = cluster.node("a").submit(put("late"));
     cluster.passUntil(() -> cluster.network.heldCount() > 1);
@@ -343,7 +345,7 @@ class WriteTest {
   }
 
   private static boolean isStored(NodeId by, Envelope envelope) {
-    return envelope.from().equals(by) && envelope.message() instanceof PeerMessage.Stored;
+    return envelope.from().equals(by) && envelope.message() instanceof EventualMessage.Stored;
   }
 
   /** A sloppy write counts owners that are catching up, and never waits for them to catch up. */
@@ -442,7 +444,8 @@ class WriteTest {
 
   @Test
   void anOwnerThatGetsAForwardedWriteLateDoesNotStoreASecondVersion() {
-    cluster.network.holdWhere((to, envelope) -> envelope.message() instanceof PeerMessage.Forward);
+    cluster.network.holdWhere(
+        (to, envelope) -> envelope.message() instanceof EventualMessage.Forward);
     CompletableFuture<Outcome> outcome = cluster.node("d").submit(addSibling("v"));
     cluster.passUntil(() -> cluster.network.heldCount() == 2);
     cluster.network.release();
@@ -501,7 +504,8 @@ class WriteTest {
   @Test
   void fallbackCoordinatorSupersedesVersionsKnownToAQuorumOfOwners() {
     done(cluster.node("a").ask(putAt("old", ConsistencyLevel.QUORUM, true)));
-    cluster.network.holdWhere((to, envelope) -> envelope.message() instanceof PeerMessage.Forward);
+    cluster.network.holdWhere(
+        (to, envelope) -> envelope.message() instanceof EventualMessage.Forward);
     done(cluster.node("d").ask(putAt("new", ConsistencyLevel.QUORUM, true)));
     assertThat(cluster.readAt("b")).containsExactly("new");
     cluster.network.lose();
@@ -620,7 +624,7 @@ class WriteTest {
     cluster.network.holdWhere(
         (to, envelope) -> {
           // The disks recover only after the write has tried both other owners and started over.
-          if (envelope.message() instanceof PeerMessage.Forward
+          if (envelope.message() instanceof EventualMessage.Forward
               && forwarded.incrementAndGet() == 3) {
             cluster.nodes.values().forEach(node -> node.replica.refuse(null));
           }
@@ -664,7 +668,7 @@ class WriteTest {
     done(cluster.node("b").ask(putAt("newer", ConsistencyLevel.QUORUM, true)));
     cluster.network.wake(A);
     cluster.network.holdWhere(
-        (to, envelope) -> envelope.message() instanceof PeerMessage.ContextReply);
+        (to, envelope) -> envelope.message() instanceof EventualMessage.ContextReply);
     CompletableFuture<Outcome> outcome =
         cluster.node("a").submit(within(put("newest"), Duration.ofSeconds(20)));
     cluster.passUntil(() -> cluster.network.heldCount() >= 2);
@@ -683,7 +687,7 @@ class WriteTest {
     done(cluster.node("b").ask(putAt("newer", ConsistencyLevel.QUORUM, true)));
     cluster.network.wake(A);
     cluster.network.holdWhere(
-        (to, envelope) -> envelope.message() instanceof PeerMessage.ContextReply);
+        (to, envelope) -> envelope.message() instanceof EventualMessage.ContextReply);
     CompletableFuture<Outcome> outcome =
         cluster
             .node("a")
@@ -784,7 +788,7 @@ class WriteTest {
   @Test
   void writeIsNotAppliedAfterItsDeadline() {
     cluster.network.holdWhere(
-        (to, envelope) -> envelope.message() instanceof PeerMessage.ContextReply);
+        (to, envelope) -> envelope.message() instanceof EventualMessage.ContextReply);
     CompletableFuture<Outcome> outcome =
         cluster
             .node("a")

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.eventual.replica.Writes;
@@ -56,7 +57,7 @@ class DamagedHintsTest {
           kept.add(hints.store(key(j), set(j), A, B));
         }
         assertThat(kept.stream().map(HintsUnderTest::get))
-            .allMatch(PeerMessage.HintStored.class::isInstance);
+            .allMatch(EventualMessage.HintStored.class::isInstance);
         if (i == 0) {
           // RocksDB rewrites its oldest file, so make sure that the file to be corrupted is a later
           // one.
@@ -86,7 +87,7 @@ class DamagedHintsTest {
       assertThat(delivered()).isLessThan(2 * HINTS);
       Key fresh = Key.of("z-bucket", "fresh");
       assertThat(HintsUnderTest.get(hints.store(fresh, set(0), A)))
-          .isInstanceOf(PeerMessage.HintStored.class);
+          .isInstanceOf(EventualMessage.HintStored.class);
       await().until(() -> targets.siblings(A, fresh).equals(set(0)));
     }
   }

@@ -7,6 +7,7 @@ import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.Envelope;
 import aitta.server.cluster.peer.PeerTransport;
 import aitta.server.cluster.peer.Peers;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ public final class FakeTargets implements PeerTransport, HintTargets {
     REFUSE
   }
 
-  private record Sent(NodeId to, PeerMessage.Store store) {}
+  private record Sent(NodeId to, EventualMessage.Store store) {}
 
   private final Map<NodeId, Map<Key, Siblings>> replicas = new HashMap<>();
   private final Set<NodeId> reachable = new HashSet<>();
@@ -163,11 +164,11 @@ public final class FakeTargets implements PeerTransport, HintTargets {
     if (envelope.message() instanceof PeerMessage.Greet) {
       return true; // Greetings get no response, as if the node were unknown.
     }
-    if (envelope.message() instanceof PeerMessage.Fetch fetch) {
+    if (envelope.message() instanceof EventualMessage.Fetch fetch) {
       reply(to, digest(to, fetch));
       return true;
     }
-    if (envelope.message() instanceof PeerMessage.StoreHint hint) {
+    if (envelope.message() instanceof EventualMessage.StoreHint hint) {
       synchronized (this) {
         if (full.contains(to)) {
           PeerMessage.Reason reason = PeerMessage.Reason.DISK;
@@ -176,10 +177,10 @@ public final class FakeTargets implements PeerTransport, HintTargets {
         }
         kept.computeIfAbsent(to, node -> new HashMap<>()).put(hint.key(), hint.siblings());
       }
-      reply(to, new PeerMessage.HintStored(hint.id(), hint.targets()));
+      reply(to, new EventualMessage.HintStored(hint.id(), hint.targets()));
       return true;
     }
-    PeerMessage.Store store = (PeerMessage.Store) envelope.message();
+    EventualMessage.Store store = (EventualMessage.Store) envelope.message();
     PeerMessage.PeerResponse reply = received(new Sent(to, store));
     if (reply != null) {
       reply(to, reply);
@@ -188,8 +189,9 @@ public final class FakeTargets implements PeerTransport, HintTargets {
   }
 
   /** Returns a node's response to a digest read, which contains versions but no values. */
-  synchronized PeerMessage.PeerResponse digest(NodeId node, PeerMessage.Fetch fetch) {
-    return new PeerMessage.DigestReply(fetch.id(), siblings(node, fetch.key()).digest(), caughtUp);
+  synchronized PeerMessage.PeerResponse digest(NodeId node, EventualMessage.Fetch fetch) {
+    return new EventualMessage.DigestReply(
+        fetch.id(), siblings(node, fetch.key()).digest(), caughtUp);
   }
 
   private synchronized PeerMessage.PeerResponse received(Sent message) {
@@ -205,7 +207,7 @@ public final class FakeTargets implements PeerTransport, HintTargets {
       unanswered.add(message);
       return null;
     }
-    return new PeerMessage.Stored(id, 0);
+    return new EventualMessage.Stored(id, 0);
   }
 
   /** Sends all acknowledgements that have been delayed. */
@@ -215,7 +217,8 @@ public final class FakeTargets implements PeerTransport, HintTargets {
       open = List.copyOf(unanswered);
       unanswered.clear();
     }
-    open.forEach(message -> reply(message.to(), new PeerMessage.Stored(message.store().id(), 0)));
+    open.forEach(
+        message -> reply(message.to(), new EventualMessage.Stored(message.store().id(), 0)));
   }
 
   private void reply(NodeId from, PeerMessage.PeerResponse reply) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.version.Siblings;
-import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
 import aitta.server.eventual.hint.HintStore.Command;
 import aitta.server.eventual.hint.HintStore.Delete;
@@ -95,7 +95,8 @@ class HintStoreEventsTest {
   }
 
   private void put(Siblings siblings, NodeId... targets) {
-    PeerMessage.StoreHint request = new PeerMessage.StoreHint(1, KEY, Set.of(targets), siblings);
+    EventualMessage.StoreHint request =
+        new EventualMessage.StoreHint(1, KEY, Set.of(targets), siblings);
     store.runCommand(new Put(request, 1, responses.ref()));
   }
 
@@ -120,7 +121,7 @@ class HintStoreEventsTest {
     assertThat(flush()).containsExactly(new HintsStored(List.of(new StoredHint(FOR_A, hint))));
 
     assertThat(responses.receiveSeveralMessages(2))
-        .hasOnlyElementsOfType(PeerMessage.HintStored.class);
+        .hasOnlyElementsOfType(EventualMessage.HintStored.class);
     assertThat(store.getState().bytes()).isEqualTo(hint.sizeBound());
     assertThat(statistics.counts()).isEqualTo(Map.of(A, 1L));
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.eventual.replica.NewVersion;
@@ -101,8 +102,8 @@ class HintStoreTest {
     assertThat(stored).isNotDone();
     assertThat(again).isNotDone();
     journal.release();
-    assertThat(((PeerMessage.HintStored) get(stored)).targets()).isEqualTo(Set.of(A, B));
-    assertThat(((PeerMessage.HintStored) get(again)).targets()).isEqualTo(Set.of(A));
+    assertThat(((EventualMessage.HintStored) get(stored)).targets()).isEqualTo(Set.of(A, B));
+    assertThat(((EventualMessage.HintStored) get(again)).targets()).isEqualTo(Set.of(A));
     assertThat(hints.fetch(KEY, A)).isEqualTo(siblings);
     assertThat(hints.fetch(KEY, B)).isEqualTo(siblings);
     assertThat(journal.events(HintStore.Event.class)).hasSize(1);
@@ -132,7 +133,7 @@ class HintStoreTest {
     targets.reach(A);
     hints.awaitCounts(Map.of());
     assertThat(get(hints.store(KEY, Writes.set(PEER, 2, "more"), B)))
-        .isInstanceOf(PeerMessage.HintStored.class);
+        .isInstanceOf(EventualMessage.HintStored.class);
   }
 
   @Test
@@ -162,8 +163,8 @@ class HintStoreTest {
   @Test
   void requestsPastTheirDeadlineAreRefused() {
     HintsUnderTest hints = HintsUnderTest.ready(system, targets);
-    PeerMessage.StoreHint keep =
-        new PeerMessage.StoreHint(9, KEY, Set.of(A), Writes.set(PEER, 1, "late"));
+    EventualMessage.StoreHint keep =
+        new EventualMessage.StoreHint(9, KEY, Set.of(A), Writes.set(PEER, 1, "late"));
     requireRefused(get(hints.ask(keep, hints.clock.nanos() - 1)), Reason.LATE);
     assertThat(hints.fetch(KEY, A)).isEqualTo(Siblings.EMPTY);
   }
@@ -186,7 +187,8 @@ class HintStoreTest {
     NewVersion second = hints.assign(Writes.add(KEY, "second"), A, B);
     assertThat(second.outcome().dot().counter()).isEqualTo(2);
     assertThat(second.writer()).isEqualTo(first.writer());
-    assertThat(((PeerMessage.HintStored) get(second.stored())).targets()).isEqualTo(Set.of(A, B));
+    assertThat(((EventualMessage.HintStored) get(second.stored())).targets())
+        .isEqualTo(Set.of(A, B));
     assertThat(hints.fetch(KEY, A)).isEqualTo(second.outcome().siblings());
     assertThat(hints.fetch(KEY, B)).isEqualTo(second.outcome().siblings());
     targets.reach(A);
@@ -244,7 +246,7 @@ class HintStoreTest {
         .isEqualTo(written ? assign.outcome().siblings() : Siblings.EMPTY);
     NewVersion next = hints.assign(Writes.add(KEY, "next"), A);
     assertThat(next.writer()).isNotEqualTo(writer);
-    assertThat(get(next.stored())).isInstanceOf(PeerMessage.HintStored.class);
+    assertThat(get(next.stored())).isInstanceOf(EventualMessage.HintStored.class);
   }
 
   private void awaitHeld() {

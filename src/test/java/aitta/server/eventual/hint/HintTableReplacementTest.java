@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.version.Siblings;
-import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.eventual.replica.TestJournal;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.eventual.replica.Writes;
@@ -115,7 +115,7 @@ class HintTableReplacementTest {
 
   private static void store(HintsUnderTest hints, Key key) {
     assertThat(HintsUnderTest.get(hints.store(key, set(key), A)))
-        .isInstanceOf(PeerMessage.HintStored.class);
+        .isInstanceOf(EventualMessage.HintStored.class);
   }
 
   private static Siblings set(Key key) {

@@ -6,6 +6,7 @@ import aitta.core.request.Request;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.Peers;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.replica.LocalDisk;
@@ -60,7 +61,7 @@ public final class HintsUnderTest {
             SELF,
             clock,
             (from, request, deadline, reply) ->
-                reply.tell(targets.digest(SELF, (PeerMessage.Fetch) request)),
+                reply.tell(targets.digest(SELF, (EventualMessage.Fetch) request)),
             targets,
             DirectRef::of);
     targets.respondTo(peers);
@@ -140,27 +141,27 @@ public final class HintsUnderTest {
   }
 
   void awaitReady() {
-    system.awaitUntil(() -> get(fetchAny()) instanceof PeerMessage.DataReply);
+    system.awaitUntil(() -> get(fetchAny()) instanceof EventualMessage.DataReply);
   }
 
   private CompletableFuture<PeerMessage.PeerResponse> fetchAny() {
     Key any = Key.of("any", "any");
     return ask(
-        new PeerMessage.FetchHint(0, any, List.of(), true),
+        new EventualMessage.FetchHint(0, any, List.of(), true),
         clock.nanos() + TestLimits.WAIT.toNanos());
   }
 
   public CompletableFuture<PeerMessage.PeerResponse> store(
       Key key, Siblings siblings, NodeId... targets) {
     return ask(
-        new PeerMessage.StoreHint(ids.incrementAndGet(), key, Set.of(targets), siblings),
+        new EventualMessage.StoreHint(ids.incrementAndGet(), key, Set.of(targets), siblings),
         clock.nanos() + TestLimits.WAIT.toNanos());
   }
 
   Siblings fetch(Key key, NodeId... owners) {
-    PeerMessage.FetchHint fetch =
-        new PeerMessage.FetchHint(ids.incrementAndGet(), key, List.of(owners), true);
-    return ((PeerMessage.DataReply) get(ask(fetch, clock.nanos() + TestLimits.WAIT.toNanos())))
+    EventualMessage.FetchHint fetch =
+        new EventualMessage.FetchHint(ids.incrementAndGet(), key, List.of(owners), true);
+    return ((EventualMessage.DataReply) get(ask(fetch, clock.nanos() + TestLimits.WAIT.toNanos())))
         .siblings();
   }
 
@@ -182,7 +183,7 @@ public final class HintsUnderTest {
   }
 
   CompletableFuture<PeerMessage.PeerResponse> ask(
-      PeerMessage.HintRequest request, long deadlineNanos) {
+      EventualMessage.HintRequest request, long deadlineNanos) {
     CompletableFuture<PeerMessage.PeerResponse> reply = new CompletableFuture<>();
     actor.tell(
         new HintedHandoff.HandleHintRequest(request, deadlineNanos, DirectRef.of(reply::complete)));

@@ -10,6 +10,7 @@ import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
@@ -170,9 +171,9 @@ class FreeingSpaceTest extends ReplicaFixture {
         .isInstanceOf(VersionRequester.Assigned.class);
     // This delete leaves a sibling.
     assertThat(get(replica.store(keys.get(1), deleted(two, one.context()))))
-        .isInstanceOf(PeerMessage.Stored.class);
+        .isInstanceOf(EventualMessage.Stored.class);
     assertThat(repair(List.of(new KeySiblings(keys.get(2), deleted(two, two.context())))))
-        .isInstanceOf(PeerMessage.Stored.class);
+        .isInstanceOf(EventualMessage.Stored.class);
     requireRefused(
         repair(List.of(new KeySiblings(Key.of("bucket", "new"), one))), PeerMessage.Reason.DISK);
     assertThat(replica.replica().statistics()).isEqualTo(new RangeStatistics(1, 3));

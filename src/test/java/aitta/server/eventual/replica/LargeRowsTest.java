@@ -7,7 +7,7 @@ import aitta.core.version.Context;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
-import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.EventualMessage;
 import org.junit.jupiter.api.Test;
 
 class LargeRowsTest {
@@ -23,7 +23,7 @@ class LargeRowsTest {
   }
 
   private boolean isRefused(int maxBytes) {
-    return large.isTooLargeFor(new PeerMessage.Fetch(1, KEY, maxBytes, 1));
+    return large.isTooLargeFor(new EventualMessage.Fetch(1, KEY, maxBytes, 1));
   }
 
   @Test

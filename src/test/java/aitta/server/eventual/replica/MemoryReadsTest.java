@@ -12,6 +12,7 @@ import aitta.core.ring.ReplicaSet;
 import aitta.core.version.ClientContext;
 import aitta.core.version.HybridTime;
 import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.testing.DirectRef;
@@ -28,13 +29,13 @@ class MemoryReadsTest extends ReplicaFixture {
 
   private Siblings write(long counter) {
     Siblings set = Writes.set(WRITER, counter, "value " + counter);
-    assertThat(get(replica.store(KEY, set))).isInstanceOf(PeerMessage.Stored.class);
+    assertThat(get(replica.store(KEY, set))).isInstanceOf(EventualMessage.Stored.class);
     return set;
   }
 
   /** Reads the key from the cache. Returns null if the request would have to go to the actor. */
   private PeerMessage.PeerResponse read(int epoch) {
-    return read(new PeerMessage.Fetch(3, KEY, true, epoch), TimeUnit.MINUTES.toNanos(1));
+    return read(new EventualMessage.Fetch(3, KEY, true, epoch), TimeUnit.MINUTES.toNanos(1));
   }
 
   private PeerMessage.PeerResponse read(PeerMessage.PeerRequest request, long nanosLeft) {
@@ -50,9 +51,9 @@ class MemoryReadsTest extends ReplicaFixture {
   void acknowledgedWritesAreReadFromMemory() {
     write(1);
     Siblings newest = write(2);
-    assertThat(read(1)).isEqualTo(new PeerMessage.DataReply(3, newest, true));
-    assertThat(read(new PeerMessage.Fetch(4, KEY, false, 1), TimeUnit.MINUTES.toNanos(1)))
-        .isEqualTo(new PeerMessage.DigestReply(4, newest.digest(), true));
+    assertThat(read(1)).isEqualTo(new EventualMessage.DataReply(3, newest, true));
+    assertThat(read(new EventualMessage.Fetch(4, KEY, false, 1), TimeUnit.MINUTES.toNanos(1)))
+        .isEqualTo(new EventualMessage.DigestReply(4, newest.digest(), true));
   }
 
   /**
@@ -63,9 +64,9 @@ class MemoryReadsTest extends ReplicaFixture {
   void causalContextIncludesTheHighestTimestampWhetherReadFromCacheOrReplica() {
     Siblings both = Writes.set(WRITER, 5_000, "later").join(Writes.set(WRITER + 1, 1, "earlier"));
     get(replica.store(KEY, both));
-    PeerMessage.FetchContext fetch = new PeerMessage.FetchContext(3, KEY, 1);
+    EventualMessage.FetchContext fetch = new EventualMessage.FetchContext(3, KEY, 1);
     ClientContext context = new ClientContext(both.context(), HybridTime.ofMillis(5_000));
-    PeerMessage.PeerResponse expected = new PeerMessage.ContextReply(3, context, true);
+    PeerMessage.PeerResponse expected = new EventualMessage.ContextReply(3, context, true);
     assertThat(read(fetch, TimeUnit.MINUTES.toNanos(1))).isEqualTo(expected);
     assertThat(get(replica.ask(fetch))).isEqualTo(expected);
   }
@@ -75,28 +76,28 @@ class MemoryReadsTest extends ReplicaFixture {
     Siblings large = Writes.set(WRITER, 1, "x".repeat(100_000));
     get(replica.store(KEY, large));
     assertThat(read(1)).isNull();
-    assertThat(read(new PeerMessage.Fetch(4, KEY, false, 1), TimeUnit.MINUTES.toNanos(1)))
-        .isEqualTo(new PeerMessage.DigestReply(4, large.digest(), true));
+    assertThat(read(new EventualMessage.Fetch(4, KEY, false, 1), TimeUnit.MINUTES.toNanos(1)))
+        .isEqualTo(new EventualMessage.DigestReply(4, large.digest(), true));
   }
 
   @Test
   void cacheServesNeitherWritesNorReadsOfUncachedKeys() {
     assertThat(read(1)).isNull();
-    PeerMessage.Store store = new PeerMessage.Store(3, KEY, write(1), 1);
+    EventualMessage.Store store = new EventualMessage.Store(3, KEY, write(1), 1);
     assertThat(read(store, TimeUnit.MINUTES.toNanos(1))).isNull();
   }
 
   @Test
   void cacheDoesNotServeReadsPastTheirDeadline() {
     write(1);
-    assertThat(read(new PeerMessage.Fetch(3, KEY, true, 1), -1)).isNull();
+    assertThat(read(new EventualMessage.Fetch(3, KEY, true, 1), -1)).isNull();
   }
 
   @Test
   void cacheServesOnlyReadsThatCarryTheCurrentReplicaSetEpoch() {
     write(1);
     assertThat(read(2)).isNull();
-    assertThat(read(PeerMessage.ReplicaRequest.ANY_EPOCH)).isNull();
+    assertThat(read(EventualMessage.ReplicaRequest.ANY_EPOCH)).isNull();
     ProposalNumber proposal = new ProposalNumber(5, PEER);
     get(replica.ask(new OwnerMessage.Prepare(9, RANGE, 1, proposal)));
     assertThat(read(1)).as("a Paxos promise does not stop reads").isNotNull();

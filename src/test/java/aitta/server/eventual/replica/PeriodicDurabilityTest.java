@@ -4,7 +4,7 @@ import static aitta.server.eventual.replica.ReplicaUnderTest.TABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.Key;
-import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.persistence.journal.JournalMonitor;
 import java.util.List;
@@ -29,7 +29,7 @@ class PeriodicDurabilityTest extends ReplicaFixture {
       assertThat(fsyncs()).isEqualTo(before + round - 1);
       RangeMessage.ApplyCollection apply =
           new RangeMessage.ApplyCollection(1, TABLE.range(), round, 5, List.of());
-      assertThat(system.get(replica.ask(apply))).isInstanceOf(PeerMessage.Stored.class);
+      assertThat(system.get(replica.ask(apply))).isInstanceOf(EventualMessage.Stored.class);
       assertThat(fsyncs()).isEqualTo(before + round);
     }
   }

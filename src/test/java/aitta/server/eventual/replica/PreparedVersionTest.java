@@ -13,7 +13,7 @@ import aitta.core.version.HybridTime;
 import aitta.core.version.NextVersion;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
-import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.eventual.replica.RangeReplica.Mode;
 import org.junit.jupiter.api.Test;
 
@@ -54,7 +54,7 @@ class PreparedVersionTest extends ReplicaFixture {
 
     NewVersion approved = approve(write, prepared);
 
-    assertThat(get(approved.stored())).isInstanceOf(PeerMessage.Stored.class);
+    assertThat(get(approved.stored())).isInstanceOf(EventualMessage.Stored.class);
     assertThat(approved.outcome()).isEqualTo(prepared);
     assertThat(stored()).isEqualTo(prepared.siblings());
     assertThat(stored().find(prepared.dot()).expiresAtMillis()).isEqualTo(until);

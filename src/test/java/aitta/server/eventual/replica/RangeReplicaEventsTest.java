@@ -11,8 +11,8 @@ import aitta.core.version.Siblings;
 import aitta.server.cluster.changes.ChangeSignals;
 import aitta.server.cluster.changes.LogStarts;
 import aitta.server.cluster.engine.Retention;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.OwnerMessage;
-import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
@@ -122,7 +122,7 @@ class RangeReplicaEventsTest {
   }
 
   private void put(Key key, Siblings siblings) {
-    PeerMessage.Store store = new PeerMessage.Store(1, key, siblings);
+    EventualMessage.Store store = new EventualMessage.Store(1, key, siblings);
     assertThat(replica.runCommand(new Put(PEER, store, deadline(), responses.ref())).hasNoEvents())
         .isTrue();
   }
@@ -163,7 +163,8 @@ class RangeReplicaEventsTest {
         List.of(new KeySiblings(RYE, rye.join(more)), new KeySiblings(OATS, oats));
     assertThat(flush()).containsExactly(new VersionsStored(keys, Map.of()));
 
-    assertThat(responses.receiveSeveralMessages(3)).hasOnlyElementsOfType(PeerMessage.Stored.class);
+    assertThat(responses.receiveSeveralMessages(3))
+        .hasOnlyElementsOfType(EventualMessage.Stored.class);
     assertThat(replica.getState().statistics()).isEqualTo(new RangeStatistics(2, 11));
     assertThat(budget.bytes()).isZero();
   }
@@ -176,7 +177,8 @@ class RangeReplicaEventsTest {
     put(RYE, Writes.set(WRITER, 1, "one"));
 
     assertThat(flush()).isEmpty();
-    assertThat(responses.receiveSeveralMessages(2)).hasOnlyElementsOfType(PeerMessage.Stored.class);
+    assertThat(responses.receiveSeveralMessages(2))
+        .hasOnlyElementsOfType(EventualMessage.Stored.class);
   }
 
   @Test

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.model.Key;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.cluster.peer.message.RangeMessage;
@@ -160,7 +161,7 @@ class RangeReplicaPersistTest {
                     : Siblings.EMPTY));
     NewVersion next = replica.assign(Writes.add(KEY, "next"));
     assertThat(next.writer()).isNotEqualTo(writer);
-    assertThat(get(next.stored())).isInstanceOf(PeerMessage.Stored.class);
+    assertThat(get(next.stored())).isInstanceOf(EventualMessage.Stored.class);
     assertThat(Writes.values(next.outcome().siblings())).containsExactly("next");
     assertThat(replica.fetch(KEY).includes(next.outcome().siblings())).isTrue();
   }
@@ -191,7 +192,7 @@ class RangeReplicaPersistTest {
     journal.hold();
     ReplicaUnderTest replica = ReplicaUnderTest.starting(system);
     awaitHeld();
-    requireRefused(get(replica.ask(new PeerMessage.Fetch(9, KEY, true))), Reason.STARTING);
+    requireRefused(get(replica.ask(new EventualMessage.Fetch(9, KEY, true))), Reason.STARTING);
     requireRefused(get(replica.store(KEY, Writes.set(PEER, 1, "1"))), Reason.STARTING);
     VersionRequester.Assignment assigned = get(replica.assign(Writes.put(KEY, "x")).assigned());
     assertThat(((VersionRequester.Refused) assigned).reason()).isEqualTo(Reason.STARTING);
@@ -216,7 +217,7 @@ class RangeReplicaPersistTest {
     journal.release();
     get(first);
     system.awaitUntil(() -> replica.budget.bytes() == 0);
-    assertThat(get(replica.store(OTHER, second))).isInstanceOf(PeerMessage.Stored.class);
+    assertThat(get(replica.store(OTHER, second))).isInstanceOf(EventualMessage.Stored.class);
   }
 
   @Test
@@ -233,7 +234,7 @@ class RangeReplicaPersistTest {
     requireRefused(get(replica.store(KEY, Writes.set(PEER, 1, "v"))), Reason.OVERLOADED);
 
     journal.release();
-    assertThat(accepted).allMatch(reply -> get(reply) instanceof PeerMessage.Stored);
+    assertThat(accepted).allMatch(reply -> get(reply) instanceof EventualMessage.Stored);
   }
 
   @Test
@@ -249,7 +250,7 @@ class RangeReplicaPersistTest {
 
     assertThat(((VersionRequester.Refused) get(assignment)).reason()).isEqualTo(Reason.STALLED);
     journal.release();
-    assertThat(get(stalled)).isInstanceOf(PeerMessage.Stored.class);
+    assertThat(get(stalled)).isInstanceOf(EventualMessage.Stored.class);
     assertThat(replica.fetch(OTHER)).isEqualTo(Siblings.EMPTY);
   }
 
@@ -268,7 +269,7 @@ class RangeReplicaPersistTest {
     assertThat(stored).isNotDone();
     replica.rows.isFull = false;
     system.awaitUntil(stored::isDone);
-    assertThat(get(stored)).isInstanceOf(PeerMessage.Stored.class);
+    assertThat(get(stored)).isInstanceOf(EventualMessage.Stored.class);
     assertThat(replica.fetch(KEY)).isEqualTo(both);
     assertThat(journal.events(RangeReplica.VersionsStored.class)).hasSize(2);
   }

@@ -9,6 +9,7 @@ import aitta.core.version.AssignedVersion;
 import aitta.core.version.Digest;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.cluster.peer.message.RangeMessage;
@@ -40,7 +41,7 @@ class RangeReplicaTest extends ReplicaFixture {
   void acknowledgedWritesAreReadable() {
     Siblings siblings = Writes.set(PEER, 1, "value");
     PeerMessage.PeerResponse reply = get(replica.store(KEY, siblings));
-    assertThat(reply).isInstanceOf(PeerMessage.Stored.class);
+    assertThat(reply).isInstanceOf(EventualMessage.Stored.class);
     assertThat(replica.fetch(KEY)).isEqualTo(siblings);
     assertThat(replica.statistics.total()).isEqualTo(new RangeStatistics(1, 5));
   }
@@ -59,14 +60,14 @@ class RangeReplicaTest extends ReplicaFixture {
         full = Writes.plus(full, PEER + owner, i, "v".repeat(limit / 7));
       }
       all = all.join(full);
-      assertThat(get(replica.store(KEY, full))).isInstanceOf(PeerMessage.Stored.class);
+      assertThat(get(replica.store(KEY, full))).isInstanceOf(EventualMessage.Stored.class);
     }
     assertThat(get(replica.store(KEY, Writes.set(PEER, 1, "too much"))))
         .isInstanceOfSatisfying(
             PeerMessage.Refused.class,
             refused -> assertThat(refused.reason()).isEqualTo(Reason.TOO_LARGE));
     assertThat(get(replica.store(Key.of("bucket", "other"), Writes.set(PEER, 1, "v"))))
-        .isInstanceOf(PeerMessage.Stored.class);
+        .isInstanceOf(EventualMessage.Stored.class);
     assertThat(replica.fetch(KEY)).isEqualTo(all);
   }
 
@@ -78,8 +79,9 @@ class RangeReplicaTest extends ReplicaFixture {
     replica.rows.inner = PoisonedRows.of(system.store(), bug);
     CompletableFuture<PeerMessage.PeerResponse> before = replica.store(KEY, siblings);
     requireRefused(get(replica.store(poison, siblings)), Reason.INTERNAL_ERROR);
-    requireRefused(get(replica.ask(new PeerMessage.Fetch(9, poison, true))), Reason.INTERNAL_ERROR);
-    assertThat(get(before)).isInstanceOf(PeerMessage.Stored.class);
+    requireRefused(
+        get(replica.ask(new EventualMessage.Fetch(9, poison, true))), Reason.INTERNAL_ERROR);
+    assertThat(get(before)).isInstanceOf(EventualMessage.Stored.class);
     assertThat(replica.fetch(KEY)).isEqualTo(siblings);
   }
 
@@ -108,23 +110,23 @@ class RangeReplicaTest extends ReplicaFixture {
   @Test
   void readOfAnUnknownKeyReturnsNoSiblings() {
     assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
-    assertThat(get(replica.ask(new PeerMessage.Fetch(9, KEY, false))))
-        .isEqualTo(new PeerMessage.DigestReply(9, Digest.EMPTY, true));
+    assertThat(get(replica.ask(new EventualMessage.Fetch(9, KEY, false))))
+        .isEqualTo(new EventualMessage.DigestReply(9, Digest.EMPTY, true));
   }
 
   @Test
   void digestReadReturnsVersionMetadataWithoutValues() {
     Siblings siblings = Writes.set(PEER, 1, "value");
     get(replica.store(KEY, siblings));
-    assertThat(get(replica.ask(new PeerMessage.Fetch(9, KEY, false))))
-        .isEqualTo(new PeerMessage.DigestReply(9, siblings.digest(), true));
+    assertThat(get(replica.ask(new EventualMessage.Fetch(9, KEY, false))))
+        .isEqualTo(new EventualMessage.DigestReply(9, siblings.digest(), true));
   }
 
   @Test
   void replicaStoresTheVersionThatItCreatesForAWrite() {
     NewVersion assign = replica.assign(Writes.put(KEY, "value"));
     Siblings sent = assign.outcome().siblings();
-    assertThat(get(assign.stored())).isInstanceOf(PeerMessage.Stored.class);
+    assertThat(get(assign.stored())).isInstanceOf(EventualMessage.Stored.class);
     assertThat(replica.fetch(KEY)).isEqualTo(sent);
   }
 
@@ -246,7 +248,7 @@ class RangeReplicaTest extends ReplicaFixture {
             get(
                 replica
                     .assign(
-                        PeerMessage.ReplicaRequest.ANY_EPOCH,
+                        EventualMessage.ReplicaRequest.ANY_EPOCH,
                         Writes.put(KEY, "late"),
                         replica.clock.nanos())
                     .assigned()))
@@ -257,9 +259,9 @@ class RangeReplicaTest extends ReplicaFixture {
   @Test
   void requestsPastTheirDeadlineAreRefused() {
     long past = replica.clock.nanos() - 1;
-    PeerMessage.Store store = new PeerMessage.Store(9, KEY, Writes.set(PEER, 1, "late"));
+    EventualMessage.Store store = new EventualMessage.Store(9, KEY, Writes.set(PEER, 1, "late"));
     requireRefused(get(replica.ask(store, past)), Reason.LATE);
-    requireRefused(get(replica.ask(new PeerMessage.Fetch(9, KEY, true), past)), Reason.LATE);
+    requireRefused(get(replica.ask(new EventualMessage.Fetch(9, KEY, true), past)), Reason.LATE);
     assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
   }
 
@@ -288,7 +290,7 @@ class RangeReplicaTest extends ReplicaFixture {
         .ignoreExceptions()
         .until(() -> replica.replica().recovery() == RecoveryState.CATCHING_UP);
     Siblings later = Writes.set(PEER + 1, 1, "acknowledged");
-    await().until(() -> get(replica.store(KEY, later)) instanceof PeerMessage.Stored);
+    await().until(() -> get(replica.store(KEY, later)) instanceof EventualMessage.Stored);
 
     system.stop(replica.actor);
 

@@ -14,6 +14,7 @@ import aitta.core.ring.AcceptorState.AcceptedReplicaSet;
 import aitta.core.ring.ProposalNumber;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
@@ -36,12 +37,12 @@ class ReplicaEpochTest extends ReplicaFixture {
   private static final ProposalNumber HIGH = new ProposalNumber(6, PEER);
 
   private PeerMessage.PeerResponse fetch(int epoch) {
-    return get(replica.ask(new PeerMessage.Fetch(9, KEY, true, epoch)));
+    return get(replica.ask(new EventualMessage.Fetch(9, KEY, true, epoch)));
   }
 
   private PeerMessage.PeerResponse store(int epoch) {
     Siblings siblings = Writes.set(WRITER, 1, "value");
-    return get(replica.ask(new PeerMessage.Store(9, KEY, siblings, epoch)));
+    return get(replica.ask(new EventualMessage.Store(9, KEY, siblings, epoch)));
   }
 
   private Acceptor.Reply prepare(ProposalNumber proposal) {
@@ -62,8 +63,8 @@ class ReplicaEpochTest extends ReplicaFixture {
 
   @Test
   void requestsUnderTheCurrentEpochAreAnswered() {
-    assertThat(store(1)).isInstanceOf(PeerMessage.Stored.class);
-    assertThat(fetch(1)).isInstanceOf(PeerMessage.DataReply.class);
+    assertThat(store(1)).isInstanceOf(EventualMessage.Stored.class);
+    assertThat(fetch(1)).isInstanceOf(EventualMessage.DataReply.class);
   }
 
   @Test
@@ -71,7 +72,7 @@ class ReplicaEpochTest extends ReplicaFixture {
     learn(WITH_NEWCOMER);
     assertThat(fetch(1)).isEqualTo(new OwnerMessage.NewerReplicaSet(9, WITH_NEWCOMER));
     assertThat(store(1)).isEqualTo(new OwnerMessage.NewerReplicaSet(9, WITH_NEWCOMER));
-    assertThat(fetch(2)).isInstanceOf(PeerMessage.DataReply.class);
+    assertThat(fetch(2)).isInstanceOf(EventualMessage.DataReply.class);
     assertThat(replica.replica().replicaSet()).isEqualTo(WITH_NEWCOMER);
     assertThat(replica.replica().status().epoch()).isEqualTo(2);
   }
@@ -146,7 +147,7 @@ class ReplicaEpochTest extends ReplicaFixture {
     assertThat(prepare(LOW)).isEqualTo(new Acceptor.Promised(null));
     assertThat(fetch(1))
         .as("a Paxos promise does not stop reads")
-        .isInstanceOf(PeerMessage.DataReply.class);
+        .isInstanceOf(EventualMessage.DataReply.class);
     assertThat(accept(LOW, WITH_NEWCOMER)).isEqualTo(new Acceptor.Sealed());
     requireRefused(fetch(1), Reason.SEALED);
     requireRefused(store(1), Reason.SEALED);
@@ -155,7 +156,7 @@ class ReplicaEpochTest extends ReplicaFixture {
     assertThat(((VersionRequester.Refused) assigned).reason()).isEqualTo(Reason.SEALED);
     assertThat(replica.replica().sealed()).isTrue();
     learn(WITH_NEWCOMER);
-    assertThat(store(2)).isInstanceOf(PeerMessage.Stored.class);
+    assertThat(store(2)).isInstanceOf(EventualMessage.Stored.class);
     assertThat(replica.replica().sealed()).isFalse();
   }
 
@@ -177,11 +178,12 @@ class ReplicaEpochTest extends ReplicaFixture {
     List<CompletableFuture<PeerMessage.PeerResponse>> before = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
       Siblings siblings = Writes.set(WRITER, i + 1, "value " + i);
-      before.add(replica.ask(new PeerMessage.Store(9, Key.of("bucket", "key-" + i), siblings, 1)));
+      before.add(
+          replica.ask(new EventualMessage.Store(9, Key.of("bucket", "key-" + i), siblings, 1)));
     }
     assertThat(accept(LOW, WITH_NEWCOMER)).isEqualTo(new Acceptor.Sealed());
     assertThat(before).allMatch(CompletableFuture::isDone);
-    before.forEach(reply -> assertThat(get(reply)).isInstanceOf(PeerMessage.Stored.class));
+    before.forEach(reply -> assertThat(get(reply)).isInstanceOf(EventualMessage.Stored.class));
   }
 
   @Test

@@ -11,6 +11,7 @@ import aitta.core.version.Siblings;
 import aitta.server.cluster.changes.ChangeSignals;
 import aitta.server.cluster.changes.LogStarts;
 import aitta.server.cluster.engine.Retention;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.replica.table.RecoveryState;
@@ -256,13 +257,13 @@ public final class ReplicaUnderTest {
   }
 
   public CompletableFuture<PeerMessage.PeerResponse> store(Key key, Siblings siblings) {
-    return ask(new PeerMessage.Store(ids.incrementAndGet(), key, siblings));
+    return ask(new EventualMessage.Store(ids.incrementAndGet(), key, siblings));
   }
 
   public Siblings fetch(Key key) {
     PeerMessage.PeerResponse reply =
-        get(ask(new PeerMessage.Fetch(ids.incrementAndGet(), key, true)));
-    return ((PeerMessage.DataReply) reply).siblings();
+        get(ask(new EventualMessage.Fetch(ids.incrementAndGet(), key, true)));
+    return ((EventualMessage.DataReply) reply).siblings();
   }
 
   public CompletableFuture<PeerMessage.PeerResponse> ask(PeerMessage.PeerRequest request) {
@@ -289,7 +290,7 @@ public final class ReplicaUnderTest {
   }
 
   public NewVersion assign(Request.Write write) {
-    return assignUnder(PeerMessage.ReplicaRequest.ANY_EPOCH, write);
+    return assignUnder(EventualMessage.ReplicaRequest.ANY_EPOCH, write);
   }
 
   NewVersion assignUnder(int epoch, Request.Write write) {
@@ -301,14 +302,14 @@ public final class ReplicaUnderTest {
   }
 
   NewVersion assign(Request.Write write, RangeReplica.Mode mode) {
-    return assign(PeerMessage.ReplicaRequest.ANY_EPOCH, write, mode, NewVersion.NEVER);
+    return assign(EventualMessage.ReplicaRequest.ANY_EPOCH, write, mode, NewVersion.NEVER);
   }
 
   NewVersion prepare(Request.Write write, ClientContext replaced) {
     NewVersion version = new NewVersion(NewVersion.NEVER);
     requests.tell(
         new RangeReplica.AssignVersion(
-            PeerMessage.ReplicaRequest.ANY_EPOCH,
+            EventualMessage.ReplicaRequest.ANY_EPOCH,
             write,
             replaced,
             RangeReplica.Mode.Prepare.INSTANCE,

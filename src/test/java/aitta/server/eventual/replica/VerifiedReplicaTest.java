@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.replica.table.RecoveryState;
 import java.util.concurrent.CompletableFuture;
@@ -32,8 +33,8 @@ class VerifiedReplicaTest extends ReplicaFixture {
     before = write().seqNr();
   }
 
-  private PeerMessage.Stored write() {
-    return (PeerMessage.Stored) get(startWrite());
+  private EventualMessage.Stored write() {
+    return (EventualMessage.Stored) get(startWrite());
   }
 
   private CompletableFuture<PeerMessage.PeerResponse> startWrite() {
@@ -93,7 +94,7 @@ class VerifiedReplicaTest extends ReplicaFixture {
   @Test
   void restartedReplicaCountsAsCaughtUpOnlyAfterPersistingThatItLostNoWrites() {
     startAgain();
-    PeerMessage.Stored unverified = write();
+    EventualMessage.Stored unverified = write();
     assertThat(unverified.incarnation()).isZero();
     journal.hold();
 

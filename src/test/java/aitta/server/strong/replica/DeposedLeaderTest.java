@@ -10,6 +10,7 @@ import aitta.core.raft.Position;
 import aitta.core.request.Outcome;
 import aitta.core.request.Request;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.eventual.replica.TestJournal;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.persistence.state.table.TableId;
@@ -66,7 +67,7 @@ class DeposedLeaderTest {
 
     receive(2, new Message.Append(NO_OP, List.of(), NO_OP.index(), 0));
     // The new leader deduplicates a Redis command, which therefore need not wait.
-    assertThat(system.get(redis)).isEqualTo(new PeerMessage.LeaderHint(1, List.of(B)));
+    assertThat(system.get(redis)).isEqualTo(new StrongMessage.LeaderHint(1, List.of(B)));
     assertThat(write).isNotDone();
   }
 
@@ -87,7 +88,7 @@ class DeposedLeaderTest {
   void writeIsRedirectedOnceAnotherEntryIsCommittedInItsPlace() {
     receive(2, new Message.Committed(appendAfter(NO_OP), 0));
 
-    assertThat(system.get(write)).isEqualTo(new PeerMessage.LeaderHint(1, List.of(B)));
+    assertThat(system.get(write)).isEqualTo(new StrongMessage.LeaderHint(1, List.of(B)));
   }
 
   @Test
@@ -132,8 +133,8 @@ class DeposedLeaderTest {
 
   private <T extends Message.Body> Stream<T> sent(Class<T> type) {
     return replica.sent.stream()
-        .filter(PeerMessage.RaftPayload.class::isInstance)
-        .map(sent -> RaftFormat.decodeMessage(((PeerMessage.RaftPayload) sent).message()).body())
+        .filter(StrongMessage.RaftPayload.class::isInstance)
+        .map(sent -> RaftFormat.decodeMessage(((StrongMessage.RaftPayload) sent).message()).body())
         .filter(type::isInstance)
         .map(type::cast);
   }

@@ -9,6 +9,7 @@ import aitta.core.model.Key;
 import aitta.core.request.Outcome;
 import aitta.core.request.Request;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.frontend.redis.command.CommandRequest;
 import aitta.server.persistence.state.table.TableId;
@@ -227,7 +228,7 @@ class LongRequestTest {
     send(command("SET", "abandoned", VALUE), Duration.ofSeconds(-1));
     assertThat(next()).isInstanceOf(PeerMessage.InProgress.class);
     pass(3);
-    assertThat(next()).isInstanceOf(PeerMessage.LeaderHint.class);
+    assertThat(next()).isInstanceOf(StrongMessage.LeaderHint.class);
     assertThat(run("EXISTS", "abandoned")).isEqualTo(":0\r\n");
   }
 

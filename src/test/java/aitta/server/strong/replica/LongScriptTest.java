@@ -10,6 +10,7 @@ import aitta.core.raft.Members;
 import aitta.core.request.Outcome;
 import aitta.core.request.Request;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.persistence.state.table.TableId;
 import aitta.testing.TestLimits;
@@ -150,14 +151,14 @@ class LongScriptTest {
     CompletableFuture<PeerMessage.PeerResponse> script = loop("redis.call('SET', 'rye', 5)");
     List<NodeId> others = List.of(new NodeId("other"));
     replica.tell(new RaftReplica.OwnersChanged(new Members(3, others, others)));
-    assertThat(script.join()).isInstanceOf(PeerMessage.LeaderHint.class);
+    assertThat(script.join()).isInstanceOf(StrongMessage.LeaderHint.class);
   }
 
   @Test
   void runningScriptIsRolledBackWhenTheReplicaStops() {
     CompletableFuture<PeerMessage.PeerResponse> script = loop("redis.call('SET', 'rye', 5)");
     system.stop(replica.actor);
-    assertThat(script.join()).isInstanceOf(PeerMessage.LeaderHint.class);
+    assertThat(script.join()).isInstanceOf(StrongMessage.LeaderHint.class);
     replica = new RaftReplicaUnderTest(system, TableId.log(RaftReplicaUnderTest.RANGE));
     assertThat(run("GET", "rye")).isEqualTo("$1\r\n1\r\n");
   }

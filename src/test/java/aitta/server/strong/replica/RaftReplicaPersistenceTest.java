@@ -11,6 +11,7 @@ import aitta.core.request.ConsistencyLevel;
 import aitta.core.request.Outcome;
 import aitta.core.request.Request;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.eventual.replica.TestJournal;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.persistence.state.table.TableId;
@@ -89,7 +90,7 @@ class RaftReplicaPersistenceTest {
               new LeaderRequest(7, null, READ, Long.MAX_VALUE / 2, DirectRef.of(late::complete))));
       assertThat(late)
           .succeedsWithin(TestLimits.WAIT)
-          .isEqualTo(new PeerMessage.LeaderHint(7, List.of()));
+          .isEqualTo(new StrongMessage.LeaderHint(7, List.of()));
       assertThat(valueAt(replica)).isEqualTo("12");
     }
   }

@@ -14,6 +14,7 @@ import aitta.core.request.Request;
 import aitta.core.strong.BucketSize;
 import aitta.core.version.Dot;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.eventual.replica.TestJournal;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.persistence.state.table.RowStore;
@@ -151,7 +152,7 @@ class RaftReplicaTest {
     replica = new RaftReplicaUnderTest(system, TABLE, none, new NodeId("other"));
     await().until(() -> !replica.sent.isEmpty());
     Message notification =
-        RaftFormat.decodeMessage(((PeerMessage.RaftPayload) replica.sent.peek()).message());
+        RaftFormat.decodeMessage(((StrongMessage.RaftPayload) replica.sent.peek()).message());
     assertThat(notification.body()).isEqualTo(Message.Signal.NEWER_TERM);
 
     RaftStates other = new RaftStates();
@@ -181,8 +182,8 @@ class RaftReplicaTest {
             () ->
                 replica.router.running().getOrDefault(TABLE.range(), Optional.empty()).isPresent());
     Queue<PeerMessage.PeerResponse> replies = new ConcurrentLinkedQueue<>();
-    PeerMessage.FetchObjects fetch =
-        new PeerMessage.FetchObjects(1, RaftReplicaUnderTest.RANGE, new byte[0], 0);
+    StrongMessage.FetchObjects fetch =
+        new StrongMessage.FetchObjects(1, RaftReplicaUnderTest.RANGE, new byte[0], 0);
     await()
         .until(
             () -> {
@@ -198,19 +199,20 @@ class RaftReplicaTest {
     replica.write(KEY, "12", 0);
     await().until(() -> !replica.rows().isEmpty());
     byte[] next =
-        SnapshotChunk.decode(((PeerMessage.ObjectsPage) fetchChunk(10, new byte[0])).part()).next();
+        SnapshotChunk.decode(((StrongMessage.ObjectsPage) fetchChunk(10, new byte[0])).part())
+            .next();
     assertThat(next).isNotEmpty();
     fetchChunk(1000, next); // The follower's previous process used higher ids.
 
     assertThat(fetchChunk(11, next)).isInstanceOf(PeerMessage.Refused.class);
-    assertThat(fetchChunk(12, new byte[0])).isInstanceOf(PeerMessage.ObjectsPage.class);
-    assertThat(fetchChunk(13, next)).isInstanceOf(PeerMessage.ObjectsPage.class);
+    assertThat(fetchChunk(12, new byte[0])).isInstanceOf(StrongMessage.ObjectsPage.class);
+    assertThat(fetchChunk(13, next)).isInstanceOf(StrongMessage.ObjectsPage.class);
   }
 
   private PeerMessage.PeerResponse fetchChunk(long id, byte[] from) {
     CompletableFuture<PeerMessage.PeerResponse> reply = new CompletableFuture<>();
-    PeerMessage.FetchObjects fetch =
-        new PeerMessage.FetchObjects(id, RaftReplicaUnderTest.RANGE, from, 1);
+    StrongMessage.FetchObjects fetch =
+        new StrongMessage.FetchObjects(id, RaftReplicaUnderTest.RANGE, from, 1);
     replica.tell(
         new RaftReplica.FetchSnapshotChunk(
             new NodeId("other"), fetch, DirectRef.of(reply::complete)));
@@ -255,7 +257,7 @@ class RaftReplicaTest {
               replica.send(delete, TestLimits.REQUEST);
               return late.isDone();
             });
-    assertThat(late.join()).isEqualTo(new PeerMessage.LeaderHint(1, List.of()));
+    assertThat(late.join()).isEqualTo(new StrongMessage.LeaderHint(1, List.of()));
   }
 
   @Test
@@ -295,7 +297,7 @@ class RaftReplicaTest {
       Message request = new Message(1, 0, new Message.RecoveryRequest(7, false, Position.START));
       replica.tell(new RaftReplica.RaftMessage(other, request));
       assertThat(replica.send(RaftReplicaUnderTest.write(KEY, null), TestLimits.REQUEST).join())
-          .isInstanceOf(PeerMessage.LeaderHint.class);
+          .isInstanceOf(StrongMessage.LeaderHint.class);
     } finally {
       disk.countDown();
     }
@@ -305,7 +307,7 @@ class RaftReplicaTest {
                 replica.sent.stream()
                     .map(
                         sent ->
-                            RaftFormat.decodeMessage(((PeerMessage.RaftPayload) sent).message()))
+                            RaftFormat.decodeMessage(((StrongMessage.RaftPayload) sent).message()))
                     .anyMatch(sent -> sent.body() instanceof Message.RecoveryResponse));
   }
 

@@ -18,6 +18,7 @@ import aitta.server.cluster.changes.LogStarts;
 import aitta.server.cluster.engine.Retention;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.frontend.redis.command.CommandRequest;
 import aitta.server.frontend.redis.execution.RedisCommandExecutor;
@@ -262,7 +263,7 @@ public final class RaftReplicaUnderTest {
       PeerMessage.PeerRequest request,
       long deadlineNanos,
       ActorRef<PeerMessage.PeerResponse> replyTo) {
-    if (request instanceof PeerMessage.FetchRows && !knowsFetchRows) {
+    if (request instanceof StrongMessage.FetchRows && !knowsFetchRows) {
       replyTo.tell(new PeerMessage.Refused(request.id(), PeerMessage.Reason.NOT_UNDERSTOOD, ""));
     } else {
       router.answer(from, request, deadlineNanos, replyTo);

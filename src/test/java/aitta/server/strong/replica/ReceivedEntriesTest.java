@@ -9,7 +9,7 @@ import aitta.core.raft.Entry;
 import aitta.core.raft.Members;
 import aitta.core.raft.Message;
 import aitta.core.raft.Position;
-import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.eventual.replica.TestJournal;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.persistence.state.table.TableId;
@@ -116,12 +116,12 @@ class ReceivedEntriesTest {
   private static void deliver(RaftReplicaUnderTest follower, Message.Body body) {
     byte[] message = RaftFormat.encode(new Message(1, 1, body));
     follower.router.answer(
-        LEADER, new PeerMessage.RaftPayload(0, RANGE, message), 0, DirectRef.of(reply -> {}));
+        LEADER, new StrongMessage.RaftPayload(0, RANGE, message), 0, DirectRef.of(reply -> {}));
   }
 
   private static List<Message.Body> sentBy(RaftReplicaUnderTest follower) {
     return follower.sent.stream()
-        .map(sent -> RaftFormat.decodeMessage(((PeerMessage.RaftPayload) sent).message()).body())
+        .map(sent -> RaftFormat.decodeMessage(((StrongMessage.RaftPayload) sent).message()).body())
         .toList();
   }
 }

@@ -8,7 +8,8 @@ import aitta.core.strong.row.Rows.Row;
 import aitta.core.version.ClientContext;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.cluster.peer.message.PeerMessage.FetchObjects;
+import aitta.server.cluster.peer.message.StrongMessage;
+import aitta.server.cluster.peer.message.StrongMessage.FetchObjects;
 import aitta.server.strong.table.SnapshotChunk;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.memory.Account;
@@ -46,9 +47,9 @@ class SnapshotReceiverTest {
         millis -> {});
   }
 
-  private static PeerMessage.ObjectsPage chunk(FetchObjects request, Position at, byte... next) {
+  private static StrongMessage.ObjectsPage chunk(FetchObjects request, Position at, byte... next) {
     List<Row> rows = List.of(new Row(new byte[] {1}, new byte[100]));
-    return new PeerMessage.ObjectsPage(request.id(), new SnapshotChunk(at, rows, next).encode());
+    return new StrongMessage.ObjectsPage(request.id(), new SnapshotChunk(at, rows, next).encode());
   }
 
   private FetchObjects lastRequest() {

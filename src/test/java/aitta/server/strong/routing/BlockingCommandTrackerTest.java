@@ -10,6 +10,7 @@ import aitta.core.request.Request;
 import aitta.core.ring.Route;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.cluster.request.RequestActor;
 import aitta.server.cluster.request.RequestPool;
 import aitta.server.cluster.request.RequestTrace;
@@ -114,7 +115,7 @@ class BlockingCommandTrackerTest {
   void blockedClientReceivesTheResultThatTheLeaderPushes() {
     begin(Request.Waiter.FOR_EVER);
     long replyId = answer(BLOCKED).waiter().replyId();
-    peers.tell(SELF, new PeerMessage.LeaderHint(replyId, List.of()));
+    peers.tell(SELF, new StrongMessage.LeaderHint(replyId, List.of()));
     // The resent request contains the commands that the leader returned, not the original commands.
     assertThat(answer(BLOCKED).commands()).containsExactly(9);
     peers.tell(SELF, new PeerMessage.Forwarded(replyId, JOB));
@@ -145,7 +146,7 @@ class BlockingCommandTrackerTest {
     begin(Request.Waiter.FOR_EVER);
     RequestActor.Submit first = (RequestActor.Submit) next(attempts);
     long replyId = ((Request.RunCommands) first.request()).waiter().replyId();
-    peers.tell(SELF, new PeerMessage.LeaderHint(replyId, List.of()));
+    peers.tell(SELF, new StrongMessage.LeaderHint(replyId, List.of()));
     first.replyTo().tell(BLOCKED);
     answer(JOB);
     assertThat(nextOutcome()).isEqualTo(JOB);

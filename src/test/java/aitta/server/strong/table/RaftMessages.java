@@ -4,7 +4,7 @@ import aitta.core.raft.Entry;
 import aitta.core.raft.Message;
 import aitta.core.strong.row.EntryEffects;
 import aitta.core.strong.row.Rows.Row;
-import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.StrongMessage;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -12,7 +12,7 @@ import java.util.function.UnaryOperator;
 public final class RaftMessages {
   private RaftMessages() {}
 
-  public static Message of(PeerMessage.RaftPayload envelope) {
+  public static Message of(StrongMessage.RaftPayload envelope) {
     return RaftFormat.decodeMessage(envelope.message());
   }
 
@@ -27,9 +27,11 @@ public final class RaftMessages {
   }
 
   /** Returns a copy of a Raft message with a different body. */
-  public static PeerMessage.RaftPayload with(PeerMessage.RaftPayload envelope, Message.Body body) {
+  public static StrongMessage.RaftPayload with(
+      StrongMessage.RaftPayload envelope, Message.Body body) {
     Message message = of(envelope);
     Message changed = new Message(message.epoch(), message.term(), body);
-    return new PeerMessage.RaftPayload(envelope.id(), envelope.range(), RaftFormat.encode(changed));
+    return new StrongMessage.RaftPayload(
+        envelope.id(), envelope.range(), RaftFormat.encode(changed));
   }
 }

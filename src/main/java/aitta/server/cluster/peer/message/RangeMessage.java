@@ -175,7 +175,7 @@ public final class RangeMessage {
 
   /**
    * Asks a replica to merge the siblings of several keys. It responds with {@link
-   * PeerMessage.Stored} once all are on disk.
+   * EventualMessage.Stored} once all are on disk.
    */
   public record StoreSiblings(long id, int range, ReplicaStatus mine, List<KeySiblings> siblings)
       implements RangeMaintenanceRequest {
@@ -237,7 +237,7 @@ public final class RangeMessage {
 
   /**
    * Asks a replica to garbage collect these keys, except keys that have received newer versions.
-   * The response is {@link PeerMessage.Stored}.
+   * The response is {@link EventualMessage.Stored}.
    */
   public record ApplyCollection(long id, int range, long number, long proposal, List<DeadKey> keys)
       implements RangeMaintenanceRequest {
@@ -370,7 +370,7 @@ public final class RangeMessage {
    * the requested changes, although another owner may. After {@link
    * PeerMessage.Reason#ROLLED_BACK}, no owner can resume the feed.
    *
-   * @param epoch the replica set epoch, as in {@link PeerMessage.ReplicaRequest}
+   * @param epoch the replica set epoch, as in {@link EventualMessage.ReplicaRequest}
    * @param strong whether the bucket is strongly consistent
    * @param prefix selects the keys with this prefix; empty for all keys
    * @param after a position that any owner returned, or a constant of {@link FeedPosition}

@@ -8,7 +8,7 @@ import aitta.core.ring.Route;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.control.ControlRequests;
 import aitta.server.cluster.peer.Peers;
-import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.store.backup.full.BackupSteps;
 import aitta.server.support.concurrent.Stages;
@@ -175,7 +175,7 @@ public record RestoreIntake(
     long id =
         peers.open(
             (from, reply) -> {
-              (reply instanceof PeerMessage.Stored ? storedBy : refusedBy).add(from);
+              (reply instanceof EventualMessage.Stored ? storedBy : refusedBy).add(from);
               if (storedBy.size() >= required) {
                 enough.complete(true);
               } else if (all.size() - refusedBy.size() < required) {
@@ -183,7 +183,7 @@ public record RestoreIntake(
               }
             });
     for (NodeId owner : all) {
-      peers.ask(owner, new PeerMessage.Store(id, key, siblings, route.epoch()), TIMEOUT_MILLIS);
+      peers.ask(owner, new EventualMessage.Store(id, key, siblings, route.epoch()), TIMEOUT_MILLIS);
     }
     return enough
         .completeOnTimeout(false, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)

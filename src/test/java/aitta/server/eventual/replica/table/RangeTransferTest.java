@@ -10,6 +10,7 @@ import aitta.core.ring.AcceptorState;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.KeyHash;
@@ -159,7 +160,7 @@ class RangeTransferTest extends ReplicaFixture {
     for (int from = 0; from < keys.size(); from += 500) {
       List<KeySiblings> some = keys.subList(from, Math.min(keys.size(), from + 500));
       assertThat(get(replica.ask(new RangeMessage.StoreSiblings(1, RANGE, SENDER, some))))
-          .isInstanceOf(PeerMessage.Stored.class);
+          .isInstanceOf(EventualMessage.Stored.class);
     }
   }
 }

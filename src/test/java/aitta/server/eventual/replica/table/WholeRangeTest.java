@@ -14,6 +14,7 @@ import aitta.core.version.Dot;
 import aitta.core.version.HybridTime;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
+import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
@@ -137,7 +138,7 @@ class WholeRangeTest extends ReplicaFixture {
             ELSEWHERE,
             new KeySiblings(KEY, Writes.set(PEER + 1, 1, "there")),
             new KeySiblings(Key.of("bucket", "other"), Writes.set(PEER + 1, 2, "other")));
-    PeerMessage.Stored stored = (PeerMessage.Stored) reply;
+    EventualMessage.Stored stored = (EventualMessage.Stored) reply;
     assertThat(stored.incarnation())
         .isEqualTo(replica.replica().status().incarnation())
         .isNotZero();
@@ -168,7 +169,8 @@ class WholeRangeTest extends ReplicaFixture {
     loseDisk();
     assertThat(acknowledged("plain").caughtUp()).isFalse();
     assertThat(
-            ((PeerMessage.Stored) get(replica.assign(Writes.add(KEY, "own")).stored())).caughtUp())
+            ((EventualMessage.Stored) get(replica.assign(Writes.add(KEY, "own")).stored()))
+                .caughtUp())
         .isFalse();
     assertThat(full().caughtUp()).isFalse();
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
@@ -181,22 +183,24 @@ class WholeRangeTest extends ReplicaFixture {
     assertThat(full().caughtUp()).isTrue();
     assertThat(acknowledged("plain").caughtUp()).isTrue();
     assertThat(
-            ((PeerMessage.Stored) get(replica.assign(Writes.add(KEY, "more")).stored())).caughtUp())
+            ((EventualMessage.Stored) get(replica.assign(Writes.add(KEY, "more")).stored()))
+                .caughtUp())
         .isTrue();
   }
 
-  private PeerMessage.Stored acknowledged(String value) {
-    return (PeerMessage.Stored) get(replica.store(KEY, Writes.set(PEER, 2, value)));
+  private EventualMessage.Stored acknowledged(String value) {
+    return (EventualMessage.Stored) get(replica.store(KEY, Writes.set(PEER, 2, value)));
   }
 
   @Test
   void restartedReplicaCountsAsCaughtUpOnlyAfterPeersConfirmThatItLostNoWrites() {
     Siblings siblings = Writes.set(PEER, 1, "value");
-    assertThat(((PeerMessage.Stored) get(replica.store(KEY, siblings))).incarnation()).isNotZero();
+    assertThat(((EventualMessage.Stored) get(replica.store(KEY, siblings))).incarnation())
+        .isNotZero();
     restartUnverified();
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.UNVERIFIED);
     assertThat(full().caughtUp()).isFalse();
-    assertThat(((PeerMessage.Stored) get(replica.store(KEY, siblings))).incarnation()).isZero();
+    assertThat(((EventualMessage.Stored) get(replica.store(KEY, siblings))).incarnation()).isZero();
     assertThat(compare(ELSEWHERE, 0).theirs().incarnation()).isZero();
     replica.applyVerdict(RangeReplica.Verdict.CONFIRMED);
     await().until(() -> full().caughtUp()); // The confirmation must become durable first.
@@ -220,8 +224,8 @@ class WholeRangeTest extends ReplicaFixture {
     assertThat(Writes.values(replica.fetch(KEY))).containsExactly("value");
   }
 
-  private PeerMessage.DataReply full() {
-    return (PeerMessage.DataReply) get(replica.ask(new PeerMessage.Fetch(6, KEY, true)));
+  private EventualMessage.DataReply full() {
+    return (EventualMessage.DataReply) get(replica.ask(new EventualMessage.Fetch(6, KEY, true)));
   }
 
   @Test
@@ -231,7 +235,7 @@ class WholeRangeTest extends ReplicaFixture {
     List<DeadKey> dead = awaitDead();
     assertThat(dead).singleElement().matches(one -> one.key().equals(KEY));
     assertThat(approve(1, dead).held()).containsExactly(0);
-    assertThat(apply(1, dead)).isInstanceOf(PeerMessage.Stored.class);
+    assertThat(apply(1, dead)).isInstanceOf(EventualMessage.Stored.class);
     assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
     assertThat(compare(new ReplicaStatus(77, 9, 1, true, 1, AcceptorState.NONE), 0).branches())
         .isEmpty();
@@ -249,7 +253,7 @@ class WholeRangeTest extends ReplicaFixture {
     assertThat(last.number()).isEqualTo(1);
     assertThat(last.keys()).isEqualTo(dead);
     // Applying the same round of garbage collection again succeeds.
-    assertThat(apply(1, dead)).isInstanceOf(PeerMessage.Stored.class);
+    assertThat(apply(1, dead)).isInstanceOf(EventualMessage.Stored.class);
   }
 
   @Test
@@ -272,7 +276,7 @@ class WholeRangeTest extends ReplicaFixture {
     List<DeadKey> dead = awaitDead();
     get(replica.assign(Writes.put(KEY, "new")).stored());
     assertThat(approve(1, dead).held()).isEmpty();
-    assertThat(apply(1, dead)).isInstanceOf(PeerMessage.Stored.class);
+    assertThat(apply(1, dead)).isInstanceOf(EventualMessage.Stored.class);
     assertThat(Writes.values(replica.fetch(KEY))).containsExactly("new");
   }
 
@@ -419,10 +423,11 @@ class WholeRangeTest extends ReplicaFixture {
     replica.awaitSalvaged();
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
     requireRefused(
-        get(replica.ask(new PeerMessage.Fetch(6, Key.of("bucket", "lost"), true))), Reason.DAMAGED);
-    PeerMessage.DataReply next =
-        (PeerMessage.DataReply)
-            get(replica.ask(new PeerMessage.Fetch(7, Key.of("bucket", "next"), true)));
+        get(replica.ask(new EventualMessage.Fetch(6, Key.of("bucket", "lost"), true))),
+        Reason.DAMAGED);
+    EventualMessage.DataReply next =
+        (EventualMessage.DataReply)
+            get(replica.ask(new EventualMessage.Fetch(7, Key.of("bucket", "next"), true)));
     assertThat(Writes.values(next.siblings())).containsExactly("next event");
     assertThat(next.caughtUp()).isFalse();
   }
@@ -439,11 +444,11 @@ class WholeRangeTest extends ReplicaFixture {
     TableMark mark = system.store().mark(TABLE).orElseThrow();
     RowChange damage = new RowChange(RowNames.of(KEY), new byte[] {9, 9, 9});
     system.store().apply(TABLE, mark.seqNr() + 1, List.of(damage), mark.note());
-    requireRefused(get(replica.ask(new PeerMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
+    requireRefused(get(replica.ask(new EventualMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
     awaitOtherIncarnation(incarnation);
     await().until(() -> Writes.values(replica.fetch(other)).equals(Set.of("whole")));
     replica.awaitSalvaged();
-    requireRefused(get(replica.ask(new PeerMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
+    requireRefused(get(replica.ask(new EventualMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
     replica.applyVerdict(RangeReplica.Verdict.LOSS_ACCEPTED);
     replica.awaitCaughtUp();
     await().until(() -> replica.discarded.equals(List.of(TABLE)));
@@ -575,7 +580,8 @@ class WholeRangeTest extends ReplicaFixture {
     destroy(new Holes.Span(RowNames.FIRST_KEY, Holes.END));
     gathered();
     for (KeySiblings set : sets) {
-      requireRefused(get(replica.ask(new PeerMessage.Fetch(6, set.key(), true))), Reason.DAMAGED);
+      requireRefused(
+          get(replica.ask(new EventualMessage.Fetch(6, set.key(), true))), Reason.DAMAGED);
     }
     storeAll(sets.subList(1, sets.size()));
     gathered();
@@ -589,7 +595,7 @@ class WholeRangeTest extends ReplicaFixture {
     for (int at = 0; at < sets.size(); at += 32) {
       List<KeySiblings> page = sets.subList(at, Math.min(at + 32, sets.size()));
       assertThat(storeSets(ELSEWHERE, page.toArray(KeySiblings[]::new)))
-          .isInstanceOf(PeerMessage.Stored.class);
+          .isInstanceOf(EventualMessage.Stored.class);
     }
   }
 
@@ -614,9 +620,9 @@ class WholeRangeTest extends ReplicaFixture {
     replica = ReplicaUnderTest.withReplicaSet(system, "directory-1", alone);
     replica.awaitSalvaged();
     replica.applyVerdict(RangeReplica.Verdict.CAUGHT_UP);
-    requireRefused(get(replica.ask(new PeerMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
-    assertThat(get(replica.ask(new PeerMessage.Fetch(6, OTHER, true))))
-        .isEqualTo(new PeerMessage.DataReply(6, Siblings.EMPTY, true));
+    requireRefused(get(replica.ask(new EventualMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
+    assertThat(get(replica.ask(new EventualMessage.Fetch(6, OTHER, true))))
+        .isEqualTo(new EventualMessage.DataReply(6, Siblings.EMPTY, true));
     assertThat(replica.statistics.repairing())
         .as("ranges that block backups")
         .containsExactly(RANGE);
@@ -630,7 +636,7 @@ class WholeRangeTest extends ReplicaFixture {
   void replicaThatCannotNameItsLostKeysNeedsAQuorumOfCaughtUpOwners() {
     destroy(Holes.ALL.spans().get(0));
     gathered();
-    requireRefused(get(replica.ask(new PeerMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
+    requireRefused(get(replica.ask(new EventualMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
     assertThat(replica.statistics.unreadable(RANGE))
         .containsExactly("unknown keys of eventual buckets");
     replica.applyVerdict(RangeReplica.Verdict.CAUGHT_UP);
@@ -678,7 +684,7 @@ class WholeRangeTest extends ReplicaFixture {
     TableMark mark = system.store().mark(table).orElseThrow();
     RowChange damage = new RowChange(RowNames.of(KEY), new byte[] {9, 9, 9});
     system.store().apply(table, mark.seqNr() + 1, List.of(damage), mark.note());
-    requireRefused(get(replica.ask(new PeerMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
+    requireRefused(get(replica.ask(new EventualMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
     awaitOtherIncarnation(incarnation);
   }
 
