@@ -36,6 +36,7 @@ import aitta.server.frontend.http.limit.UnreadBody;
 import aitta.server.frontend.http.object.BatchHandlers;
 import aitta.server.frontend.http.object.FieldHandlers;
 import aitta.server.frontend.http.object.ObjectHandlers;
+import aitta.server.frontend.http.object.StrongObjectHandlers;
 import aitta.server.frontend.http.request.AccessGuard;
 import aitta.server.frontend.http.request.BodyReader;
 import aitta.server.frontend.http.request.JsonBodies;
@@ -66,6 +67,7 @@ final class ApiRoutes extends ApiDirectives {
 
   private final BodyReader bodies;
   private final ObjectHandlers objects;
+  private final StrongObjectHandlers strongObjects;
   private final FieldHandlers fields;
   private final BatchHandlers batches;
   private final BucketHandlers buckets;
@@ -93,6 +95,7 @@ final class ApiRoutes extends ApiDirectives {
     LongSupplier clock = store::clusterMillis;
     fields = new FieldHandlers(store, settings, storeCall);
     objects = new ObjectHandlers(store, settings, bodies, storeCall, fields, clock);
+    strongObjects = new StrongObjectHandlers(store, settings, storeCall, clock);
     batches = new BatchHandlers(store, settings, bodies, storeCall, fields, clock);
     buckets = new BucketHandlers(store, settings, bodies, storeCall);
     listings = new ListHandlers(store, settings, storeCall, clock);
@@ -196,12 +199,12 @@ final class ApiRoutes extends ApiDirectives {
   }
 
   private Route touch(EncodedKey key) {
-    Handler touch = call -> objects.touch(call, key.decode());
+    Handler touch = call -> strongObjects.touch(call, key.decode());
     return post(() -> withRole(WRITER, key.bucket(), TOUCH, touch));
   }
 
   private Route increment(EncodedKey key) {
-    Handler add = call -> objects.add(call, key.decode());
+    Handler add = call -> strongObjects.add(call, key.decode());
     return post(() -> withRole(WRITER, key.bucket(), WRITE, add));
   }
 
@@ -345,7 +348,7 @@ final class ApiRoutes extends ApiDirectives {
 
       @Override
       public Key decode() throws Refusal {
-        return ObjectHandlers.fieldInUrl(object.decode(), kind, PercentText.decodePath(name));
+        return FieldHandlers.fieldInUrl(object.decode(), kind, PercentText.decodePath(name));
       }
     }
   }

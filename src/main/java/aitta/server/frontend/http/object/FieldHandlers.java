@@ -1,5 +1,6 @@
 package aitta.server.frontend.http.object;
 
+import aitta.core.model.FieldNames;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import aitta.core.request.FieldOrder;
@@ -80,7 +81,7 @@ public record FieldHandlers(Store store, HttpServerSettings settings, StoreCall 
     if (order == FieldOrder.NAME) {
       Key first =
           after == null
-              ? ObjectHandlers.field(key, kind, new byte[0])
+              ? field(key, kind, new byte[0])
               : FieldText.fieldKey(key, kind, PercentText.bytes(after));
       from = after == null ? FieldOrder.ofName(first) : FieldOrder.next(FieldOrder.ofName(first));
       to = new byte[] {(byte) (kind.code() + 1)};
@@ -141,5 +142,30 @@ public record FieldHandlers(Store store, HttpServerSettings settings, StoreCall 
                 outcome instanceof Outcome.FieldsRead first && first.page().fields().isEmpty()
                     ? readObject(read, scope)
                     : CompletableFuture.completedFuture(outcome));
+  }
+
+  /**
+   * Returns the key of a field that is named in a URL. A URL may contain only a short field name;
+   * clients must use a batch for a longer name.
+   */
+  public static Key fieldInUrl(Key object, PartKind kind, byte[] name) throws Refusal {
+    if (FieldNames.isLong(name)) {
+      throw Refusal.invalid(
+          "a URL can name a field of at most "
+              + FieldNames.MAX_SHORT_BYTES
+              + " bytes, not "
+              + name.length
+              + "; use a batch for longer names");
+    }
+    return field(object, kind, name);
+  }
+
+  /** Returns the key of a field of {@code object}. Refuses an invalid field name with 400. */
+  static Key field(Key object, PartKind kind, byte[] name) throws Refusal {
+    try {
+      return object.part(kind, name);
+    } catch (IllegalArgumentException e) {
+      throw Refusal.invalid(e.getMessage());
+    }
   }
 }

@@ -59,7 +59,7 @@ public final class FieldText {
    */
   static Key fieldKey(Key object, PartKind kind, byte[] name) throws Refusal {
     boolean isNamed = kind == PartKind.LIST || kind == PartKind.STREAM && name.length > 0;
-    return ObjectHandlers.field(object, kind, isNamed ? binary(kind, name) : name);
+    return FieldHandlers.field(object, kind, isNamed ? binary(kind, name) : name);
   }
 
   private static byte[] binary(PartKind kind, byte[] name) throws Refusal {

@@ -1,7 +1,6 @@
 package aitta.server.frontend.http.object;
 
 import aitta.api.BucketProperty;
-import aitta.core.model.FieldNames;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import aitta.core.request.Outcome;
@@ -15,7 +14,6 @@ import aitta.server.frontend.http.request.ContentTypeText;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.response.Responses;
 import aitta.server.frontend.http.settings.HttpServerSettings;
-import aitta.server.frontend.http.syntax.PercentText;
 import aitta.server.frontend.http.syntax.Query;
 import aitta.server.store.Store;
 import java.time.Duration;
@@ -27,7 +25,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 /**
  * Handles {@code /v1/buckets/{bucket}/keys/{key}}: reads, writes and deletes one key. In a strong
  * bucket, {@code map/{field}}, {@code set/{field}} and {@code ranking/{field}} below the key do the
- * same with one field, {@code add} increments a counter, and {@code touch} sets a new time to live.
+ * same with one field.
  *
  * @param clock the wall clock, in milliseconds since the epoch
  */
@@ -42,91 +40,7 @@ public record ObjectHandlers(
       List.of("r", "timeout", "strict", "sibling", "explain");
   private static final List<String> OF_EXPLAIN = List.of("explain", "timeout");
   private static final List<String> OF_WRITE = List.of("w", "timeout", "strict", "return", "ttl");
-  private static final List<String> OF_INCREMENT =
-      List.of("number", "w", "timeout", "strict", "ttl");
-  private static final List<String> OF_TOUCH = List.of("ttl", "timeout");
   private static final List<String> OF_DELETE = List.of("w", "timeout", "strict");
-
-  /**
-   * Returns the key of a field that is named in a URL. A URL may contain only a short field name;
-   * clients must use a batch for a longer name.
-   */
-  public static Key fieldInUrl(Key object, PartKind kind, byte[] name) throws Refusal {
-    if (FieldNames.isLong(name)) {
-      throw Refusal.invalid(
-          "a URL can name a field of at most "
-              + FieldNames.MAX_SHORT_BYTES
-              + " bytes, not "
-              + name.length
-              + "; use a batch for longer names");
-    }
-    return field(object, kind, name);
-  }
-
-  /** Returns the key of a field of {@code object}. Refuses an invalid field name with 400. */
-  static Key field(Key object, PartKind kind, byte[] name) throws Refusal {
-    try {
-      return object.part(kind, name);
-    } catch (IllegalArgumentException e) {
-      throw Refusal.invalid(e.getMessage());
-    }
-  }
-
-  /** Increments a counter or a numeric field. */
-  public CompletionStage<HttpResponse> add(ApiCall call, Key key) throws Refusal {
-    Query query = call.query(OF_INCREMENT);
-    BucketProperties bucket = store.properties(key.bucket());
-    byte[] number = PercentText.bytes(query.required("number"));
-    if (call.context() != null || call.ifMatch() != null || call.ifNoneMatch() != null) {
-      throw Refusal.invalid(
-          "an increment does not accept Aitta-Context, If-Match or If-None-Match;"
-              + " remove these headers");
-    }
-    BodyReader.expectNone(call);
-    Duration ttl =
-        query.duration("ttl", BucketProperty.MIN_TTL, BucketProperty.MAX_TTL, bucket.ttl());
-    Duration timeout = query.timeout(settings.defaultTimeout());
-    Request.Write write =
-        RequestOptions.of(query, settings.replicas())
-            .write(
-                key,
-                bucket,
-                WriteConditions.INCREMENT,
-                FieldValues.increment("parameter 'number'", number).withTtl(ttl, clock.getAsLong()),
-                call.idempotencyKey(),
-                timeout);
-    ObjectResponses responses = new ObjectResponses(key, bucket, store.tokens(), clock);
-    return storeCall.run(
-        timeout,
-        () -> store.submit(write, call.beginTrace(write.key())),
-        outcome -> responses.toWrite(outcome, true, call.accept()));
-  }
-
-  /** Sets a new time to live on an existing object, without changing its contents. */
-  public CompletionStage<HttpResponse> touch(ApiCall call, Key key) throws Refusal {
-    Query query = call.query(OF_TOUCH);
-    BucketProperties bucket = store.properties(key.bucket());
-    StrongBuckets.require(key, bucket);
-    Duration ttl =
-        query.duration("ttl", BucketProperty.MIN_TTL, BucketProperty.MAX_TTL, bucket.ttl());
-    if (ttl == null) {
-      query.required("ttl"); // Throws, because neither the request nor the bucket has a TTL.
-    }
-    if (call.context() != null || call.ifMatch() != null || call.ifNoneMatch() != null) {
-      throw Refusal.invalid(
-          "a touch does not accept Aitta-Context, If-Match or If-None-Match; remove"
-              + " these headers");
-    }
-    BodyReader.expectNone(call);
-    Duration timeout = query.timeout(settings.defaultTimeout());
-    Request.Content content = Request.Content.present(0).withTtl(ttl, clock.getAsLong());
-    Request.Write write =
-        RequestOptions.of(query, settings.replicas())
-            .write(key, bucket, WriteConditions.TOUCH, content, call.idempotencyKey(), timeout);
-    ObjectResponses responses = new ObjectResponses(key, bucket, store.tokens(), clock);
-    return storeCall.run(
-        timeout, () -> store.submit(write, call.beginTrace(write.key())), responses::toTouch);
-  }
 
   public CompletionStage<HttpResponse> read(ApiCall call, Key key) throws Refusal {
     Query query = call.query(OF_READ);
@@ -147,28 +61,6 @@ public record ObjectHandlers(
             outcome instanceof Outcome.FieldsRead fields
                 ? FieldResponses.ofObject(fields, responses.token(fields.object()), conditions)
                 : responses.toRead(outcome, sibling, conditions, call.accept()));
-  }
-
-  private CompletionStage<HttpResponse> explain(ApiCall call, Key key) throws Refusal {
-    Duration timeout = call.remainderOf(call.query(OF_EXPLAIN).timeout(settings.defaultTimeout()));
-    if (key.isPart()) {
-      StrongBuckets.require(key, store.properties(key.bucket()));
-    }
-    return storeCall.run(
-        timeout, () -> store.explain(key, timeout), reply -> Responses.of(reply, Responses::ok));
-  }
-
-  public CompletionStage<HttpResponse> delete(ApiCall call, Key key) throws Refusal {
-    Query query = call.query(OF_DELETE);
-    BucketProperties bucket = store.properties(key.bucket());
-    WriteConditions conditions = WriteConditions.of(call, key, store.tokens());
-    Duration timeout = query.timeout(settings.defaultTimeout());
-    Request.Write write =
-        RequestOptions.of(query, settings.replicas())
-            .write(key, bucket, conditions, null, call.idempotencyKey(), timeout);
-    ObjectResponses responses = new ObjectResponses(key, bucket, store.tokens(), clock);
-    return storeCall.run(
-        timeout, () -> store.submit(write, call.beginTrace(write.key())), responses::toDelete);
   }
 
   public CompletionStage<HttpResponse> write(ApiCall call, Key key) throws Refusal {
@@ -202,5 +94,27 @@ public record ObjectHandlers(
               () -> store.submit(write, call.beginTrace(write.key())),
               outcome -> responses.toWrite(outcome, wantsBody, call.accept()));
         });
+  }
+
+  public CompletionStage<HttpResponse> delete(ApiCall call, Key key) throws Refusal {
+    Query query = call.query(OF_DELETE);
+    BucketProperties bucket = store.properties(key.bucket());
+    WriteConditions conditions = WriteConditions.of(call, key, store.tokens());
+    Duration timeout = query.timeout(settings.defaultTimeout());
+    Request.Write write =
+        RequestOptions.of(query, settings.replicas())
+            .write(key, bucket, conditions, null, call.idempotencyKey(), timeout);
+    ObjectResponses responses = new ObjectResponses(key, bucket, store.tokens(), clock);
+    return storeCall.run(
+        timeout, () -> store.submit(write, call.beginTrace(write.key())), responses::toDelete);
+  }
+
+  private CompletionStage<HttpResponse> explain(ApiCall call, Key key) throws Refusal {
+    Duration timeout = call.remainderOf(call.query(OF_EXPLAIN).timeout(settings.defaultTimeout()));
+    if (key.isPart()) {
+      StrongBuckets.require(key, store.properties(key.bucket()));
+    }
+    return storeCall.run(
+        timeout, () -> store.explain(key, timeout), reply -> Responses.of(reply, Responses::ok));
   }
 }
