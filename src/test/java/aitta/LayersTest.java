@@ -144,7 +144,8 @@ class LayersTest {
         .that()
         .resideInAPackage("aitta.cli..")
         .and()
-        .haveNameNotMatching("aitta\\.cli\\.(Node|Cluster|Token|Secret|Restore|Export)Command.*")
+        .haveNameNotMatching(
+            "aitta\\.cli\\.(Node|Cluster|Token|Secret|admin.Restore|data.Export)Command.*")
         .and()
         .doNotBelongToAnyOf(
             ClusterPlan.class, TrainingRun.class, Restorer.class, DirectoryExport.class)

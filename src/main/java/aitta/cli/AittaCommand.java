@@ -2,10 +2,39 @@ package aitta.cli;
 
 import aitta.api.Build;
 import aitta.api.DurationText;
-import aitta.cli.BucketCommand.BucketSetCommand;
+import aitta.cli.admin.BackupCommand;
+import aitta.cli.admin.ExplainCommand;
+import aitta.cli.admin.FinalizeCommand;
+import aitta.cli.admin.LeadersCommand;
+import aitta.cli.admin.LeaveCommand;
+import aitta.cli.admin.LocateCommand;
+import aitta.cli.admin.OkToStopCommand;
+import aitta.cli.admin.RemoveCommand;
+import aitta.cli.admin.RepairCommand;
+import aitta.cli.admin.ReplicasCommand;
+import aitta.cli.admin.RestoreCommand;
+import aitta.cli.admin.RingCommand;
+import aitta.cli.admin.ScrubCommand;
+import aitta.cli.admin.SlowCommand;
+import aitta.cli.admin.StatusCommand;
+import aitta.cli.admin.TopCommand;
+import aitta.cli.data.AddCommand;
+import aitta.cli.data.BatchCommand;
+import aitta.cli.data.BucketCommand;
+import aitta.cli.data.BucketCommand.BucketSetCommand;
+import aitta.cli.data.ConflictsCommand;
+import aitta.cli.data.DeleteCommand;
+import aitta.cli.data.ExportCommand;
+import aitta.cli.data.GetCommand;
+import aitta.cli.data.ImportCommand;
+import aitta.cli.data.ListCommand;
+import aitta.cli.data.PutCommand;
+import aitta.cli.data.TouchCommand;
+import aitta.cli.data.WatchCommand;
 import aitta.cli.local.CannotStartException;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.output.Console;
+import aitta.cli.subcommand.Subcommand;
 import aitta.cli.transfer.TransferException;
 import aitta.client.error.AittaException;
 import aitta.core.model.ExplainedFailure;
@@ -54,7 +83,7 @@ import picocli.CommandLine.TypeConversionException;
       "6:The cluster is unreachable, overloaded or without a quorum. Retry later.",
       "7:Credentials are missing or insufficient."
     })
-public final class AittaCommand implements Runnable {
+public final class AittaCommand implements Runnable, Subcommand.Root {
   /**
    * A group of related subcommands, which {@code aitta --help} lists together under {@code
    * heading}.
@@ -219,7 +248,8 @@ public final class AittaCommand implements Runnable {
     subcommand.getSubcommands().values().forEach(AittaCommand::addHelpOptions);
   }
 
-  Console console() {
+  @Override
+  public Console console() {
     return console;
   }
 

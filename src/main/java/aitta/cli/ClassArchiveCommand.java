@@ -2,6 +2,8 @@ package aitta.cli;
 
 import aitta.cli.local.ChildJvm;
 import aitta.cli.option.ExitCodes;
+import aitta.cli.subcommand.ChildProcesses;
+import aitta.cli.subcommand.Subcommand;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;

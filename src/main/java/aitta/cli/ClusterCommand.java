@@ -5,6 +5,7 @@ import aitta.cli.local.ChildJvm;
 import aitta.cli.local.ClusterPlan;
 import aitta.cli.local.Heap;
 import aitta.cli.local.LocalCluster;
+import aitta.cli.subcommand.Subcommand;
 import aitta.core.ring.ReplicationPlan;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,6 +1,7 @@
 package aitta.cli;
 
 import aitta.cli.option.ExitCodes;
+import aitta.cli.subcommand.Subcommand;
 import java.io.IOException;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;

@@ -7,6 +7,7 @@ import aitta.cli.load.LoadRun;
 import aitta.cli.load.Workload;
 import aitta.cli.option.CredentialOptions;
 import aitta.cli.option.ExitCodes;
+import aitta.cli.subcommand.Subcommand;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;

@@ -1,6 +1,7 @@
 package aitta.cli;
 
 import aitta.cli.option.ExitCodes;
+import aitta.cli.subcommand.Subcommand;
 import aitta.server.support.security.BadCredentialsException;
 import aitta.server.support.security.PeerSecret;
 import java.io.IOException;

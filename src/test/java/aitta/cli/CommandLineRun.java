@@ -20,7 +20,7 @@ public final class CommandLineRun {
   private ByteArrayOutputStream err = new ByteArrayOutputStream();
   private byte[] input = new byte[0];
 
-  CommandLineRun(MemoryCluster cluster) {
+  public CommandLineRun(MemoryCluster cluster) {
     this(cluster.urls());
   }
 
@@ -70,7 +70,7 @@ public final class CommandLineRun {
    * Builds a command line whose defaults are the limits of {@link TestLimits} and a URL at which no
    * node listens.
    */
-  static CommandLine commandLine(Console console, String... arguments) {
+  public static CommandLine commandLine(Console console, String... arguments) {
     return AittaCommand.commandLine(console, arguments)
         .setDefaultValueProvider(
             argument -> argument instanceof OptionSpec option ? defaultValue(option) : null);

@@ -1,0 +1,100 @@
+package aitta.cli.admin;
+
+import static aitta.cli.output.Report.row;
+
+import aitta.api.ClusterReport;
+import aitta.api.HeldUpBy;
+import aitta.api.MovePlan;
+import aitta.cli.option.ExitCodes;
+import aitta.cli.option.ProgressOptions;
+import aitta.cli.option.WaitOptions;
+import aitta.cli.output.ProgressBar;
+import aitta.cli.subcommand.ClientSubcommand;
+import aitta.client.AittaClient;
+import aitta.client.error.AittaException;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * The base class of {@code aitta leave} and {@code aitta remove}, which take a node out of the
+ * cluster. The subcommand starts the membership change and waits for it to complete. With {@code
+ * --dry-run}, it only shows which key ranges would move.
+ */
+abstract class DepartureSubcommand extends ClientSubcommand {
+  @Parameters(paramLabel = "NODE", description = "Id of the node, as shown by 'aitta status'.")
+  private String node;
+
+  @Option(names = "--dry-run", description = "Only show which ranges would move.")
+  private boolean dryRun;
+
+  @Mixin private WaitOptions waiting;
+  @Mixin private ProgressOptions progress;
+  // The most key ranges that the departing node has owned in any status report.
+  private int totalRanges;
+  private int remainingRanges;
+  private List<HeldUpBy> heldUpBy = List.of();
+
+  /** Returns the name of the subcommand, which is shown in the progress line. */
+  abstract String subcommandName();
+
+  abstract MovePlan plan(AittaClient client, String node);
+
+  abstract void begin(AittaClient client, String node);
+
+  @Override
+  protected final boolean needsRing() {
+    // The contacted node may be the departing one, so the client needs the addresses of the other
+    // nodes.
+    return true;
+  }
+
+  @Override
+  protected final int run(AittaClient client) throws InterruptedException {
+    if (dryRun) {
+      MovePlan plan = plan(client, node);
+      List<List<String>> rows =
+          plan.moves().stream().map(move -> row(move.range(), move.from(), move.to())).toList();
+      printTable(List.of("RANGE", "FROM", "TO"), rows, plan);
+      return ExitCodes.OK;
+    }
+    if (!waiting.isWanted()) {
+      begin(client, node);
+      return ExitCodes.OK;
+    }
+    ProgressBar bar = progress.bar(console(), subcommandName() + " " + node, "ranges");
+    isGone(client); // This call records the initial number of ranges for the progress bar.
+    begin(client, node);
+    boolean gone =
+        waiting.until(
+            () -> {
+              boolean isGone = isGone(client);
+              bar.heldUpBy(heldUpBy);
+              bar.update(totalRanges - remainingRanges, totalRanges - remainingRanges, totalRanges);
+              return isGone;
+            });
+    bar.end(gone ? totalRanges : totalRanges - remainingRanges, gone);
+    if (!gone) {
+      HeldUpBy.advice(heldUpBy).ifPresent(this::printNotice);
+    }
+    return gone ? ExitCodes.OK : ExitCodes.UNAVAILABLE;
+  }
+
+  private boolean isGone(AittaClient client) {
+    ClusterReport report;
+    try {
+      report = client.cluster().status();
+    } catch (AittaException e) {
+      printNotice("The progress is unknown: " + e.getMessage());
+      return false; // The contacted node may have just left; the next poll tries another node.
+    }
+    Optional<ClusterReport.Node> found =
+        report.nodes().stream().filter(one -> one.id().equals(node)).findFirst();
+    remainingRanges = found.map(ClusterReport.Node::rangesOwned).orElse(0);
+    totalRanges = Math.max(totalRanges, remainingRanges);
+    heldUpBy = report.heldUpBy();
+    return found.isEmpty();
+  }
+}

@@ -1,0 +1,66 @@
+package aitta.cli.admin;
+
+import static aitta.cli.output.Report.row;
+
+import aitta.api.ScrubReport;
+import aitta.cli.option.ExitCodes;
+import aitta.cli.option.WaitOptions;
+import aitta.cli.subcommand.ClientSubcommand;
+import aitta.client.AittaClient;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code aitta scrub}: makes all nodes verify their files. */
+@Command(
+    name = "scrub",
+    description = {
+      "Verify the stored data of all nodes now.",
+      "The nodes repair the damage that they find. Exit code 1 means that some damage is not"
+          + " repaired yet. Exit code 6 means that --wait expired or a node did not respond."
+    })
+public final class ScrubCommand extends ClientSubcommand {
+  @Option(names = "--status", description = "Only show the state of each node's scrub.")
+  private boolean statusOnly;
+
+  @Mixin private WaitOptions waiting;
+  private ScrubReport report;
+
+  @Override
+  protected int run(AittaClient client) throws InterruptedException {
+    report = statusOnly ? client.cluster().scrubs() : client.cluster().scrub();
+    printMissing(report.missing());
+    boolean isComplete = report.missing().isEmpty();
+    List<String> started = report.nodes().stream().map(ScrubReport.Node::id).toList();
+    if (!statusOnly && waiting.isWanted()) {
+      isComplete &= waiting.until(() -> idleNodes(client).containsAll(started));
+    }
+    printTable(
+        List.of("NODE", "RUNNING", "LAST-PASS", "FOUND", "UNREADABLE"),
+        report.nodes().stream()
+            .map(
+                one ->
+                    row(
+                        one.id(),
+                        one.running() ? "yes" : "no",
+                        one.lastPass(),
+                        names(one.found()),
+                        names(one.unreadable())))
+            .toList(),
+        report);
+    if (report.nodes().stream().anyMatch(one -> !one.unreadable().isEmpty())) {
+      return ExitCodes.FAILED;
+    }
+    return isComplete ? ExitCodes.OK : ExitCodes.UNAVAILABLE;
+  }
+
+  private List<String> idleNodes(AittaClient client) {
+    report = client.cluster().scrubs();
+    return report.nodes().stream().filter(one -> !one.running()).map(ScrubReport.Node::id).toList();
+  }
+
+  private static String names(List<String> all) {
+    return all.isEmpty() ? null : String.join(", ", all);
+  }
+}

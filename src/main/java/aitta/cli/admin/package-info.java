@@ -1,0 +1,2 @@
+/** The subcommands that inspect and operate a running cluster. */
+package aitta.cli.admin;

@@ -1,0 +1,2 @@
+/** The subcommands that read and write keys and buckets. */
+package aitta.cli.data;
