@@ -17,32 +17,32 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * An HTTP proxy in front of a node, which handles each request as the next step of a script says.
  * After the last step it responds with 503, so a client must fail over to another node.
  */
-final class FaultyProxy implements AutoCloseable {
+public final class FaultyProxy implements AutoCloseable {
   private static final List<String> REQUEST_HEADERS =
       List.of("Authorization", "Content-Type", "Idempotency-Key", "If-Match", "If-None-Match");
 
   /** What the proxy does with one request. */
-  sealed interface Step {}
+  public sealed interface Step {}
 
   /** Runs an action, then forwards the request and returns the node's response. */
-  record Forward(Runnable before) implements Step {
-    Forward() {
+  public record Forward(Runnable before) implements Step {
+    public Forward() {
       this(() -> {});
     }
   }
 
   /** Forwards the request, but responds with 503 although the node has executed it. */
-  record LoseResponse() implements Step {}
+  public record LoseResponse() implements Step {}
 
   /** Forwards a feed until it has caught up, then aborts the connection in the middle of a line. */
-  record AbortFeed() implements Step {}
+  public record AbortFeed() implements Step {}
 
   private final HttpClient client;
   private final String nodeUrl;
   private final Queue<Step> script;
   private final HttpServer server;
 
-  FaultyProxy(HttpClient client, String nodeUrl, Step... script) throws IOException {
+  public FaultyProxy(HttpClient client, String nodeUrl, Step... script) throws IOException {
     this.client = client;
     this.nodeUrl = nodeUrl;
     this.script = new ConcurrentLinkedQueue<>(List.of(script));
@@ -51,11 +51,11 @@ final class FaultyProxy implements AutoCloseable {
     server.start();
   }
 
-  String url() {
+  public String url() {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 
-  boolean hasRunAllSteps() {
+  public boolean hasRunAllSteps() {
     return script.isEmpty();
   }
 

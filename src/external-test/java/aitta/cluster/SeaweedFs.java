@@ -73,7 +73,7 @@ public final class SeaweedFs implements AutoCloseable {
   }
 
   /** Returns the variables with which a node or the command line reaches this store. */
-  Map<String, String> environment() {
+  public Map<String, String> environment() {
     return Map.of(
         "AWS_ENDPOINT_URL",
         endpoint().toString(),

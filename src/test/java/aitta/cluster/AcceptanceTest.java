@@ -16,4 +16,4 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(ShowLogs.class)
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
-@interface AcceptanceTest {}
+public @interface AcceptanceTest {}

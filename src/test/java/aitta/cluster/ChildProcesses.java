@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /** Tracks the child processes that tests start, and kills them when the test JVM exits. */
-final class ChildProcesses {
+public final class ChildProcesses {
   private static final Set<Process> LIVE = ConcurrentHashMap.newKeySet();
 
   private static final Set<Runnable> SHUTDOWN_ACTIONS = ConcurrentHashMap.newKeySet();
@@ -35,7 +35,7 @@ final class ChildProcesses {
     SHUTDOWN_ACTIONS.add(action);
   }
 
-  static Process start(ProcessBuilder builder) throws IOException {
+  public static Process start(ProcessBuilder builder) throws IOException {
     Process process = builder.start();
     LIVE.add(process);
     process.onExit().thenAccept(LIVE::remove);
@@ -48,7 +48,7 @@ final class ChildProcesses {
    * @throws IOException if the command cannot be started, hangs, or exits with a non-zero code; the
    *     message contains the command's output
    */
-  static String run(List<String> command) throws IOException {
+  public static String run(List<String> command) throws IOException {
     Path output = Files.createTempFile("aitta-command", ".out");
     try {
       Process process =

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /**
  * A copy of the data directory of a stopped node, with helpers to restore the original directory.
  */
-final class DataDirectoryCopy {
+public final class DataDirectoryCopy {
   private final TestNode node;
   private final Path copy;
 
@@ -27,7 +27,7 @@ final class DataDirectoryCopy {
   }
 
   /** Copies the data directory of a stopped node. The copy is deleted together with the cluster. */
-  static DataDirectoryCopy of(TestNode node) {
+  public static DataDirectoryCopy of(TestNode node) {
     assertThat(node.isRunning()).as("%s is copied while it runs", node.id()).isFalse();
     Path copy = node.home().resolve("copy-" + System.nanoTime());
     try {
@@ -42,7 +42,7 @@ final class DataDirectoryCopy {
    * Replaces the data directory with the copy, as restoring a file-level backup would: every file
    * is newly created.
    */
-  void replaceOriginal() {
+  public void replaceOriginal() {
     assertThat(node.isRunning()).as("%s runs", node.id()).isFalse();
     TestNode.deleteTree(node.dataDir());
     try {
@@ -65,7 +65,7 @@ final class DataDirectoryCopy {
    * Rolls the data directory back in place, as reverting a disk snapshot would. Files that still
    * exist keep their inodes, so the node cannot detect the rollback from file identity.
    */
-  void rollBackInPlace() {
+  public void rollBackInPlace() {
     assertThat(node.isRunning()).as("%s runs", node.id()).isFalse();
     Path data = node.dataDir();
     try (Stream<Path> now = Files.walk(data)) {

@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * A TCP proxy that forwards each connection to the first target that accepts it, and adds a fixed
  * latency in both directions. It does not limit bandwidth.
  */
-final class DelayingProxy implements AutoCloseable {
+public final class DelayingProxy implements AutoCloseable {
   private static final int CHUNK = 1 << 16;
 
   private final ServerSocket listening = new ServerSocket();
@@ -32,11 +32,12 @@ final class DelayingProxy implements AutoCloseable {
   private final AtomicLong passed = new AtomicLong();
   private volatile boolean closed;
 
-  DelayingProxy(String host, List<InetSocketAddress> targets, Duration delay) throws IOException {
+  public DelayingProxy(String host, List<InetSocketAddress> targets, Duration delay)
+      throws IOException {
     this(host, 0, targets, delay);
   }
 
-  DelayingProxy(String host, int port, List<InetSocketAddress> targets, Duration delay)
+  public DelayingProxy(String host, int port, List<InetSocketAddress> targets, Duration delay)
       throws IOException {
     this.targets = targets;
     this.delay = delay;
@@ -44,12 +45,12 @@ final class DelayingProxy implements AutoCloseable {
     start("relay to " + targets, this::accept);
   }
 
-  int port() {
+  public int port() {
     return listening.getLocalPort();
   }
 
   /** Returns the number of bytes received for forwarding, in both directions. */
-  long passed() {
+  public long passed() {
     return passed.get();
   }
 

@@ -15,33 +15,33 @@ import java.util.random.RandomGenerator;
  *
  * @param steps the start and the end of each fault, in chronological order
  */
-record FaultSchedule(List<Step> steps) {
-  FaultSchedule {
+public record FaultSchedule(List<Step> steps) {
+  public FaultSchedule {
     steps = List.copyOf(steps);
   }
 
   /** A temporary process or network fault. Node indexes start at 0. */
-  sealed interface Fault {}
+  public sealed interface Fault {}
 
   /** The node is killed with SIGKILL, and restarted when the fault ends. */
-  record Killed(int node) implements Fault {}
+  public record Killed(int node) implements Fault {}
 
   /** The node's process is suspended, and its sockets stay open. */
-  record Paused(int node) implements Fault {}
+  public record Paused(int node) implements Fault {}
 
   /**
    * A network partition between two groups of nodes. A group may consist of a single, isolated
    * node.
    */
-  record Partition(Set<Integer> left, Set<Integer> right) implements Fault {
-    Partition {
+  public record Partition(Set<Integer> left, Set<Integer> right) implements Fault {
+    public Partition {
       left = Set.copyOf(left);
       right = Set.copyOf(right);
     }
   }
 
   /** An asymmetric partition: packets from node {@code from} to node {@code to} are dropped. */
-  record OneWay(int from, int to) implements Fault {}
+  public record OneWay(int from, int to) implements Fault {}
 
   /**
    * The start or the end of a fault.
@@ -49,7 +49,7 @@ record FaultSchedule(List<Step> steps) {
    * @param atMillis time since the start of the schedule
    * @param begins true if the fault starts, false if it ends
    */
-  record Step(long atMillis, Fault fault, boolean begins) {}
+  public record Step(long atMillis, Fault fault, boolean begins) {}
 
   /**
    * Determines how often faults occur and how long they last. Some faults are too short to be
@@ -57,18 +57,18 @@ record FaultSchedule(List<Step> steps) {
    *
    * @param detectionTime the time that the failure detector needs to notice a fault
    */
-  record Pace(Duration detectionTime) {
+  public record Pace(Duration detectionTime) {
     /**
      * The pace for the default failure detector. Its 4 s consist of the heartbeat interval (0.5 s),
      * the acceptable heartbeat pause (2.5 s), and time for the detector's periodic checks.
      */
-    static final Pace DEFAULT = new Pace(Duration.ofSeconds(4));
+    public static final Pace DEFAULT = new Pace(Duration.ofSeconds(4));
 
     long gap(RandomGenerator random) {
       return random.nextLong(detectionTime.toMillis() / 4, detectionTime.toMillis() * 3 / 2);
     }
 
-    long length(RandomGenerator random) {
+    public long length(RandomGenerator random) {
       return random.nextLong(detectionTime.toMillis() / 8, detectionTime.toMillis() * 5 / 2);
     }
   }
@@ -79,7 +79,7 @@ record FaultSchedule(List<Step> steps) {
    *
    * @param links whether to include network faults
    */
-  static FaultSchedule random(
+  public static FaultSchedule random(
       RandomGenerator random, int nodes, Duration length, Pace pace, boolean links) {
     List<Step> steps = new ArrayList<>();
     long[] busyUntil = new long[nodes];

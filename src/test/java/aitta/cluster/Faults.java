@@ -21,13 +21,13 @@ import java.util.Random;
  * <p>Use {@link TestNode} to kill, pause or wipe a node, {@link DataDirectoryCopy} to change its
  * data directory, and {@link TestNetwork} for partitions and packet loss.
  */
-final class Faults {
+public final class Faults {
   /**
    * The query parameter for a request that a fault may leave unanswered, and that would otherwise
    * wait for {@link TestLimits#REQUEST}. Use it only where the test expects, tolerates or polls
    * past a timeout.
    */
-  static final String SHORT_TIMEOUT = "timeout=2s";
+  public static final String SHORT_TIMEOUT = "timeout=2s";
 
   private final TestCluster cluster;
   private final StallableDisk disk;
@@ -38,25 +38,25 @@ final class Faults {
    *
    * @param disk the dedicated disk of the last node, or null if it has none
    */
-  Faults(TestCluster cluster, StallableDisk disk) {
+  public Faults(TestCluster cluster, StallableDisk disk) {
     this.cluster = cluster;
     this.disk = disk;
   }
 
   /** Sets the random generator for the next test. */
-  void begin(Random own) {
+  public void begin(Random own) {
     random = own;
   }
 
-  TestCluster cluster() {
+  public TestCluster cluster() {
     return cluster;
   }
 
-  TestNetwork network() {
+  public TestNetwork network() {
     return cluster.network();
   }
 
-  TestNode node(int index) {
+  public TestNode node(int index) {
     return cluster.node(index);
   }
 
@@ -64,7 +64,7 @@ final class Faults {
    * Returns the last node's dedicated disk. Only a cluster with {@link FaultyCluster#separate()}
    * has such a disk.
    */
-  StallableDisk disk() {
+  public StallableDisk disk() {
     return Objects.requireNonNull(
         disk, "the cluster has no dedicated disk; use @FaultyCluster(separate = true)");
   }
@@ -73,12 +73,12 @@ final class Faults {
    * Returns the test's seeded random generator. Only one thread may use it; other threads should
    * derive their own seeds from it.
    */
-  Random random() {
+  public Random random() {
     return random;
   }
 
   /** Injects each fault of the schedule at its time, and returns when all faults have ended. */
-  void play(FaultSchedule schedule) {
+  public void play(FaultSchedule schedule) {
     long start = System.nanoTime();
     for (Step step : schedule.steps()) {
       // Faults follow the clock; they do not wait for the nodes to react.
@@ -100,7 +100,7 @@ final class Faults {
   /**
    * Sleeps for a duration that is part of the scenario. Do not use this to wait for a condition.
    */
-  static void sleep(Duration time) {
+  public static void sleep(Duration time) {
     long start = System.nanoTime();
     await("time to pass")
         .atMost(time.plus(TestLimits.WAIT))
@@ -112,7 +112,7 @@ final class Faults {
    * Heals the network, resumes or restarts all nodes, and waits until the cluster has fully
    * recovered.
    */
-  void repair() {
+  public void repair() {
     if (network() != null) {
       network().heal();
     }
@@ -148,7 +148,7 @@ final class Faults {
    * Stops the cluster and releases its disk. This class is deliberately not {@code AutoCloseable},
    * so that JUnit does not close a cluster that later tests reuse.
    */
-  void close() {
+  public void close() {
     cluster.close();
     if (disk != null) {
       disk.close();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(FaultInjection.class)
-@interface FaultyCluster {
+public @interface FaultyCluster {
 
   /** A line of {@link #config()} for a test that is about the default limits of requests. */
   String PRODUCTION_LIMITS = "aitta.request { timeout = 2s, time-factor = 1 }";

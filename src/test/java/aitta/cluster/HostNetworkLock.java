@@ -16,7 +16,7 @@ import java.nio.file.Path;
  * When an address appears or disappears, Chromium aborts its queued requests, even to loopback. A
  * JVM can hold the lock only once at a time.
  */
-final class HostNetworkLock implements Closeable {
+public final class HostNetworkLock implements Closeable {
   private static final Path FILE = Path.of("target", "host-network.lock");
 
   private final FileChannel channel;
@@ -32,7 +32,7 @@ final class HostNetworkLock implements Closeable {
   }
 
   /** Waits until no address is being changed, and prevents changes until the lock is closed. */
-  static HostNetworkLock forBrowser() {
+  public static HostNetworkLock forBrowser() {
     return new HostNetworkLock(true);
   }
 

@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Helpers shared by the tests that send invalid requests. */
-final class HostileRequests {
+public final class HostileRequests {
   private HostileRequests() {}
 
   /** Asserts that the response is an error, of any type, with a complete problem document. */
-  static void expectProblem(Reply reply) {
+  public static void expectProblem(Reply reply) {
     assertThat(reply.status()).as("%s", reply).isGreaterThanOrEqualTo(400);
     assertThat(reply.header("Content-Type").orElse("none"))
         .as("%s", reply)
@@ -26,7 +26,7 @@ final class HostileRequests {
   }
 
   /** Reads responses until the node closes the connection. */
-  static List<Reply> readToEnd(RawHttpConnection connection) throws IOException {
+  public static List<Reply> readToEnd(RawHttpConnection connection) throws IOException {
     List<Reply> replies = new ArrayList<>();
     while (true) {
       try {

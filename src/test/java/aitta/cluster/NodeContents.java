@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** Inspects what individual nodes store, without merging versions or triggering read repair. */
-final class NodeContents {
+public final class NodeContents {
   private NodeContents() {}
 
   /** The versions of one key on one owner, as ETags. A tombstone is shown as {@code <deleted>}. */
-  record Copy(String owner, List<String> versions) {}
+  public record Copy(String owner, List<String> versions) {}
 
   /** Returns the versions of a key on each owner. Fails the test if an owner does not respond. */
-  static List<Copy> of(TestNode observer, String path) {
+  public static List<Copy> of(TestNode observer, String path) {
     JsonNode report = observer.client().get(path + "?explain=true").expect(200).json();
     List<Copy> replicas = new ArrayList<>();
     for (JsonNode replica : report.path("replicas")) {
@@ -33,7 +33,7 @@ final class NodeContents {
   }
 
   /** Returns the ids of a key's owners in preference-list order. */
-  static List<String> owners(TestNode observer, String bucket, String key) {
+  public static List<String> owners(TestNode observer, String bucket, String key) {
     String path = "/v1/cluster/locate?bucket=" + bucket + "&key=" + key;
     List<String> owners = new ArrayList<>();
     observer
@@ -50,12 +50,12 @@ final class NodeContents {
    * Returns how many hints the node {@code holder} has delivered to {@code target} since {@code
    * holder} started.
    */
-  static long hintsDelivered(TestNode holder, String target) {
+  public static long hintsDelivered(TestNode holder, String target) {
     return hints(holder, "aitta_hint_delivered_total", target);
   }
 
   /** Returns how many undelivered hints the node {@code holder} stores for {@code target}. */
-  static long hintsHeld(TestNode holder, String target) {
+  public static long hintsHeld(TestNode holder, String target) {
     return hints(holder, "aitta_hint_held", target);
   }
 
@@ -64,11 +64,11 @@ final class NodeContents {
   }
 
   /** Returns how many keys of eventual buckets the node stores. */
-  static long eventualKeys(TestNode holder) {
+  public static long eventualKeys(TestNode holder) {
     return metric(holder, "aitta_replica_keys");
   }
 
-  static long metric(TestNode holder, String series) {
+  public static long metric(TestNode holder, String series) {
     return Pattern.compile("(?m)^" + series + " ([0-9.eE+-]+)$")
         .matcher(holder.client().get("/metrics").expect(200).text())
         .results()

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * Keeps the test JVMs from running two classes with large clusters at once. On two cores, the
  * heartbeats and background clients of a dozen nodes leave little CPU time for either test.
  */
-final class OneLargeCluster implements BeforeAllCallback, AfterAllCallback {
+public final class OneLargeCluster implements BeforeAllCallback, AfterAllCallback {
   private FileChannel file;
 
   @Override

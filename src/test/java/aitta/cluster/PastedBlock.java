@@ -17,12 +17,12 @@ import java.util.stream.Stream;
  * stops at the first failure. Interactive shells parse text differently from scripts; for example,
  * zsh on macOS does not recognize comments.
  */
-final class PastedBlock {
+public final class PastedBlock {
   /**
    * The shells in which the documentation's commands must work. They are started without the
    * current user's startup files.
    */
-  enum Shell {
+  public enum Shell {
     BASH("bash", "--norc", "--noprofile", "-i"),
     ZSH("zsh", "-f", "-i");
 
@@ -52,7 +52,7 @@ final class PastedBlock {
    * @param environment variables to add to the test's environment, from which {@code AITTA_*} is
    *     removed
    */
-  static PastedBlock start(
+  public static PastedBlock start(
       Shell shell, Path folder, Map<String, String> environment, String commands)
       throws IOException {
     return start(List.of(), shell, folder, environment, commands);
@@ -63,7 +63,7 @@ final class PastedBlock {
    *
    * @param where the command prefix that runs a program on that host
    */
-  static PastedBlock start(
+  public static PastedBlock start(
       List<String> where,
       Shell shell,
       Path folder,
@@ -93,12 +93,12 @@ final class PastedBlock {
     return new PastedBlock(ChildProcesses.start(builder), output, complaints, commands);
   }
 
-  boolean isRunning() {
+  public boolean isRunning() {
     return process.isAlive();
   }
 
   /** Returns the commands' standard output so far, without the shell's prompts. */
-  String output() {
+  public String output() {
     try {
       return Files.readString(output).replace("\r", "").strip();
     } catch (IOException e) {
@@ -111,14 +111,14 @@ final class PastedBlock {
    *
    * @return the exit code of the first command that failed, 0 if none did, or -1 on timeout
    */
-  int await() throws InterruptedException {
+  public int await() throws InterruptedException {
     return process.waitFor(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS)
         ? process.exitValue()
         : -1;
   }
 
   /** Stops the running command with SIGTERM and waits for the shell to exit. */
-  void end() throws InterruptedException {
+  public void end() throws InterruptedException {
     process.children().forEach(ProcessHandle::destroy);
     if (!process.waitFor(30, TimeUnit.SECONDS)) {
       process.descendants().forEach(ProcessHandle::destroyForcibly);

@@ -7,22 +7,22 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Builds request paths. It has its own key encoder, so that the tests do not depend on the encoder
  * that they test.
  */
-final class Paths {
+public final class Paths {
   private static final String BARE =
       "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~";
   private static final AtomicInteger COUNTER = new AtomicInteger();
 
   private Paths() {}
 
-  static String key(String bucket, String key) {
+  public static String key(String bucket, String key) {
     return key(bucket, key.getBytes(StandardCharsets.UTF_8));
   }
 
-  static String key(String bucket, byte[] key) {
+  public static String key(String bucket, byte[] key) {
     return "/v1/buckets/" + bucket + "/keys/" + encode(key);
   }
 
-  static String bucket(String bucket) {
+  public static String bucket(String bucket) {
     return "/v1/buckets/" + bucket;
   }
 
@@ -30,7 +30,7 @@ final class Paths {
    * Percent-encodes all bytes except unreserved characters. A key that consists only of dots is
    * encoded too, so that it is not treated as a dot segment.
    */
-  static String encode(byte[] key) {
+  public static String encode(byte[] key) {
     boolean onlyDots = true;
     for (byte b : key) {
       onlyDots &= b == '.';
@@ -50,7 +50,7 @@ final class Paths {
    * Returns a name that no other test has used, because tests that share a cluster must not share
    * keys.
    */
-  static String fresh(String stem) {
+  public static String fresh(String stem) {
     return stem + "-" + COUNTER.incrementAndGet();
   }
 }

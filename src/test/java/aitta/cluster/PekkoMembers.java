@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** What the nodes of a cluster report and log about their membership in Pekko Cluster. */
-record PekkoMembers(List<PekkoMembers.Report> reports) {
+public record PekkoMembers(List<PekkoMembers.Report> reports) {
   private static final Pattern STAGE =
       Pattern.compile(
           "Actor system (\\S+) is (\\w+) in the Pekko cluster; it joined through (\\S+)");
@@ -24,8 +24,9 @@ record PekkoMembers(List<PekkoMembers.Report> reports) {
    * @param system the uid of the node's actor system
    * @param admitter the uid of the actor system that admitted it
    */
-  record Report(String id, String system, String stage, String admitter, List<String> outsiders) {
-    static Report of(TestNode node) {
+  public record Report(
+      String id, String system, String stage, String admitter, List<String> outsiders) {
+    public static Report of(TestNode node) {
       List<String> outsiders = new ArrayList<>();
       node.client()
           .get("/v1/cluster")
@@ -44,7 +45,7 @@ record PekkoMembers(List<PekkoMembers.Report> reports) {
     }
   }
 
-  static PekkoMembers of(TestCluster cluster) {
+  public static PekkoMembers of(TestCluster cluster) {
     return new PekkoMembers(cluster.nodes().stream().map(Report::of).toList());
   }
 
@@ -52,7 +53,7 @@ record PekkoMembers(List<PekkoMembers.Report> reports) {
    * Waits until the nodes, which must all reach each other, are in one Pekko cluster. Only a
    * {@linkplain #stranded stranded} node gets a restart, as it would from an operator.
    */
-  static void awaitOneCluster(TestCluster cluster, Consumer<TestNode> restart) {
+  public static void awaitOneCluster(TestCluster cluster, Consumer<TestNode> restart) {
     for (int restarts = 0; ; restarts++) {
       PekkoMembers members =
           await("one Pekko cluster")
@@ -76,7 +77,7 @@ record PekkoMembers(List<PekkoMembers.Report> reports) {
   /**
    * Returns whether all nodes are fully up. A node that is only weakly up is no outsider either.
    */
-  boolean areAllUp() {
+  public boolean areAllUp() {
     return hasNoOutsiders() && reports.stream().allMatch(node -> node.stage().equals("UP"));
   }
 

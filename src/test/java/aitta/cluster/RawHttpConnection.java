@@ -19,14 +19,14 @@ import java.util.TreeMap;
  * A minimal HTTP/1.1 client on one TCP connection. Tests use it for malformed requests, for
  * pipelining, and for bulk work, where it is much cheaper than the JDK's client. Not thread-safe.
  */
-final class RawHttpConnection implements AutoCloseable {
+public final class RawHttpConnection implements AutoCloseable {
 
   private final Socket socket = new Socket();
   private final InputStream in;
   private final OutputStream out;
   private String lastSent = "nothing sent";
 
-  RawHttpConnection(String host, int port) throws IOException {
+  public RawHttpConnection(String host, int port) throws IOException {
     this(host, port, TestLimits.WAIT_MILLIS);
   }
 
@@ -35,7 +35,7 @@ final class RawHttpConnection implements AutoCloseable {
    *
    * @param limitMillis the timeout for reads and for connecting
    */
-  RawHttpConnection(String host, int port, int limitMillis) throws IOException {
+  public RawHttpConnection(String host, int port, int limitMillis) throws IOException {
     try {
       socket.setTcpNoDelay(true);
       socket.setSoTimeout(limitMillis);
@@ -49,7 +49,7 @@ final class RawHttpConnection implements AutoCloseable {
   }
 
   /** Encodes a complete request, adding the {@code Host} and {@code Content-Length} headers. */
-  static byte[] request(String method, String path, byte[] body, String... headers) {
+  public static byte[] request(String method, String path, byte[] body, String... headers) {
     StringBuilder head = new StringBuilder(200);
     head.append(method).append(' ').append(path).append(" HTTP/1.1\r\nHost: localhost\r\n");
     for (int i = 0; i < headers.length; i += 2) {
@@ -70,19 +70,20 @@ final class RawHttpConnection implements AutoCloseable {
   }
 
   /** Sends a request and reads its response. */
-  Reply exchange(String method, String path, byte[] body, String... headers) throws IOException {
+  public Reply exchange(String method, String path, byte[] body, String... headers)
+      throws IOException {
     send(request(method, path, body, headers));
     return read(method.equals("HEAD"));
   }
 
-  void send(byte[] bytes) throws IOException {
+  public void send(byte[] bytes) throws IOException {
     lastSent = firstLine(bytes);
     out.write(bytes);
     out.flush();
   }
 
   /** Sends text as ISO-8859-1, one byte per character. */
-  void send(String text) throws IOException {
+  public void send(String text) throws IOException {
     send(text.getBytes(StandardCharsets.ISO_8859_1));
   }
 
@@ -92,7 +93,7 @@ final class RawHttpConnection implements AutoCloseable {
    *
    * @return the sending thread, which exits at the latest when this connection is closed
    */
-  Thread sendInBackground(byte[] bytes) {
+  public Thread sendInBackground(byte[] bytes) {
     Thread sender =
         new Thread(
             () -> {
@@ -109,11 +110,11 @@ final class RawHttpConnection implements AutoCloseable {
   }
 
   /** Half-closes the connection: nothing more is sent, but responses can still be read. */
-  void finishSending() throws IOException {
+  public void finishSending() throws IOException {
     socket.shutdownOutput();
   }
 
-  Reply read() throws IOException {
+  public Reply read() throws IOException {
     return read(false);
   }
 
@@ -123,7 +124,7 @@ final class RawHttpConnection implements AutoCloseable {
    * @param toHead whether the response is to a {@code HEAD} request and therefore has no body
    * @throws EOFException if the node closed the connection instead
    */
-  Reply read(boolean toHead) throws IOException {
+  public Reply read(boolean toHead) throws IOException {
     String line = readLine();
     String[] words = line.split(" ", 3);
     if (words.length < 2 || !words[0].startsWith("HTTP/1.")) {

@@ -19,42 +19,42 @@ import java.util.Optional;
  * @param request the request line, for failure messages
  * @param headers the response headers, by case-insensitive name
  */
-record Reply(String request, int status, Map<String, List<String>> headers, byte[] body) {
-  static final ObjectMapper JSON = new ObjectMapper();
+public record Reply(String request, int status, Map<String, List<String>> headers, byte[] body) {
+  public static final ObjectMapper JSON = new ObjectMapper();
 
   /** One of the conflicting versions in the JSON body of a 300 response. */
-  record Sibling(
+  public record Sibling(
       String etag, String contentType, String lastModified, byte[] value, boolean deleted) {
     /** The value as UTF-8, or {@code <deleted>} for a tombstone. */
-    String text() {
+    public String text() {
       return deleted ? "<deleted>" : new String(value, StandardCharsets.UTF_8);
     }
   }
 
-  Optional<String> header(String name) {
+  public Optional<String> header(String name) {
     List<String> values = headers.getOrDefault(name, List.of());
     return values.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", values));
   }
 
   /** Returns the header's value, or fails the test if the header is missing. */
-  String requireHeader(String name) {
+  public String requireHeader(String name) {
     assertThat(header(name)).as("header %s of %s", name, this).isPresent();
     return header(name).orElseThrow();
   }
 
-  String context() {
+  public String context() {
     return requireHeader("Aitta-Context");
   }
 
-  String etag() {
+  public String etag() {
     return requireHeader("ETag");
   }
 
-  String text() {
+  public String text() {
     return new String(body, StandardCharsets.UTF_8);
   }
 
-  JsonNode json() {
+  public JsonNode json() {
     try {
       return JSON.readTree(body);
     } catch (IOException e) {
@@ -63,7 +63,7 @@ record Reply(String request, int status, Map<String, List<String>> headers, byte
   }
 
   /** Asserts that this is a 300 response and returns the siblings in its JSON body. */
-  List<Sibling> siblings() {
+  public List<Sibling> siblings() {
     expect(300);
     List<Sibling> found = new ArrayList<>();
     for (JsonNode one : json().path("siblings")) {
@@ -81,17 +81,17 @@ record Reply(String request, int status, Map<String, List<String>> headers, byte
   }
 
   /** Returns the sorted values of a 300 response. A tombstone is shown as {@code <deleted>}. */
-  List<String> siblingTexts() {
+  public List<String> siblingTexts() {
     return siblings().stream().map(Sibling::text).sorted().toList();
   }
 
-  Reply expect(int wanted) {
+  public Reply expect(int wanted) {
     assertThat(status).as("status of %s", this).isEqualTo(wanted);
     return this;
   }
 
   /** Asserts that this is a complete RFC 9457 problem document with the given status and type. */
-  Reply expectProblem(int wanted, String name) {
+  public Reply expectProblem(int wanted, String name) {
     expect(wanted);
     assertThat(requireHeader("Content-Type"))
         .as("type of %s", this)

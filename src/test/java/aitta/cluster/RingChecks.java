@@ -13,19 +13,19 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** Assertions about a ring of 16 ranges, for use after membership changes. */
-final class RingChecks {
+public final class RingChecks {
   private static final int REPLICAS = 3;
   private static final int RANGES = 16;
 
   private RingChecks() {}
 
   /** Waits until the ring has exactly these members, no pending handoff, and balanced ownership. */
-  static void awaitAtTarget(TestNode observer, Set<String> members) {
+  public static void awaitAtTarget(TestNode observer, Set<String> members) {
     awaitAtTarget(observer, members, Math.min(REPLICAS, members.size()));
   }
 
   /** Waits for the same conditions in a ring whose replication factor is not the default. */
-  static void awaitAtTarget(TestNode observer, Set<String> members, int replicas) {
+  public static void awaitAtTarget(TestNode observer, Set<String> members, int replicas) {
     await("the ring of " + members + ", as " + observer.id() + " sees it")
         .pollInterval(Duration.ofMillis(250))
         .ignoreExceptionsInstanceOf(UncheckedIOException.class)
@@ -47,7 +47,7 @@ final class RingChecks {
   }
 
   /** Reads a path, retrying on 503: a replica may still be catching up just after a handoff. */
-  static Reply getWhenAvailable(TestNode node, String path) {
+  public static Reply getWhenAvailable(TestNode node, String path) {
     String attempt =
         path.contains("timeout=") ? path : path + (path.contains("?") ? "&" : "?") + SHORT_TIMEOUT;
     Reply[] reply = new Reply[1];
@@ -70,7 +70,7 @@ final class RingChecks {
    * @param least the minimum number of keys expected
    * @param buckets all buckets in the cluster
    */
-  static void expectNoSurplusReplicas(TestNode observer, int least, String... buckets) {
+  public static void expectNoSurplusReplicas(TestNode observer, int least, String... buckets) {
     Set<String> keys = new HashSet<>();
     for (String bucket : buckets) {
       String path = Paths.bucket(bucket) + "/keys?limit=10000";

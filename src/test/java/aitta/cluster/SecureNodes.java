@@ -27,15 +27,15 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /** A test cluster that requires tokens and TLS, with helpers for connecting to its nodes. */
-final class SecureNodes implements AutoCloseable {
-  final TestCluster cluster;
-  final TestAuthority authority;
-  final Path tokens;
-  final Path certificate;
-  final Path key;
+public final class SecureNodes implements AutoCloseable {
+  public final TestCluster cluster;
+  public final TestAuthority authority;
+  public final Path tokens;
+  public final Path certificate;
+  public final Path key;
   private final SSLContext trusting;
 
-  SecureNodes(TestCluster unstarted, Path folder, Path tokens) {
+  public SecureNodes(TestCluster unstarted, Path folder, Path tokens) {
     this.tokens = tokens;
     authority = new TestAuthority(folder, "farm");
     TestAuthority.Issued first = authority.issue("first");
@@ -56,7 +56,7 @@ final class SecureNodes implements AutoCloseable {
   }
 
   /** Returns the environment variables that turn on token authentication and TLS. */
-  Map<String, String> securityEnvironment() {
+  public Map<String, String> securityEnvironment() {
     return Map.of(
         "AITTA_TOKENS_FILE", tokens.toString(),
         "AITTA_TLS_CERT", certificate.toString(),
@@ -68,7 +68,7 @@ final class SecureNodes implements AutoCloseable {
    * Copies a certificate and then its key to the paths that the nodes watch. The change is not
    * atomic.
    */
-  void installCertificate(TestAuthority.Issued issued) {
+  public void installCertificate(TestAuthority.Issued issued) {
     try {
       Files.copy(issued.certificate(), certificate, StandardCopyOption.REPLACE_EXISTING);
       Files.copy(issued.key(), key, StandardCopyOption.REPLACE_EXISTING);
@@ -85,11 +85,11 @@ final class SecureNodes implements AutoCloseable {
         .until(() -> ask(node, "GET /health/ready", null).startsWith("HTTP/1.1 200"));
   }
 
-  String url(int index) {
+  public String url(int index) {
     return cluster.node(index).url().replace("http:", "https:");
   }
 
-  AittaClient client(String token) {
+  public AittaClient client(String token) {
     return TestClients.builder()
         .node(url(0))
         .node(url(1))
@@ -101,7 +101,7 @@ final class SecureNodes implements AutoCloseable {
   /**
    * Runs an {@code aitta} subcommand in this process, checks its exit code, and returns its output.
    */
-  String run(int expected, String token, String line) {
+  public String run(int expected, String token, String line) {
     CommandLineRun aitta = new CommandLineRun(url(0), url(2));
     String all = line + " --ca " + authority.authorities() + " --token " + token;
     int code = aitta.run(all.split(" "));
@@ -109,29 +109,29 @@ final class SecureNodes implements AutoCloseable {
     return aitta.out();
   }
 
-  int httpPort(TestNode node) {
+  public int httpPort(TestNode node) {
     return URI.create(node.url()).getPort();
   }
 
-  int peerPort(TestNode node) {
+  public int peerPort(TestNode node) {
     return Integer.parseInt(node.peerAddress().split(":")[1]);
   }
 
   /** Opens a TLS connection to any port of the node. */
-  SSLSocket connect(TestNode node, int port, SSLContext context) throws IOException {
+  public SSLSocket connect(TestNode node, int port, SSLContext context) throws IOException {
     SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(node.host(), port);
     socket.setSoTimeout(TestLimits.WAIT_MILLIS);
     return socket;
   }
 
-  SSLSocket connect(TestNode node, int port) throws IOException {
+  public SSLSocket connect(TestNode node, int port) throws IOException {
     return connect(node, port, trusting);
   }
 
   /**
    * Waits until the HTTP and peer ports of every node present this certificate to new connections.
    */
-  void awaitShown(X509Certificate wanted) {
+  public void awaitShown(X509Certificate wanted) {
     for (TestNode node : cluster.nodes()) {
       for (int port : new int[] {httpPort(node), peerPort(node)}) {
         await(node + " to show " + wanted.getSubjectX500Principal())
@@ -151,7 +151,7 @@ final class SecureNodes implements AutoCloseable {
   }
 
   /** Sends one request on a new connection, without retries, and returns the raw response. */
-  String ask(TestNode node, String head, String token) throws IOException {
+  public String ask(TestNode node, String head, String token) throws IOException {
     try (SSLSocket socket = connect(node, httpPort(node))) {
       String authorization = token == null ? "" : "Authorization: Bearer " + token + "\r\n";
       return exchange(
@@ -161,7 +161,7 @@ final class SecureNodes implements AutoCloseable {
   }
 
   /** Like {@link #ask}, but accepts any server certificate, as {@code curl -k} does. */
-  String askWithoutVerification(TestNode node, String head, String token)
+  public String askWithoutVerification(TestNode node, String head, String token)
       throws IOException, GeneralSecurityException {
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(null, new TrustManager[] {new AnyCertificate()}, null);
@@ -201,7 +201,7 @@ final class SecureNodes implements AutoCloseable {
   }
 
   /** Sends the text and returns everything received until the other side closes the connection. */
-  static String exchange(Socket socket, String sent) throws IOException {
+  public static String exchange(Socket socket, String sent) throws IOException {
     socket.setSoTimeout(TestLimits.WAIT_MILLIS);
     socket.getOutputStream().write(sent.getBytes(StandardCharsets.ISO_8859_1));
     socket.getOutputStream().flush();

@@ -5,10 +5,10 @@ import java.util.Random;
 /**
  * Provides reproducible randomness. Every seed is printed, and {@code -Daitta.seed=} overrides it.
  */
-final class Seeds {
+public final class Seeds {
   private Seeds() {}
 
-  static Random random(String what) {
+  public static Random random(String what) {
     long seed = Long.getLong("aitta.seed", System.nanoTime());
     System.out.println(what + ": -Daitta.seed=" + seed);
     return new Random(seed);

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Crawls all console and documentation pages that a node serves, starting at the console. */
-final class ServedPages {
+public final class ServedPages {
   private static final String CONSOLE = "/";
   private static final String BOOK = "/docs/";
   private static final Path SOURCES = Path.of("src", "site", "markdown");
@@ -27,7 +27,7 @@ final class ServedPages {
 
   private ServedPages() {}
 
-  static ServedPages from(TestClient client) {
+  public static ServedPages from(TestClient client) {
     ServedPages found = new ServedPages();
     Deque<String> open = new ArrayDeque<>(List.of(CONSOLE));
     while (!open.isEmpty()) {
@@ -55,7 +55,7 @@ final class ServedPages {
         .filter(link -> link.getHost() == null);
   }
 
-  void assertAllPagesAndAnchorsExist() throws IOException {
+  public void assertAllPagesAndAnchorsExist() throws IOException {
     try (Stream<Path> sources = Files.list(SOURCES)) {
       assertThat(sources.map(file -> BOOK + file.getFileName().toString().replace(".md", ".html")))
           .isNotEmpty()

@@ -13,17 +13,17 @@ import org.slf4j.LoggerFactory;
  * Those tests must not disturb the nodes, and must use unique keys ({@link Paths#fresh}). The nodes
  * run in the test JVM, unless the test method is annotated with {@link InSeparateProcesses}.
  */
-final class SharedCluster implements ParameterResolver {
+public final class SharedCluster implements ParameterResolver {
   /**
    * Relaxes the failure detector, so that a stalled test machine does not mark nodes unreachable.
    */
-  static final String LENIENT_FAILURE_DETECTOR =
+  public static final String LENIENT_FAILURE_DETECTOR =
       "pekko.cluster.failure-detector.acceptable-heartbeat-pause = 10s";
 
-  /** {@link HostileInputIT} waits for this timeout. */
+  /** {@code HostileInputIT} waits for this timeout. */
   private static final String SHORT_BODY_TIMEOUT = "aitta.http.body-timeout = 10s";
 
-  /** {@link DiagnosisIT} needs requests that count as slow. */
+  /** {@code DiagnosisIT} needs requests that count as slow. */
   private static final String LOWEST_SLOW_THRESHOLD = "aitta.log.slow-request = 1ms";
 
   @Override

@@ -13,7 +13,7 @@ import java.util.function.BiPredicate;
  * {@code netem}, so peer connections are redirected through a {@link DelayingProxy} in the test
  * JVM. Existing connections are reset, because they would bypass the proxy.
  */
-final class SlowLinks implements AutoCloseable {
+public final class SlowLinks implements AutoCloseable {
   private record Link(int from, int to) {}
 
   private final List<Link> slowed = new ArrayList<>();
@@ -31,12 +31,12 @@ final class SlowLinks implements AutoCloseable {
    *
    * @param delay the one-way latency to add
    */
-  static SlowLinks around(TestNetwork network, int slow, int peerPort, Duration delay) {
+  public static SlowLinks around(TestNetwork network, int slow, int peerPort, Duration delay) {
     return between(network, (from, to) -> (from == slow) != (to == slow), peerPort, delay);
   }
 
   /** Slows down the links between the pairs of hosts that {@code isSlow} selects by index. */
-  static SlowLinks between(
+  public static SlowLinks between(
       TestNetwork network, BiPredicate<Integer, Integer> isSlow, int peerPort, Duration delay) {
     SlowLinks links = new SlowLinks(network, peerPort);
     try {
@@ -99,14 +99,14 @@ final class SlowLinks implements AutoCloseable {
   }
 
   /** Silently drops all packets on the slow links. */
-  void cut() {
+  public void cut() {
     changeDropRules("-A");
     // Connections to a fallback port bypass the proxies.
     slowed.forEach(link -> network.cutOneWay(link.from(), link.to()));
   }
 
   /** Undoes {@link #cut}. The links remain slow. */
-  void heal() {
+  public void heal() {
     changeDropRules("-D");
     network.heal();
   }
@@ -123,7 +123,7 @@ final class SlowLinks implements AutoCloseable {
   }
 
   /** Returns the number of bytes that have passed through the proxies. */
-  long passed() {
+  public long passed() {
     return relays.stream().mapToLong(DelayingProxy::passed).sum();
   }
 

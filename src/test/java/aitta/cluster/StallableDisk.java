@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** A small loop-mounted disk for one node. Tests can fill it, or freeze it so that writes block. */
-final class StallableDisk implements AutoCloseable {
+public final class StallableDisk implements AutoCloseable {
   private static final long SIZE = 400L << 20; // The image file is sparse.
 
   private final Path home;
@@ -22,7 +22,7 @@ final class StallableDisk implements AutoCloseable {
   }
 
   /** Creates and mounts the disk, which needs root. */
-  static StallableDisk make() {
+  public static StallableDisk make() {
     Installed.requireProgram("mkfs.ext4", "e2fsprogs");
     Installed.requireProgram("fsfreeze", "util-linux");
     try {
@@ -51,20 +51,20 @@ final class StallableDisk implements AutoCloseable {
     }
   }
 
-  Path folder() {
+  public Path folder() {
     return mount.resolve("data");
   }
 
-  void stall() {
+  public void stall() {
     run("fsfreeze", "--freeze", mount.toString());
   }
 
-  void resume() {
+  public void resume() {
     run("fsfreeze", "--unfreeze", mount.toString());
   }
 
   /** Fills the disk until only {@code freeBytes} remain. */
-  void fill(long freeBytes) {
+  public void fill(long freeBytes) {
     try {
       long free = Files.getFileStore(mount).getUsableSpace();
       String size = Long.toString(filler().toFile().length() + Math.max(0, free - freeBytes));
@@ -74,7 +74,7 @@ final class StallableDisk implements AutoCloseable {
     }
   }
 
-  void empty() {
+  public void empty() {
     try {
       Files.deleteIfExists(filler());
     } catch (IOException e) {

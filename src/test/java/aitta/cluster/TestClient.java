@@ -23,7 +23,7 @@ import java.util.TreeMap;
  *
  * <p>Paths are sent verbatim: the JDK neither normalizes dot segments nor decodes anything.
  */
-final class TestClient {
+public final class TestClient {
 
   private static final HttpClient HTTP =
       HttpClient.newBuilder()
@@ -34,50 +34,50 @@ final class TestClient {
 
   private final URI base;
 
-  TestClient(String host, int port) {
+  public TestClient(String host, int port) {
     this.base = URI.create("http://" + host + ":" + port);
   }
 
-  URI base() {
+  public URI base() {
     return base;
   }
 
-  Reply get(String path, String... headers) {
+  public Reply get(String path, String... headers) {
     return send("GET", path, null, headers);
   }
 
-  Reply head(String path, String... headers) {
+  public Reply head(String path, String... headers) {
     return send("HEAD", path, null, headers);
   }
 
-  Reply put(String path, String body, String... headers) {
+  public Reply put(String path, String body, String... headers) {
     return send("PUT", path, body.getBytes(StandardCharsets.UTF_8), headers);
   }
 
-  Reply put(String path, byte[] body, String... headers) {
+  public Reply put(String path, byte[] body, String... headers) {
     return send("PUT", path, body, headers);
   }
 
-  Reply post(String path, String body, String... headers) {
+  public Reply post(String path, String body, String... headers) {
     return send("POST", path, body.getBytes(StandardCharsets.UTF_8), headers);
   }
 
-  Reply delete(String path, String... headers) {
+  public Reply delete(String path, String... headers) {
     return send("DELETE", path, null, headers);
   }
 
   /** Sends a {@code PUT} with a JSON body, for example to change a bucket's properties. */
-  Reply putJson(String path, String json) {
+  public Reply putJson(String path, String json) {
     return put(path, json, "Content-Type", "application/json");
   }
 
   /** Requests a replication plan, such as {@code 5} or {@code eu=3,us=3}. */
-  Reply putPlan(String plan) {
+  public Reply putPlan(String plan) {
     return putJson("/v1/cluster/replicas", "{\"plan\":\"" + plan + "\"}");
   }
 
   /** Creates a strong bucket with a fresh name, which it returns. All nodes must be reachable. */
-  String createStrongBucket(String stem) {
+  public String createStrongBucket(String stem) {
     String bucket = Paths.fresh(stem);
     putJson(Paths.bucket(bucket), "{\"consistency\":\"strong\"}").expect(200);
     return bucket;
@@ -88,7 +88,7 @@ final class TestClient {
    * can be stored twice, as two siblings. In that case this method repeats the write, which
    * replaces both siblings.
    */
-  void putWithoutSiblings(String path, String value) {
+  public void putWithoutSiblings(String path, String value) {
     await("a single version of " + path)
         .pollDelay(Duration.ZERO)
         .until(
@@ -103,7 +103,7 @@ final class TestClient {
    *
    * @throws UncheckedIOException if the connection was refused, broke or timed out
    */
-  Reply send(String method, String path, byte[] body, String... headers) {
+  public Reply send(String method, String path, byte[] body, String... headers) {
     try {
       return trySend(method, path, body, headers);
     } catch (IOException e) {
@@ -114,7 +114,8 @@ final class TestClient {
   /**
    * Like {@link #send}, but throws a checked exception, for tests that kill nodes during requests.
    */
-  Reply trySend(String method, String path, byte[] body, String... headers) throws IOException {
+  public Reply trySend(String method, String path, byte[] body, String... headers)
+      throws IOException {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(base + path))
             .timeout(TestLimits.WAIT)

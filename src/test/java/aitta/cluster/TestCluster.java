@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
  * }
  * }</pre>
  */
-final class TestCluster implements AutoCloseable {
+public final class TestCluster implements AutoCloseable {
   /**
    * Settings that speed up tests. Journal files are small because a node preallocates them at each
    * start. Hints are delivered promptly. The scheduler tick is coarse because idle nodes would
@@ -53,7 +53,7 @@ final class TestCluster implements AutoCloseable {
   /**
    * JVM options that favour fast startup over peak speed, because most test nodes live for seconds.
    */
-  static final String FAST_STARTUP_OPTIONS =
+  public static final String FAST_STARTUP_OPTIONS =
       "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData";
 
   private final String name;
@@ -82,18 +82,18 @@ final class TestCluster implements AutoCloseable {
    *
    * @param name the name of the cluster's log folder; must be unique among all tests
    */
-  static TestCluster of(String name, int size) {
+  public static TestCluster of(String name, int size) {
     return new TestCluster(name, size);
   }
 
   /** Sets the program that every node runs. The file is executed with {@code sh}. */
-  TestCluster program(Path other) {
+  public TestCluster program(Path other) {
     program = other.toAbsolutePath();
     return this;
   }
 
   /** Runs the nodes in the test JVM, as {@link EmbeddedNode}s. They share one log file. */
-  TestCluster embedded() {
+  public TestCluster embedded() {
     embedded = true;
     return this;
   }
@@ -103,43 +103,43 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** Sets an environment variable on every node. */
-  TestCluster with(String variable, String value) {
+  public TestCluster with(String variable, String value) {
     settings.put(variable, value);
     return this;
   }
 
   /** Sets each node's maximum heap size ({@code -Xmx}). */
-  TestCluster heap(String size) {
+  public TestCluster heap(String size) {
     heap = size;
     return this;
   }
 
   /** Sets the soft and the hard limit on the file descriptors of each node. */
-  TestCluster openFiles(int limit) {
+  public TestCluster openFiles(int limit) {
     commandPrefix = List.of("sh", "-c", "ulimit -n " + limit + " && exec \"$@\"", "sh");
     return this;
   }
 
   /** Sets the arguments of {@code aitta node}. No configuration file is generated in that case. */
-  TestCluster arguments(String... words) {
+  public TestCluster arguments(String... words) {
     arguments = List.of(words);
     return this;
   }
 
   /** Adds lines to every node's configuration file. They override the default test settings. */
-  TestCluster config(String... lines) {
+  public TestCluster config(String... lines) {
     config = List.of(lines);
     return this;
   }
 
   /** Leaves {@link TestLimits#NODE_CONFIG} out of the configuration file. */
-  TestCluster withoutTestLimits() {
+  public TestCluster withoutTestLimits() {
     limits = "";
     return this;
   }
 
   /** Puts each node into a network namespace of its own; the network is closed with the cluster. */
-  TestCluster in(TestNetwork separate) {
+  public TestCluster in(TestNetwork separate) {
     network = separate;
     // Without this setting, a node that has no cluster secret refuses to listen on a non-loopback
     // address.
@@ -148,7 +148,7 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** Starts all nodes at once and waits until each node is ready to serve requests. */
-  TestCluster start() {
+  public TestCluster start() {
     try {
       prepare();
       nodes.forEach(TestNode::start);
@@ -163,7 +163,7 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** Creates the nodes and their configuration without starting them. */
-  TestCluster prepare() {
+  public TestCluster prepare() {
     ClusterPool.suspendAll();
     assertThat(program).as("the jar to test; 'mvn -DskipTests package' builds it").exists();
     try {
@@ -189,7 +189,7 @@ final class TestCluster implements AutoCloseable {
   /**
    * Adds a node that uses the others as seeds. The caller starts it, and {@link #close} kills it.
    */
-  TestNode addNode(String id) {
+  public TestNode addNode(String id) {
     int index = nodes.size();
     String host = network == null ? "127.0.0.1" : network.address(index);
     int peerPort = network == null ? FreeTestPorts.free() : 7600;
@@ -231,7 +231,7 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** Restarts the node of a single-node cluster with the setting that lets other nodes join it. */
-  void allowGrowth() {
+  public void allowGrowth() {
     TestNode only = nodes.get(0);
     only.term();
     only.env().put("AITTA_INITIAL_NODES", "0");
@@ -252,29 +252,29 @@ final class TestCluster implements AutoCloseable {
     return nodes.stream().map(TestNode::peerAddress).collect(Collectors.joining(","));
   }
 
-  TestNode node(int index) {
+  public TestNode node(int index) {
     return nodes.get(index);
   }
 
-  TestClient client(int index) {
+  public TestClient client(int index) {
     return nodes.get(index).client();
   }
 
-  List<TestNode> nodes() {
+  public List<TestNode> nodes() {
     return nodes;
   }
 
   /** Returns the cluster's temporary folder, which is deleted when the cluster is closed. */
-  Path home() {
+  public Path home() {
     return home;
   }
 
-  TestNetwork network() {
+  public TestNetwork network() {
     return network;
   }
 
   /** Returns each member's status by node id, as {@code observer} reports it. */
-  static Map<String, String> statuses(TestNode observer) {
+  public static Map<String, String> statuses(TestNode observer) {
     Map<String, String> found = new HashMap<>();
     for (JsonNode node : observer.client().get("/v1/cluster").expect(200).json().path("nodes")) {
       found.put(node.path("id").asText(), node.path("status").asText());
@@ -283,7 +283,7 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** Waits until every running node sees every node up. */
-  void awaitAllUp() {
+  public void awaitAllUp() {
     List<TestNode> running = nodes.stream().filter(TestNode::isRunning).toList();
     for (TestNode observer : running) {
       await("all nodes up, as " + observer.id() + " sees them")
@@ -298,7 +298,7 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** Returns whether no node reports a node outside its Pekko cluster. */
-  boolean hasNoOutsiders() {
+  public boolean hasNoOutsiders() {
     return nodes.stream()
         .allMatch(
             node ->
@@ -332,7 +332,7 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** Waits until all nodes are up, have caught up, hold no hints, and accept writes. */
-  void awaitHealthy() {
+  public void awaitHealthy() {
     awaitAllUp();
     for (TestNode node : nodes) {
       await(node + " to have caught up and to accept writes")
@@ -355,7 +355,7 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** Returns the node's own entry in its {@code /v1/cluster} report. */
-  static JsonNode self(TestNode node) {
+  public static JsonNode self(TestNode node) {
     for (JsonNode one : node.client().get("/v1/cluster").expect(200).json().path("nodes")) {
       if (one.path("id").asText().equals(node.id())) {
         return one;
@@ -365,14 +365,14 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** Waits until every node reports that it holds no hints. */
-  void awaitHintsDelivered() {
+  public void awaitHintsDelivered() {
     await("all hints to be delivered")
         .pollInterval(Duration.ofMillis(200))
         .until(() -> nodes.stream().allMatch(node -> self(node).path("hintsHeld").asLong(1) == 0));
   }
 
   /** Waits until {@code observer} sees each of {@code others} as unreachable. */
-  static void awaitUnreachable(TestNode observer, List<TestNode> others) {
+  public static void awaitUnreachable(TestNode observer, List<TestNode> others) {
     await(observer.id() + " to find " + others + " unreachable")
         .pollInterval(Duration.ofMillis(200))
         .untilAsserted(
@@ -384,7 +384,7 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** Sends SIGKILL to all nodes at once and waits for them to exit. */
-  void killAll() {
+  public void killAll() {
     nodes.forEach(TestNode::sendKill);
     nodes.forEach(TestNode::kill);
   }

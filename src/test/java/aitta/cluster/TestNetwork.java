@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
  * collide with the machine's. Namespace names contain the test JVM's process id, which keeps
  * concurrent runs apart and identifies the leftovers of killed runs.
  */
-final class TestNetwork implements AutoCloseable {
+public final class TestNetwork implements AutoCloseable {
   private static final String UNUSED_MAC_ADDRESS = "02:00:00:00:de:ad";
   private static final Random CHOICE = new Random();
 
@@ -47,7 +47,7 @@ final class TestNetwork implements AutoCloseable {
   }
 
   /** Creates the network, which needs root. */
-  static TestNetwork open(int hosts) {
+  public static TestNetwork open(int hosts) {
     Installed.requireProgram("ip", "iproute2");
     TestNetwork network = new TestNetwork(hosts);
     ChildProcesses.onShutdown(network::close);
@@ -111,7 +111,7 @@ final class TestNetwork implements AutoCloseable {
     return bridge + "-" + index;
   }
 
-  String address(int index) {
+  public String address(int index) {
     return subnet + "." + (index + 10);
   }
 
@@ -119,7 +119,7 @@ final class TestNetwork implements AutoCloseable {
    * Returns the command prefix that runs a program on the given host. The prefix execs the program,
    * so the process id stays the same.
    */
-  List<String> runIn(int index) {
+  public List<String> runIn(int index) {
     return List.of("ip", "netns", "exec", host(index));
   }
 
@@ -127,7 +127,7 @@ final class TestNetwork implements AutoCloseable {
    * Drops all packets between the two sides, in both directions. Links within a side are
    * unaffected.
    */
-  void cut(Set<Integer> left, Set<Integer> right) {
+  public void cut(Set<Integer> left, Set<Integer> right) {
     for (int a : left) {
       for (int b : right) {
         cutOneWay(a, b);
@@ -140,7 +140,7 @@ final class TestNetwork implements AutoCloseable {
    * Drops all packets from host {@code from} to host {@code to}. Packets in the reverse direction
    * still arrive, but TCP needs both directions and so stalls.
    */
-  void cutOneWay(int from, int to) {
+  public void cutOneWay(int from, int to) {
     run(
         "-n",
         host(from),
@@ -156,7 +156,7 @@ final class TestNetwork implements AutoCloseable {
   }
 
   /** Isolates one host by dropping all packets between it and the other hosts. */
-  void cutOff(int one) {
+  public void cutOff(int one) {
     Set<Integer> others = new HashSet<>();
     for (int host = 0; host < hosts; host++) {
       if (host != one) {
@@ -167,7 +167,7 @@ final class TestNetwork implements AutoCloseable {
   }
 
   /** Restores all links that were cut. */
-  void heal() {
+  public void heal() {
     for (int from = 0; from < hosts; from++) {
       run("-n", host(from), "neigh", "flush", "dev", "eth0", "nud", "permanent");
     }
@@ -178,7 +178,7 @@ final class TestNetwork implements AutoCloseable {
    *
    * @param fraction the fraction of packets to drop; 0 turns packet loss off
    */
-  void lose(double fraction) {
+  public void lose(double fraction) {
     for (int to = 0; to < hosts; to++) {
       filter(to, "-F", "INPUT");
       if (fraction > 0) {
@@ -194,16 +194,16 @@ final class TestNetwork implements AutoCloseable {
   }
 
   /** The test JVM's own address in this network. */
-  String testAddress() {
+  public String testAddress() {
     return subnet + ".1";
   }
 
-  int hosts() {
+  public int hosts() {
     return hosts;
   }
 
   /** Runs iptables on one host. */
-  void filter(int host, String... words) {
+  public void filter(int host, String... words) {
     filter(host, List.of(words), List.of());
   }
 

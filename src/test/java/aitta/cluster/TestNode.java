@@ -24,9 +24,9 @@ import java.util.stream.Stream;
  * A node that tests can kill, pause and restart on the same data directory. Its environment can be
  * changed between starts. It runs in a child JVM, or is an {@link EmbeddedNode}.
  */
-final class TestNode {
+public final class TestNode {
   /** Starts a node with the given environment variables. */
-  interface Launcher {
+  public interface Launcher {
     Process start(Map<String, String> environment) throws IOException;
   }
 
@@ -42,7 +42,7 @@ final class TestNode {
   private Process process;
   private long logStart;
 
-  TestNode(
+  public TestNode(
       String id, String host, int peerPort, int httpPort, Path home, Path log, Launcher launcher) {
     this.id = id;
     this.host = host;
@@ -60,7 +60,7 @@ final class TestNode {
   }
 
   /** Returns a launcher that runs a command in the folder {@code home} and appends to the log. */
-  static Launcher process(List<String> command, Path home, Path log) {
+  public static Launcher process(List<String> command, Path home, Path log) {
     return environment -> {
       ProcessBuilder builder =
           new ProcessBuilder(Stream.concat(receivingHangUps().stream(), command.stream()).toList());
@@ -75,33 +75,33 @@ final class TestNode {
     };
   }
 
-  String id() {
+  public String id() {
     return id;
   }
 
-  String host() {
+  public String host() {
     return host;
   }
 
   /** Returns the peer address in the {@code host:port} format of {@code AITTA_SEEDS}. */
-  String peerAddress() {
+  public String peerAddress() {
     return host + ":" + peerPort;
   }
 
   /** Returns the base URL of the node's HTTP API. */
-  String url() {
+  public String url() {
     return "http://" + host + ":" + httpPort;
   }
 
-  Path dataDir() {
+  public Path dataDir() {
     return Path.of(env.get("AITTA_DATA_DIR"));
   }
 
-  Path home() {
+  public Path home() {
     return home;
   }
 
-  Path log() {
+  public Path log() {
     return log;
   }
 
@@ -109,54 +109,54 @@ final class TestNode {
    * Returns the mutable environment for the next start. The node inherits no other {@code AITTA_*}
    * variable.
    */
-  Map<String, String> env() {
+  public Map<String, String> env() {
     return env;
   }
 
-  TestClient client() {
+  public TestClient client() {
     return client;
   }
 
   /** Runs a command line against this node, and fails the test unless the command succeeds. */
-  void run(String line) {
+  public void run(String line) {
     CommandLineRun aitta = new CommandLineRun(url());
     assertThat(aitta.run(line)).as("aitta %s: %s", line, aitta.err()).isZero();
   }
 
-  int redisPort() {
+  public int redisPort() {
     return Integer.parseInt(env.get("AITTA_REDIS_PORT"));
   }
 
   /** Opens a connection to the node's standalone Redis port. */
-  RespClient redis() {
+  public RespClient redis() {
     return new RespClient(host, redisPort());
   }
 
   /** Returns the port for Redis Cluster clients. */
-  int redisClusterPort() {
+  public int redisClusterPort() {
     return Integer.parseInt(env.get("AITTA_REDIS_CLUSTER_PORT"));
   }
 
   /** Opens a connection to the node's Redis Cluster port. */
-  RespClient redisCluster() {
+  public RespClient redisCluster() {
     return new RespClient(host, redisClusterPort());
   }
 
-  String redisUrl() {
+  public String redisUrl() {
     return "redis://" + host + ":" + env.get("AITTA_REDIS_PORT");
   }
 
-  RawHttpConnection connect() throws IOException {
+  public RawHttpConnection connect() throws IOException {
     return new RawHttpConnection(host, httpPort);
   }
 
   /** Opens an HTTP connection whose reads time out after {@code limit}. */
-  RawHttpConnection connect(Duration limit) throws IOException {
+  public RawHttpConnection connect(Duration limit) throws IOException {
     return new RawHttpConnection(host, httpPort, (int) limit.toMillis());
   }
 
   /** Starts the process and returns at once. */
-  void start() {
+  public void start() {
     assertThat(isRunning()).as("%s is started twice", id).isFalse();
     try {
       Files.createDirectories(home);
@@ -169,18 +169,18 @@ final class TestNode {
     ShowLogs.remember(this);
   }
 
-  void startAndAwaitReady() {
+  public void startAndAwaitReady() {
     start();
     awaitReady();
   }
 
   /** Waits until the node is ready to serve requests. Fails immediately if the process exits. */
-  void awaitReady() {
+  public void awaitReady() {
     awaitReady(TestLimits.NODE_START);
   }
 
   /** Like {@link #awaitReady()}, with another time limit. */
-  void awaitReady(Duration limit) {
+  public void awaitReady(Duration limit) {
     await(id + " to be ready, see " + log)
         .atMost(limit)
         .pollInterval(Duration.ofMillis(100))
@@ -188,7 +188,7 @@ final class TestNode {
         .until(this::isReady);
   }
 
-  boolean isReady() {
+  public boolean isReady() {
     try {
       return client.get("/health/ready").status() == 200;
     } catch (UncheckedIOException e) {
@@ -196,33 +196,33 @@ final class TestNode {
     }
   }
 
-  boolean isRunning() {
+  public boolean isRunning() {
     return process != null && process.isAlive();
   }
 
-  long pid() {
+  public long pid() {
     return process.pid();
   }
 
   /** Kills the process with SIGKILL and waits until it has exited. */
-  void kill() {
+  public void kill() {
     sendKill();
     awaitExit();
   }
 
   /** Sends SIGKILL without waiting for the process to exit. */
-  void sendKill() {
+  public void sendKill() {
     process.destroyForcibly();
   }
 
   /** Sends SIGTERM and returns the exit code. */
-  int term() {
+  public int term() {
     process.destroy();
     return awaitExit();
   }
 
   /** Waits for the process to exit and returns its exit code. */
-  int awaitExit() {
+  public int awaitExit() {
     try {
       boolean ended = process.waitFor(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS);
       assertThat(ended).as("%s has exited, see %s", id, log).isTrue();
@@ -235,7 +235,7 @@ final class TestNode {
   }
 
   /** Freezes the process with SIGSTOP. Its sockets stay open, but it does not respond. */
-  void pause() {
+  public void pause() {
     signal("STOP");
     // Each thread keeps serving until it has noticed the signal.
     File threads = new File("/proc/" + pid() + "/task");
@@ -261,12 +261,12 @@ final class TestNode {
   /**
    * Continues the process. For up to 1 s, the pause counts towards the timeouts of new requests.
    */
-  void resume() {
+  public void resume() {
     signal("CONT");
   }
 
   /** Sends SIGHUP, as a closed terminal or a log rotation would. */
-  void hangUp() {
+  public void hangUp() {
     signal("HUP");
   }
 
@@ -291,13 +291,13 @@ final class TestNode {
   }
 
   /** Deletes the node's data directory to simulate a replaced disk. */
-  void wipe() {
+  public void wipe() {
     assertThat(isRunning()).as("%s is wiped while it runs", id).isFalse();
     deleteTree(dataDir());
   }
 
   /** Returns the node's log output since its last start. */
-  String logSinceStart() {
+  public String logSinceStart() {
     try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {
       file.seek(logStart);
       byte[] bytes = new byte[(int) (file.length() - logStart)];
@@ -317,7 +317,7 @@ final class TestNode {
   }
 
   /** Deletes a directory recursively, if it exists. */
-  static void deleteTree(Path top) {
+  public static void deleteTree(Path top) {
     if (!Files.exists(top)) {
       return;
     }

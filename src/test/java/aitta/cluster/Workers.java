@@ -12,11 +12,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 
 /** Runs test workers on parallel threads and propagates their failures. */
-final class Workers {
+public final class Workers {
   private Workers() {}
 
   /** The task of one worker. Workers are numbered from 0. */
-  interface Task<T> {
+  public interface Task<T> {
     T run(int worker) throws Exception;
   }
 
@@ -24,11 +24,11 @@ final class Workers {
    * Pauses a client for 10 ms between requests. Without this think time, a few clients would take
    * all CPU time away from nodes that are starting or moving data.
    */
-  static void think() {
+  public static void think() {
     think(Duration.ofMillis(10));
   }
 
-  static void think(Duration time) {
+  public static void think(Duration time) {
     LockSupport.parkNanos(time.toNanos());
     if (Thread.interrupted()) {
       throw new CancellationException("the worker was interrupted");
@@ -41,14 +41,14 @@ final class Workers {
    * @return each worker's result, in worker order
    * @throws AssertionError if a worker failed; the others are interrupted
    */
-  static <T> List<T> inParallel(int workers, Task<T> work) {
+  public static <T> List<T> inParallel(int workers, Task<T> work) {
     try (Running<T> running = start(workers, work)) {
       return running.join();
     }
   }
 
   /** Like {@link #inParallel}, but returns immediately, so that the caller can inject faults. */
-  static <T> Running<T> start(int workers, Task<T> work) {
+  public static <T> Running<T> start(int workers, Task<T> work) {
     ExecutorService threads = Executors.newFixedThreadPool(workers);
     List<Future<T>> futures = new ArrayList<>();
     for (int i = 0; i < workers; i++) {
@@ -59,8 +59,9 @@ final class Workers {
     return new Running<>(threads, futures);
   }
 
-  record Running<T>(ExecutorService threads, List<Future<T>> futures) implements AutoCloseable {
-    List<T> join() {
+  public record Running<T>(ExecutorService threads, List<Future<T>> futures)
+      implements AutoCloseable {
+    public List<T> join() {
       List<T> results = new ArrayList<>();
       for (Future<T> future : futures) {
         try {
@@ -75,7 +76,7 @@ final class Workers {
       return results;
     }
 
-    boolean isDone() {
+    public boolean isDone() {
       return futures.stream().allMatch(Future::isDone);
     }
 

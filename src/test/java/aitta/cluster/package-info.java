@@ -1,7 +1,7 @@
 /**
- * Acceptance tests, which run complete Aitta nodes and subject them to crashes, partitions and
- * malformed input. The tests observe the nodes through the public interfaces: HTTP, the Redis
- * protocol, the Java client, the command line and the console.
+ * The fixtures of the acceptance tests in {@link aitta.contract} and {@link aitta.multijvm}, which
+ * run complete Aitta nodes. The tests observe the nodes through the public interfaces: HTTP, the
+ * Redis protocol, the Java client, the command line and the console.
  *
  * <p>{@link aitta.cluster.TestCluster} starts one process per node from the jar named by the system
  * property {@code aitta.jar} (default {@code target/aitta.jar}), and writes each node's output to

@@ -1,0 +1,143 @@
+package aitta.multijvm;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import aitta.cli.CommandLineRun;
+import aitta.client.AittaClient;
+import aitta.client.Value;
+import aitta.client.WriteOptions;
+import aitta.cluster.AcceptanceTest;
+import aitta.cluster.SecureNodes;
+import aitta.cluster.TestCluster;
+import aitta.core.model.Key;
+import aitta.multijvm.ConsoleBrowser.Viewport;
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.AriaRole;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the web console of a cluster that requires tokens and TLS. */
+@AcceptanceTest
+@Tag("external")
+@TestMethodOrder(OrderAnnotation.class)
+class SecureConsoleIT {
+  private static final int KEYS = 60;
+
+  @TempDir static Path folder;
+
+  private static ConsoleBrowser browser;
+  private static SecureNodes nodes;
+  private static String base;
+  private static String admin;
+  private static String reader;
+
+  @BeforeAll
+  static void start() {
+    browser = ConsoleBrowser.start();
+    admin = token("ops", "admin");
+    reader = token("guest", "reader:barn");
+    TestCluster cluster = TestCluster.of("secure-console", 3).with("AITTA_REPLICAS", "2");
+    nodes = new SecureNodes(cluster, folder, folder.resolve("tokens"));
+    base = nodes.url(0);
+    try (AittaClient client = nodes.client(admin)) {
+      for (int i = 0; i < KEYS; i++) {
+        client.put(
+            Key.of("barn", "k" + i), Value.text("sacks " + i), WriteOptions.DEFAULT.w("all"));
+      }
+    }
+  }
+
+  @AfterAll
+  static void close() {
+    if (nodes != null) {
+      nodes.close();
+    }
+    if (browser != null) {
+      browser.close();
+    }
+  }
+
+  @Test
+  @Order(1)
+  void consoleShowsOnlyWhatTheTokenPermits() {
+    Page stranger = browser.open(base, Viewport.DESKTOP_LIGHT);
+    // The browser does not know the cluster's certificate authority.
+    assertThatThrownBy(() -> stranger.navigate(base + "/")).hasMessageContaining("ERR_CERT");
+
+    Page page = browser.ignoringCertificates().open(base, Viewport.PHONE_DARK);
+    Locator main = page.locator("main");
+    page.navigate(base + "/#/data/barn");
+    signIn(page, admin + "x");
+    assertThat(main).containsText("The node does not recognize this token.");
+    signIn(page, reader);
+    assertThat(main).containsText("k17");
+    page.navigate(base + "/#/data/barn/k17");
+    assertThat(main).containsText("sacks 17");
+    page.navigate(base + "/#/data/mill/k17");
+    assertThat(main).containsText("lacks the role");
+    page.navigate(base + "/");
+    assertThat(main).containsText("All 3 nodes are up");
+    browser.check(page, "encrypted");
+    page.navigate(base + "/#/backups");
+    assertThat(page.getByRole(AriaRole.ALERT))
+        .containsText("This token cannot read the state of backups.");
+    browser.check(page, "backups-refused");
+  }
+
+  @Test
+  @Order(2)
+  void onlyAnAdminCanDecommissionANode() {
+    Page page = browser.ignoringCertificates().open(base, Viewport.DESKTOP_LIGHT);
+    page.navigate(base + "/");
+    signIn(page, reader);
+    click(page, "Let n3 leave");
+    Locator dialog = page.getByRole(AriaRole.DIALOG);
+    assertThat(dialog.getByRole(AriaRole.ALERT)).isVisible();
+    assertThat(dialog.locator("button.danger")).isDisabled();
+    page.keyboard().press("Escape");
+
+    page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName("Sign out")).click();
+    signIn(page, admin);
+    click(page, "Let n3 leave");
+    assertThat(dialog).containsText("would move");
+    dialog.locator("button.danger").click();
+    assertThat(dialog).hasCount(0);
+
+    assertThat(nodes.cluster.node(2).awaitExit()).as("exit code").isZero();
+    assertThat(page.locator("main")).containsText("All 2 nodes are up");
+    browser.expectNoViolations();
+    try (AittaClient client = nodes.client(admin)) {
+      for (int i = 0; i < KEYS; i++) {
+        assertThat(client.get(Key.of("barn", "k" + i)).values())
+            .containsExactly(Value.text("sacks " + i));
+      }
+    }
+  }
+
+  private static String token(String id, String grant) {
+    CommandLineRun aitta = new CommandLineRun();
+    String file = folder.resolve("tokens").toString();
+    assertThat(aitta.run("token", id, grant, "--file", file)).as(aitta.err()).isZero();
+    return aitta.out().strip();
+  }
+
+  private static void signIn(Page page, String token) {
+    page.getByLabel("Token").fill(token);
+    page.keyboard().press("Enter");
+  }
+
+  private static void click(Page page, String button) {
+    page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName(button).setExact(true))
+        .click();
+  }
+}
