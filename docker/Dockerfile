@@ -2,7 +2,7 @@
 
 FROM maven:3.9-eclipse-temurin-17 AS build
 WORKDIR /build
-# The build includes README.md and LICENSE in the documentation that it packages into the jar.
+# The build includes README.md, LICENSE and some tests in the documentation that it packages into the jar.
 COPY pom.xml README.md LICENSE ./
 COPY conf conf
 COPY src src

@@ -29,6 +29,7 @@
       <item name="Benchmarks" href="benchmarks.html"/>
     </menu>
     <menu name="Understand or change Aitta">
+      <item name="Dynamo in the code" href="dynamo.html"/>
       <item name="Architecture" href="architecture.html"/>
       <item name="Strong buckets" href="strong-buckets.html"/>
       <item name="Flow control" href="flow-control.html"/>

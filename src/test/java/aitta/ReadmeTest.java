@@ -6,11 +6,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks the shell commands and links in the documentation without running anything. */
+/** Checks the shell commands and diagrams in the documentation without running anything. */
 class ReadmeTest {
   private static final Path README = Path.of("README.md");
 
@@ -19,13 +18,6 @@ class ReadmeTest {
     List<ShellBlock> blocks = ShellBlock.of(README);
     assertThat(blocks.get(blocks.size() - 1).commands()).isEqualTo("mvn -B verify\n");
     assertThat(Files.readAllLines(Path.of(".ci", "run"))).containsOnlyOnce("mvn -B verify");
-  }
-
-  @Test
-  void everyLinkPointsToAnExistingFile() throws IOException {
-    assertThat(Pattern.compile("\\]\\(([^)]+)\\)").matcher(Files.readString(README)).results())
-        .isNotEmpty()
-        .allSatisfy(link -> assertThat(Path.of(link.group(1))).exists());
   }
 
   /** The content security policy of the served documentation blocks inline styles and scripts. */

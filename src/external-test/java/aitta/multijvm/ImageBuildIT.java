@@ -32,7 +32,7 @@ class ImageBuildIT {
           assertThat(ignoreRules).contains("!" + source);
           run(
               Path.of("."),
-              "tar -c --exclude=src/test --exclude=src/external-test --exclude=src/benchmarks "
+              "tar -c --exclude=src/external-test --exclude=src/benchmarks "
                   + source
                   + " | tar -x -C "
                   + build);
