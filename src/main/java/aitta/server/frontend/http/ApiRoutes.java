@@ -19,6 +19,7 @@ import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
+import aitta.server.cluster.request.NodeReply;
 import aitta.server.frontend.http.bucket.BucketHandlers;
 import aitta.server.frontend.http.bucket.DeletionHandlers;
 import aitta.server.frontend.http.bucket.FeedHandlers;
@@ -29,7 +30,6 @@ import aitta.server.frontend.http.cluster.ClusterHandlers;
 import aitta.server.frontend.http.cluster.ConsoleHandlers;
 import aitta.server.frontend.http.cluster.MemberHandlers;
 import aitta.server.frontend.http.cluster.NodeHandlers;
-import aitta.server.frontend.http.cluster.ReplicationHandlers;
 import aitta.server.frontend.http.cluster.SettingsHandlers;
 import aitta.server.frontend.http.limit.StoreCall;
 import aitta.server.frontend.http.limit.UnreadBody;
@@ -45,7 +45,10 @@ import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.settings.HttpServerSettings;
 import aitta.server.frontend.http.syntax.PercentText;
 import aitta.server.store.Store;
+import aitta.server.store.admin.Administration;
+import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.server.PathMatcher1;
 import org.apache.pekko.http.javadsl.server.PathMatcher2;
 import org.apache.pekko.http.javadsl.server.Route;
@@ -76,7 +79,7 @@ final class ApiRoutes extends ApiDirectives {
   private final FeedHandlers feeds;
   private final ClusterHandlers cluster;
   private final MemberHandlers members;
-  private final ReplicationHandlers replication;
+  private final Administration admin;
   private final BackupHandlers backups;
   private final SettingsHandlers runtime;
   private final NodeHandlers node;
@@ -101,11 +104,12 @@ final class ApiRoutes extends ApiDirectives {
     listings = new ListHandlers(store, settings, storeCall, clock);
     deletions = new DeletionHandlers(store, settings, storeCall);
     feeds = new FeedHandlers(store, settings, storeCall.memory(), openFeeds, clock);
-    cluster = new ClusterHandlers(store.administration(), store::ranges, storeCall);
-    members = new MemberHandlers(store.administration(), storeCall);
-    replication = new ReplicationHandlers(store.administration(), bodies, storeCall);
-    backups = new BackupHandlers(store.administration(), bodies, storeCall);
-    runtime = new SettingsHandlers(store.administration(), bodies, storeCall);
+    admin = store.administration();
+    cluster = new ClusterHandlers(admin, store::ranges, storeCall);
+    members = new MemberHandlers(admin, bodies, storeCall);
+
+    backups = new BackupHandlers(admin, bodies, storeCall);
+    runtime = new SettingsHandlers(admin, bodies, storeCall);
     node = new NodeHandlers(store, telemetry);
   }
 
@@ -230,18 +234,18 @@ final class ApiRoutes extends ApiDirectives {
    */
   private Route cluster() {
     return concat(
-        pathEnd(() -> getOrHead(() -> withToken(CLUSTER, cluster::cluster))),
-        path("ring", () -> getOrHead(() -> withToken(CLUSTER, cluster::ring))),
+        pathEnd(() -> getOrHead(() -> withToken(CLUSTER, report(admin::cluster)))),
+        path("ring", () -> getOrHead(() -> withToken(CLUSTER, report(admin::ring)))),
         path("locate", () -> getOrHead(() -> withToken(CLUSTER, cluster::locate))),
         path("top", () -> getOrHead(() -> asAdmin(cluster::top))),
-        path("slow", () -> getOrHead(() -> asAdmin(cluster::slowRequests))),
-        path("leaders", () -> getOrHead(() -> withToken(CLUSTER, cluster::leaders))),
+        path("slow", () -> getOrHead(() -> asAdmin(report(admin::slowRequests)))),
+        path("leaders", () -> getOrHead(() -> withToken(CLUSTER, report(admin::leaders)))),
         path("metrics", () -> getOrHead(() -> withToken(CLUSTER, cluster::metrics))),
         path(
             "repair",
             () ->
                 concat(
-                    getOrHead(() -> asAdmin(cluster::repairs)),
+                    getOrHead(() -> asAdmin(report(admin::repairs))),
                     post(() -> asAdmin(withoutBody(cluster::repair))))),
         path(
             "scrub",
@@ -258,8 +262,8 @@ final class ApiRoutes extends ApiDirectives {
             "replicas",
             () ->
                 concat(
-                    getOrHead(() -> withToken(CLUSTER, replication::read)),
-                    put(() -> asAdmin(replication::update)))),
+                    getOrHead(() -> withToken(CLUSTER, members::replicas)),
+                    put(() -> asAdmin(members::setReplicas)))),
         path("finalize-upgrade", () -> post(() -> asAdmin(withoutBody(members::finalizeUpgrade)))),
         pathPrefix(segment("nodes").slash(NAME), this::member),
         path(
@@ -280,6 +284,10 @@ final class ApiRoutes extends ApiDirectives {
             () -> getOrHead(() -> withToken(CLUSTER, call -> members.okToStop(call, id)))),
         path("leave", () -> post(() -> asAdmin(withoutBody(call -> members.leave(call, id))))),
         path("remove", () -> post(() -> asAdmin(withoutBody(call -> members.remove(call, id))))));
+  }
+
+  private <T> Handler report(Supplier<CompletionStage<NodeReply<T>>> operation) {
+    return call -> cluster.report(call, operation);
   }
 
   /** Refuses options in a body, because ignoring {@code {"dry-run":true}} would be harmful. */

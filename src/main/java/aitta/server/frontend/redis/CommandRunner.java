@@ -150,7 +150,7 @@ record CommandRunner(
     CompletionStage<Reply> reply;
     if (pipeline != null) {
       call.join(pipeline); // The pipeline does admission control and retries for its commands.
-      reply = start(handler);
+      reply = Stages.start(handler);
     } else if (command.access().role() == null) {
       reply = attempt(call, handler, lastRetryNanos(), INITIAL_BACKOFF_MILLIS);
     } else {
@@ -167,16 +167,8 @@ record CommandRunner(
    */
   CompletionStage<Reply> runWithin(Invocation call) {
     Command command = table.find(call.bytes(0));
-    return start(() -> command.handler().run(call))
+    return Stages.start(() -> command.handler().run(call))
         .exceptionally(failure -> failed(command, call, Stages.cause(failure)));
-  }
-
-  private static <T> CompletionStage<T> start(Supplier<CompletionStage<T>> work) {
-    try {
-      return work.get();
-    } catch (RuntimeException e) {
-      return CompletableFuture.failedStage(e);
-    }
   }
 
   /**
@@ -185,7 +177,7 @@ record CommandRunner(
    */
   private <T> CompletionStage<T> attempt(
       Invocation call, Supplier<CompletionStage<T>> work, long untilNanos, long pauseMillis) {
-    return start(work)
+    return Stages.start(work)
         .exceptionallyCompose(
             failure -> {
               Throwable cause = Stages.cause(failure);
@@ -259,7 +251,7 @@ record CommandRunner(
             return drop(call, isRead);
           }
           call.holdSlot(slot);
-          return start(work).whenComplete((done, failure) -> call.releaseSlot());
+          return Stages.start(work).whenComplete((done, failure) -> call.releaseSlot());
         });
   }
 

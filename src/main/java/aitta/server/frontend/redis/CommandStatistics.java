@@ -1,7 +1,6 @@
 package aitta.server.frontend.redis;
 
 import aitta.server.frontend.redis.protocol.Reply;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -9,6 +8,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -103,25 +103,7 @@ public final class CommandStatistics {
 
   /** Returns the lines of {@code INFO commandstats}. As in Redis, a rejected call is not a call. */
   List<String> commandLines() {
-    List<String> lines = new ArrayList<>();
-    supported()
-        .forEach(
-            (name, calls) -> {
-              long rejected = calls.rejected.sum();
-              long count = calls.count() - rejected;
-              long micros = calls.nanos.sum() / 1000;
-              lines.add(
-                  String.format(
-                      Locale.ROOT,
-                      "cmdstat_%s:calls=%d,usec=%d,usec_per_call=%.2f,rejected_calls=%d,failed_calls=%d",
-                      name,
-                      count,
-                      micros,
-                      micros / (double) Math.max(1, count),
-                      rejected,
-                      calls.failed.sum()));
-            });
-    return lines;
+    return lines((name, calls) -> "cmdstat_" + name + ":" + calls.totals());
   }
 
   /** Returns the lines of {@code INFO errorstats}. */
@@ -134,26 +116,14 @@ public final class CommandStatistics {
 
   /** Returns the lines of {@code INFO latencystats}. */
   List<String> latencyLines() {
-    List<String> lines = new ArrayList<>();
-    supported()
-        .forEach(
-            (name, calls) ->
-                lines.add(
-                    String.format(
-                        Locale.ROOT,
-                        "latency_percentiles_usec_%s:p50=%d.000,p99=%d.000,p99.9=%d.000",
-                        name,
-                        calls.micros(0.5),
-                        calls.micros(0.99),
-                        calls.micros(0.999))));
-    return lines;
+    return lines((name, calls) -> "latency_percentiles_usec_" + name + ":" + calls.percentiles());
   }
 
-  private Map<String, Calls> supported() {
+  private List<String> lines(BiFunction<String, Calls, String> line) {
     Map<String, Calls> sorted = new TreeMap<>();
     byCommand.forEach((name, calls) -> sorted.put(name.toLowerCase(Locale.ROOT), calls));
     sorted.remove("");
-    return sorted;
+    return sorted.keySet().stream().map(name -> line.apply(name, sorted.get(name))).toList();
   }
 
   /**
@@ -177,6 +147,20 @@ public final class CommandStatistics {
 
     long count() {
       return IntStream.range(0, buckets.length()).mapToLong(buckets::get).sum();
+    }
+
+    String totals() {
+      long refused = rejected.sum();
+      long count = count() - refused;
+      long micros = nanos.sum() / 1000;
+      double each = micros / (double) Math.max(1, count);
+      String format = "calls=%d,usec=%d,usec_per_call=%.2f,rejected_calls=%d,failed_calls=%d";
+      return String.format(Locale.ROOT, format, count, micros, each, refused, failed.sum());
+    }
+
+    String percentiles() {
+      String format = "p50=%d.000,p99=%d.000,p99.9=%d.000";
+      return String.format(Locale.ROOT, format, micros(0.5), micros(0.99), micros(0.999));
     }
 
     /** Returns the highest latency of the bucket that contains a quantile. */

@@ -77,16 +77,13 @@ final class InfoCommand {
                         || (isDefault && !ON_REQUEST.contains(name))
                         || wanted.contains(name.toLowerCase(Locale.ROOT)))
             .toList();
-    return InParallel.each(names, name -> SECTIONS.get(name).apply(call))
-        .thenApply(
-            found -> {
-              List<String> sections = new ArrayList<>();
-              for (int i = 0; i < names.size(); i++) {
-                sections.add(
-                    "# " + names.get(i) + "\r\n" + String.join("\r\n", found.get(i)) + "\r\n");
-              }
-              return out -> out.verbatim(String.join("\r\n", sections));
-            });
+    return InParallel.each(
+            names, name -> SECTIONS.get(name).apply(call).thenApply(lines -> section(name, lines)))
+        .thenApply(sections -> out -> out.verbatim(String.join("\r\n", sections)));
+  }
+
+  private static String section(String name, List<String> lines) {
+    return "# " + name + "\r\n" + String.join("\r\n", lines) + "\r\n";
   }
 
   private static List<String> server(Invocation call) {

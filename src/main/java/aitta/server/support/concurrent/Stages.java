@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** Utility methods for combining {@code CompletionStage}s and unwrapping their failures. */
 public final class Stages {
@@ -45,6 +46,15 @@ public final class Stages {
    */
   public static <T> CompletionStage<T> direct(CompletionStage<T> stage) {
     return stage.whenCompleteAsync((value, failure) -> {}, Runnable::run);
+  }
+
+  /** Starts asynchronous work. If that throws an exception, the returned stage fails with it. */
+  public static <T> CompletionStage<T> start(Supplier<CompletionStage<T>> work) {
+    try {
+      return Objects.requireNonNull(work.get());
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedStage(e);
+    }
   }
 
   /**

@@ -6,7 +6,6 @@ import aitta.server.cluster.settings.BucketUpdate;
 import aitta.server.frontend.http.limit.StoreCall;
 import aitta.server.frontend.http.request.ApiCall;
 import aitta.server.frontend.http.request.BodyReader;
-import aitta.server.frontend.http.request.JsonBodies;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.response.Responses;
 import aitta.server.frontend.http.settings.HttpServerSettings;
@@ -47,94 +46,80 @@ public record BucketHandlers(
   /** Updates the bucket properties that appear in the JSON body and leaves the others unchanged. */
   public CompletionStage<HttpResponse> update(ApiCall call, String bucket) throws Refusal {
     call.query(List.of());
-    JsonBodies.checkType(call);
-    return bodies.readThen(
-        call,
-        MAX_BODY,
-        bytes -> {
-          BucketUpdate wanted = BucketJson.parse(JsonBodies.object(bytes), settings.replicas());
-          BucketProperty fixed = wanted.fixedIn(bucket);
-          if (fixed != null) {
-            throw Refusal.invalid(
-                "'"
-                    + fixed.label()
-                    + "' of "
-                    + bucket
-                    + " cannot be changed, because the bucket is a Redis database");
-          }
-          return change(bucket, wanted, BucketHandlers::shown);
-        });
+    return bodies.readJson(
+        call, MAX_BODY, json -> change(bucket, parse(bucket, json), BucketHandlers::shown));
   }
 
   private CompletionStage<HttpResponse> change(
       String bucket, BucketUpdate change, Function<BucketProperties, HttpResponse> response) {
-    return storeCall.run(
-        TIMEOUT,
-        () -> store.changeProperties(bucket, change),
-        reply -> Responses.of(reply, response));
+    return storeCall.ask(TIMEOUT, () -> store.changeProperties(bucket, change), response);
   }
 
   private static HttpResponse shown(BucketProperties properties) {
     return Responses.ok(properties.json());
   }
 
-  /** Parses updates of bucket properties from JSON. */
-  private static final class BucketJson {
-    private BucketJson() {}
-
-    /**
-     * Parses and validates an update.
-     *
-     * @param json an object with any subset of the bucket properties
-     * @param replicas the replication factor N, which bounds the quorum sizes
-     */
-    static BucketUpdate parse(JsonNode json, int replicas) throws Refusal {
-      BucketUpdate update = new BucketUpdate(Map.of());
-      for (Map.Entry<String, JsonNode> one : json.properties()) {
-        Optional<BucketProperty> property = BucketProperty.find(one.getKey());
-        if (property.isEmpty()) {
-          throw Refusal.invalid(
-              "property '"
-                  + one.getKey()
-                  + "' is unknown; supported properties: "
-                  + BucketProperty.labels());
-        }
-        update = update.with(property.get(), value(property.get(), one.getValue(), replicas));
-      }
-      return update;
-    }
-
-    private static Object value(BucketProperty property, JsonNode json, int replicas)
-        throws Refusal {
-      Object value = scalar(json);
-      Optional<?> parsed =
-          property.acceptsJsonType(value) && value != null
-              ? property.parse(value.toString(), replicas)
-              : Optional.empty();
-      if (parsed.isEmpty() && !(value == null && property.acceptsJsonType(null))) {
+  /**
+   * Parses and validates an update.
+   *
+   * @param json an object with any subset of the bucket properties
+   * @param replicas the replication factor N, which bounds the quorum sizes
+   */
+  private BucketUpdate parse(String bucket, JsonNode json) throws Refusal {
+    int replicas = settings.replicas();
+    BucketUpdate update = new BucketUpdate(Map.of());
+    for (Map.Entry<String, JsonNode> one : json.properties()) {
+      Optional<BucketProperty> property = BucketProperty.find(one.getKey());
+      if (property.isEmpty()) {
         throw Refusal.invalid(
             "property '"
-                + property.label()
-                + "' is "
-                + Refusal.truncate(json.toString())
-                + "; it must be "
-                + property.validValues(replicas));
+                + one.getKey()
+                + "' is unknown; supported properties: "
+                + BucketProperty.labels());
       }
-      return parsed.orElse(null);
+      update = update.with(property.get(), value(property.get(), one.getValue(), replicas));
     }
+    BucketProperty fixed = update.fixedIn(bucket);
+    if (fixed != null) {
+      throw Refusal.invalid(
+          "'"
+              + fixed.label()
+              + "' of "
+              + bucket
+              + " cannot be changed, because the bucket is a Redis database");
+    }
+    return update;
+  }
 
-    /**
-     * Converts a JSON string, integer, boolean or null to its Java value. Any other node is
-     * returned unchanged and later fails validation.
-     */
-    private static Object scalar(JsonNode json) {
-      if (json.isTextual()) {
-        return json.textValue();
-      }
-      if (json.isInt()) {
-        return json.intValue();
-      }
-      return json.isBoolean() ? (Object) json.booleanValue() : json.isNull() ? null : json;
+  private static Object value(BucketProperty property, JsonNode json, int replicas) throws Refusal {
+    Object value = scalar(json);
+    Optional<?> parsed =
+        property.acceptsJsonType(value) && value != null
+            ? property.parse(value.toString(), replicas)
+            : Optional.empty();
+    if (parsed.isEmpty() && !(value == null && property.acceptsJsonType(null))) {
+      throw Refusal.invalid(
+          "property '"
+              + property.label()
+              + "' is "
+              + Refusal.truncate(json.toString())
+              + "; it must be "
+              + property.validValues(replicas));
     }
+    return parsed.orElse(null);
+  }
+
+  /**
+   * Converts a JSON string, integer, boolean or null to its Java value. Any other node is returned
+   * unchanged and later fails validation.
+   */
+  private static Object scalar(JsonNode json) {
+    if (json.isTextual()) {
+      return json.textValue();
+    }
+    if (json.isInt()) {
+      return json.intValue();
+    }
+    return json.isBoolean() ? (Object) json.booleanValue() : json.isNull() ? null : json;
   }
 }

@@ -43,10 +43,10 @@ public record DeletionHandlers(Store store, HttpServerSettings settings, StoreCa
           "Aitta-Context, If-Match and If-None-Match do not apply to a deletion of many keys;"
               + " send them with the deletion of a single key instead");
     }
-    return storeCall.run(
+    return storeCall.ask(
         TIMEOUT,
         () -> store.startDeletion(bucket, prefix, keys.to()),
-        reply -> Responses.of(reply, report -> begun(bucket, report)));
+        report -> begun(bucket, report));
   }
 
   /**
@@ -77,10 +77,7 @@ public record DeletionHandlers(Store store, HttpServerSettings settings, StoreCa
   public CompletionStage<HttpResponse> report(ApiCall call, String bucket, String id)
       throws Refusal {
     call.query(List.of());
-    return storeCall.run(
-        TIMEOUT,
-        () -> store.deletion(id),
-        reply -> Responses.of(reply, report -> shown(bucket, id, report)));
+    return storeCall.ask(TIMEOUT, () -> store.deletion(id), report -> shown(bucket, id, report));
   }
 
   private static HttpResponse shown(String bucket, String id, DeletionReport report) {

@@ -19,29 +19,9 @@ import org.apache.pekko.util.ByteString;
 /** The wire formats of a change feed. */
 enum FeedFormat {
   /** Newline-delimited JSON. The heartbeat is an empty line. */
-  LINES(KeyStream.TYPE, "\n") {
-    @Override
-    ByteString change(FeedLine line) {
-      return Responses.line(line);
-    }
-
-    @Override
-    ByteString cursor(String cursor) {
-      return Responses.line(FeedLine.ofCursor(cursor));
-    }
-  },
+  LINES(KeyStream.TYPE, "\n"),
   /** Server-sent events, for browsers (HTML standard, section 9.2). */
-  EVENTS(EventStreams.TYPE, ":\n\n") {
-    @Override
-    ByteString change(FeedLine line) {
-      return DATA.concat(Responses.line(line)).concat(END);
-    }
-
-    @Override
-    ByteString cursor(String cursor) {
-      return ByteString.fromString("id: " + cursor + "\n\n");
-    }
-  };
+  EVENTS(EventStreams.TYPE, ":\n\n");
 
   private static final ByteString DATA = ByteString.fromString("data: ");
   private static final ByteString END = ByteString.fromString("\n");
@@ -78,9 +58,15 @@ enum FeedFormat {
     return heartbeat;
   }
 
-  abstract ByteString change(FeedLine line);
+  ByteString change(FeedLine line) {
+    return this == LINES ? Responses.line(line) : DATA.concat(Responses.line(line)).concat(END);
+  }
 
-  abstract ByteString cursor(String cursor);
+  ByteString cursor(String cursor) {
+    return this == LINES
+        ? Responses.line(FeedLine.ofCursor(cursor))
+        : ByteString.fromString("id: " + cursor + "\n\n");
+  }
 
   /**
    * Converts a change to its JSON document.

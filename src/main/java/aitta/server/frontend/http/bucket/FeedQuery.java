@@ -7,7 +7,6 @@ import aitta.core.feed.FeedCursors.InvalidCursorException;
 import aitta.core.feed.FeedCursors.OtherClusterException;
 import aitta.core.feed.FeedPart;
 import aitta.core.feed.FeedPosition;
-import aitta.core.model.Key;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.syntax.Query;
@@ -41,10 +40,7 @@ record FeedQuery(
    *     since}; null if it is absent
    */
   FeedRequest read(Query query, String lastEventId) throws Refusal {
-    String prefix = query.text("prefix") == null ? "" : query.text("prefix");
-    if (prefix.length() > Key.MAX_NAME_BYTES) {
-      throw Refusal.invalid("parameter 'prefix' exceeds the maximum key length of 1024 bytes");
-    }
+    String prefix = ListQuery.key("prefix", query.text("prefix"));
     List<Integer> all = properties.spread().rangesOf(bucket, ranges);
     FeedPart part = part(query.text("part"), all.size());
     List<Integer> mine = part.among(all);

@@ -33,8 +33,18 @@ import org.apache.pekko.util.ByteString;
  * has consumed the previous one. A failed page is retried until the stall timeout; then the
  * connection is aborted, so that the client cannot mistake an incomplete listing for a complete
  * one.
+ *
+ * @param whole the request for the entire listing; its limit is ignored
+ * @param stall how long the stream may make no progress before it is aborted
+ * @param room the memory reservation for lines that have not been sent yet; holds the memory for
+ *     unsent lines
  */
-final class KeyStream {
+record KeyStream(
+    Function<ListRequest, CompletionStage<ListOutcome>> pages,
+    ListRequest whole,
+    Duration stall,
+    LongSupplier clock,
+    Permit room) {
   static final String TYPE = "application/x-ndjson";
 
   private static final ContentType CONTENT_TYPE = ContentTypes.parse(TYPE);
@@ -52,32 +62,6 @@ final class KeyStream {
     StreamAbortedException(String why) {
       super(why, null, false, false);
     }
-  }
-
-  private final Function<ListRequest, CompletionStage<ListOutcome>> pages;
-  private final ListRequest whole;
-  private final Duration stall;
-  private final LongSupplier clock;
-  private final Permit room; // holds the memory for unsent lines
-
-  /**
-   * Creates a stream that fetches its pages with {@code pages}.
-   *
-   * @param whole the request for the entire listing; its limit is ignored
-   * @param stall how long the stream may make no progress before it is aborted
-   * @param room the memory reservation for lines that have not been sent yet
-   */
-  KeyStream(
-      Function<ListRequest, CompletionStage<ListOutcome>> pages,
-      ListRequest whole,
-      Duration stall,
-      LongSupplier clock,
-      Permit room) {
-    this.room = room;
-    this.pages = pages;
-    this.whole = whole;
-    this.stall = stall;
-    this.clock = clock;
   }
 
   /**

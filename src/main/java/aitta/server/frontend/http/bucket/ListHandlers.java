@@ -13,6 +13,7 @@ import aitta.server.frontend.http.syntax.MediaRanges;
 import aitta.server.frontend.http.syntax.PercentText;
 import aitta.server.frontend.http.syntax.Query;
 import aitta.server.store.Store;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -43,12 +44,13 @@ public record ListHandlers(
       throw notAcceptable("application/json");
     }
     ListRequest request =
-        query.page(sizes ? ListRequest.Show.SIZES : ListRequest.Show.BUCKETS, false);
+        query.page(
+            sizes ? ListRequest.Show.SIZES : ListRequest.Show.BUCKETS, false, ConsistencyLevel.ONE);
     List<String> prefixes = call.principal().readable();
     return storeCall.run(
         request.timeout(),
         () -> new PermittedBuckets(this::allBuckets, prefixes).list(admitted(call, request)),
-        sizes ? ListResponses::sizes : ListResponses::buckets);
+        outcome -> ListResponses.of(outcome, request.show(), clock.getAsLong()));
   }
 
   private CompletionStage<ListOutcome> allBuckets(ListRequest request) {
@@ -96,7 +98,7 @@ public record ListHandlers(
     return answer(
         call,
         parameters,
-        query.page(ListRequest.Show.CONFLICTS, false),
+        query.page(ListRequest.Show.CONFLICTS, false, ConsistencyLevel.ONE),
         request -> new PermittedBuckets(this::unresolved, prefixes).list(request));
   }
 
@@ -108,15 +110,13 @@ public record ListHandlers(
     return store
         .list(request)
         .thenApply(
-            outcome ->
-                outcome instanceof ListOutcome.Page page
-                    ? new ListOutcome.Page(
-                        page.entries().stream()
-                            .filter(
-                                entry -> !store.properties(ListResponses.bucketOf(entry)).latest())
-                            .toList(),
-                        page.next())
-                    : outcome);
+            outcome -> outcome instanceof ListOutcome.Page page ? unresolved(page) : outcome);
+  }
+
+  private ListOutcome unresolved(ListOutcome.Page page) {
+    List<ListEntry> entries = new ArrayList<>(page.entries());
+    entries.removeIf(entry -> store.properties(ListResponses.bucketOf(entry)).latest());
+    return new ListOutcome.Page(entries, page.next());
   }
 
   /** Lists the keys of a bucket. */
@@ -151,7 +151,7 @@ public record ListHandlers(
       return storeCall.run(
           request.timeout(),
           () -> pages.apply(admitted(call, request)),
-          outcome -> ListResponses.keys(outcome, request.show(), clock.getAsLong()));
+          outcome -> ListResponses.of(outcome, request.show(), clock.getAsLong()));
     }
     if (parameters.text("limit") != null) {
       throw Refusal.invalid(

@@ -31,15 +31,13 @@ record ListQuery(String from, String to, int limit, Duration timeout) {
     String base = bucket + '\0';
     String prefix = key("prefix", query.text("prefix"));
     String after = query.text("after");
-    if (after != null) {
-      key("after", after);
-    }
+
     // Appending a zero byte to a row name gives the smallest name that sorts after it.
-    String from = after == null ? base : base + after + '\0';
+    String from = after == null ? base : base + key("after", after) + '\0';
     return of(base + prefix, from, query, settings);
   }
 
-  private static String key(String name, String text) throws Refusal {
+  static String key(String name, String text) throws Refusal {
     if (text != null && text.length() > Key.MAX_NAME_BYTES) {
       throw Refusal.invalid(
           "parameter '" + name + "' exceeds the maximum key length of 1024 bytes");
@@ -84,10 +82,6 @@ record ListQuery(String from, String to, int limit, Duration timeout) {
   /** Returns whether the interval is empty. */
   boolean isEmpty() {
     return !to.isEmpty() && from.compareTo(to) >= 0;
-  }
-
-  ListRequest page(ListRequest.Show show, boolean latest) {
-    return page(show, latest, ConsistencyLevel.ONE);
   }
 
   ListRequest page(ListRequest.Show show, boolean latest, ConsistencyLevel r) {

@@ -21,6 +21,7 @@ import aitta.server.frontend.http.response.SiblingsJson;
 import aitta.server.frontend.http.syntax.Cursor;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.util.ByteString;
 import org.apache.pekko.util.ByteStringBuilder;
@@ -29,47 +30,25 @@ import org.apache.pekko.util.ByteStringBuilder;
 final class ListResponses {
   private ListResponses() {}
 
-  static HttpResponse buckets(ListOutcome outcome) {
+  /** Returns a page of buckets, keys or conflicts as a JSON document, or else the problem. */
+  static HttpResponse of(ListOutcome outcome, ListRequest.Show show, long nowMillis) {
     if (!(outcome instanceof ListOutcome.Page page)) {
       return Problems.response(refusal(outcome));
     }
-    List<String> names = page.entries().stream().map(ListEntry::name).toList();
-    return Responses.ok(new BucketPage(names, next(page)));
-  }
-
-  static HttpResponse sizes(ListOutcome outcome) {
-    if (!(outcome instanceof ListOutcome.Page page)) {
-      return Problems.response(refusal(outcome));
-    }
-    List<BucketSizePage.BucketSize> sizes =
-        page.entries().stream()
-            .map(
-                entry ->
-                    new BucketSizePage.BucketSize(
-                        bucketOf(entry), entry.sizes().get(0), entry.sizes().get(1)))
-            .toList();
-    return Responses.ok(new BucketSizePage(sizes, next(page)));
-  }
-
-  static HttpResponse keys(ListOutcome outcome, ListRequest.Show show, long nowMillis) {
-    if (!(outcome instanceof ListOutcome.Page page)) {
-      return Problems.response(refusal(outcome));
-    }
-    Object document =
+    Stream<ListEntry> all = page.entries().stream();
+    String next = page.next() == null ? null : Cursor.encode(page.next());
+    return Responses.ok(
         switch (show) {
-          case CONFLICTS ->
-              new ConflictPage(
-                  page.entries().stream().map(ListResponses::conflict).toList(), next(page));
-          case KEYS ->
-              new KeyPage(
-                  page.entries().stream().map(entry -> keyOf(entry).encodedName()).toList(),
-                  next(page));
-          default ->
-              new KeyPage(
-                  page.entries().stream().map(entry -> entry(entry, show, nowMillis)).toList(),
-                  next(page));
-        };
-    return Responses.ok(document);
+          case BUCKETS -> new BucketPage(all.map(ListEntry::name).toList(), next);
+          case SIZES -> new BucketSizePage(all.map(ListResponses::size).toList(), next);
+          case CONFLICTS -> new ConflictPage(all.map(ListResponses::conflict).toList(), next);
+          case KEYS -> new KeyPage(all.map(one -> keyOf(one).encodedName()).toList(), next);
+          default -> new KeyPage(all.map(one -> entry(one, show, nowMillis)).toList(), next);
+        });
+  }
+
+  private static BucketSizePage.BucketSize size(ListEntry row) {
+    return new BucketSizePage.BucketSize(bucketOf(row), row.sizes().get(0), row.sizes().get(1));
   }
 
   /** Renders the entries of a page as newline-delimited JSON. */
@@ -85,10 +64,6 @@ final class ListResponses {
       lines.append(Responses.line(shown));
     }
     return lines.result();
-  }
-
-  private static String next(ListOutcome.Page page) {
-    return page.next() == null ? null : Cursor.encode(page.next());
   }
 
   static String bucketOf(ListEntry entry) {

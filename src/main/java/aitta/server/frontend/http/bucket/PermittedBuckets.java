@@ -15,21 +15,11 @@ import java.util.function.Function;
  * Restricts a listing to the buckets that an access token may read. This class lists each permitted
  * bucket name prefix separately, in order, and never reads other buckets. Therefore not even a
  * pagination cursor can reveal the name of a forbidden bucket.
+ *
+ * @param prefixes the permitted bucket name prefixes, sorted; none may be a prefix of another
  */
-final class PermittedBuckets {
-  private final Function<ListRequest, CompletionStage<ListOutcome>> pages;
-  private final List<String> prefixes;
-
-  /**
-   * Wraps a source of pages.
-   *
-   * @param prefixes the permitted bucket name prefixes, sorted; none may be a prefix of another
-   */
-  PermittedBuckets(
-      Function<ListRequest, CompletionStage<ListOutcome>> pages, List<String> prefixes) {
-    this.pages = pages;
-    this.prefixes = prefixes;
-  }
+record PermittedBuckets(
+    Function<ListRequest, CompletionStage<ListOutcome>> pages, List<String> prefixes) {
 
   CompletionStage<ListOutcome> list(ListRequest request) {
     List<ListRequest> parts = new ArrayList<>();

@@ -1,7 +1,6 @@
 package aitta.server.frontend.http.cluster;
 
 import aitta.api.BackupName;
-import aitta.api.BackupReport;
 import aitta.api.BackupSchedule;
 import aitta.api.Problem;
 import aitta.api.ProblemType;
@@ -11,7 +10,6 @@ import aitta.server.cluster.settings.RuntimeSetting;
 import aitta.server.frontend.http.limit.StoreCall;
 import aitta.server.frontend.http.request.ApiCall;
 import aitta.server.frontend.http.request.BodyReader;
-import aitta.server.frontend.http.request.JsonBodies;
 import aitta.server.frontend.http.response.Problems;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.response.Responses;
@@ -42,12 +40,10 @@ public record BackupHandlers(Administration admin, BodyReader bodies, StoreCall 
 
   public CompletionStage<HttpResponse> start(ApiCall call) throws Refusal {
     call.query(List.of());
-    JsonBodies.checkType(call);
-    return bodies.readThen(
+    return bodies.readJson(
         call,
         MAX_BODY,
-        bytes -> {
-          JsonNode body = JsonBodies.object(bytes);
+        body -> {
           String name = nameIn(body);
           return storeCall.run(TIMEOUT, action(name, body), begun -> started(name, begun));
         });
@@ -134,14 +130,9 @@ public record BackupHandlers(Administration admin, BodyReader bodies, StoreCall 
     if (!BackupName.isLegal(name)) {
       throw Refusal.invalid("the name of a backup must be " + BackupName.RULE);
     }
-    return storeCall.run(TIMEOUT, () -> admin.backup(name), report -> shown(name, report));
-  }
-
-  private static HttpResponse shown(String name, BackupReport report) {
-    return report == null
-        ? Problems.response(
-            ProblemType.NOT_FOUND, "no reachable node has a backup named '" + name + "'")
-        : Responses.ok(report);
+    String unknown = "no reachable node has a backup named '" + name + "'";
+    return storeCall.run(
+        TIMEOUT, () -> admin.backup(name), report -> Responses.found(report, unknown));
   }
 
   public CompletionStage<HttpResponse> restore(ApiCall call) throws Refusal {

@@ -1,13 +1,11 @@
 package aitta.server.frontend.http.cluster;
 
 import aitta.api.MetricsReport;
-import aitta.api.ProblemType;
 import aitta.api.TopReport;
 import aitta.core.model.Key;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.frontend.http.limit.StoreCall;
 import aitta.server.frontend.http.request.ApiCall;
-import aitta.server.frontend.http.response.Problems;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.response.Responses;
 import aitta.server.frontend.http.syntax.PercentText;
@@ -32,21 +30,6 @@ public record ClusterHandlers(Administration admin, IntSupplier ranges, StoreCal
   private static final int ALL_RANGES = -1;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  public CompletionStage<HttpResponse> cluster(ApiCall call) throws Refusal {
-    call.query(List.of());
-    return report(admin::cluster);
-  }
-
-  public CompletionStage<HttpResponse> ring(ApiCall call) throws Refusal {
-    call.query(List.of());
-    return report(admin::ring);
-  }
-
-  public CompletionStage<HttpResponse> leaders(ApiCall call) throws Refusal {
-    call.query(List.of());
-    return report(admin::leaders);
-  }
-
   public CompletionStage<HttpResponse> top(ApiCall call) throws Refusal {
     Query query = call.query(OF_TOP);
     boolean byBytes = "bytes".equals(query.choice("by", List.of("requests", "bytes")));
@@ -55,9 +38,11 @@ public record ClusterHandlers(Administration admin, IntSupplier ranges, StoreCal
         () -> admin.top(byBytes ? TopReport.Order.BYTES : TopReport.Order.REQUESTS, limit));
   }
 
-  public CompletionStage<HttpResponse> slowRequests(ApiCall call) throws Refusal {
+  /** Serves a report that has no query parameters. */
+  public <T> CompletionStage<HttpResponse> report(
+      ApiCall call, Supplier<CompletionStage<NodeReply<T>>> operation) throws Refusal {
     call.query(List.of());
-    return report(admin::slowRequests);
+    return report(operation);
   }
 
   public CompletionStage<HttpResponse> locate(ApiCall call) throws Refusal {
@@ -71,26 +56,15 @@ public record ClusterHandlers(Administration admin, IntSupplier ranges, StoreCal
     Query query = call.query(OF_METRICS);
     int last = query.number("last", 1, MetricsReport.MAX_READINGS, MetricsReport.MAX_READINGS);
     String node = query.text("node");
-    return storeCall.run(
+    return storeCall.ask(
         TIMEOUT,
         () -> admin.metrics(node, last),
-        reply -> Responses.of(reply, report -> shown(node, report)));
-  }
-
-  private static HttpResponse shown(String node, MetricsReport report) {
-    return report == null
-        ? Problems.response(ProblemType.NOT_FOUND, "there is no node '" + node + "'")
-        : Responses.ok(report);
+        report -> Responses.found(report, "there is no node '" + node + "'"));
   }
 
   public CompletionStage<HttpResponse> scrub(ApiCall call, boolean starts) throws Refusal {
     call.query(List.of());
     return report(starts ? 202 : 200, () -> admin.scrub(starts));
-  }
-
-  public CompletionStage<HttpResponse> repairs(ApiCall call) throws Refusal {
-    call.query(List.of());
-    return report(admin::repairs);
   }
 
   public CompletionStage<HttpResponse> repair(ApiCall call) throws Refusal {
@@ -106,10 +80,7 @@ public record ClusterHandlers(Administration admin, IntSupplier ranges, StoreCal
     if (acceptLoss) {
       return report(202, () -> admin.acceptLoss(range));
     }
-    return storeCall.run(
-        TIMEOUT,
-        () -> admin.repair(range),
-        reply -> Responses.of(reply, begun -> Responses.empty(202)));
+    return storeCall.ask(TIMEOUT, () -> admin.repair(range), begun -> Responses.empty(202));
   }
 
   private <T> CompletionStage<HttpResponse> report(
@@ -119,10 +90,7 @@ public record ClusterHandlers(Administration admin, IntSupplier ranges, StoreCal
 
   private <T> CompletionStage<HttpResponse> report(
       int status, Supplier<CompletionStage<NodeReply<T>>> operation) {
-    return storeCall.run(
-        TIMEOUT,
-        operation,
-        reply ->
-            Responses.of(reply, report -> Responses.json(status, Responses.headers(), report)));
+    return storeCall.ask(
+        TIMEOUT, operation, report -> Responses.json(status, Responses.headers(), report));
   }
 }

@@ -175,7 +175,7 @@ public final class ConsoleHandlers {
    * @param etag an unquoted digest of the content, so all nodes of the same build return the same
    *     ETag
    */
-  private record ConsoleFile(ContentType type, ByteString bytes, String etag) {
+  record ConsoleFile(ContentType type, ByteString bytes, String etag) {
     private static final int ETAG_BYTES = 12;
 
     /**
@@ -190,7 +190,8 @@ public final class ConsoleHandlers {
               name + " cannot be read from the jar; the build is incomplete");
         }
         byte[] bytes = in.readAllBytes();
-        return new ConsoleFile(typeOf(name), ByteString.fromArrayUnsafe(bytes), digest(bytes));
+        String etag = HexFormat.of().formatHex(Hashes.sha256(bytes), 0, ETAG_BYTES);
+        return new ConsoleFile(typeOf(name), ByteString.fromArrayUnsafe(bytes), etag);
       } catch (IOException e) {
         throw new UncheckedIOException(
             name + " cannot be read from the jar; the build is incomplete", e);
@@ -205,12 +206,9 @@ public final class ConsoleHandlers {
             case "js" -> "text/javascript; charset=utf-8";
             case "svg" -> "image/svg+xml";
             case "png" -> "image/png";
+            case "json" -> "application/json";
             default -> throw new IllegalStateException("no media type is known for " + name);
           });
-    }
-
-    private static String digest(byte[] bytes) {
-      return HexFormat.of().formatHex(Hashes.sha256(bytes), 0, ETAG_BYTES);
     }
   }
 }

@@ -2,9 +2,12 @@ package aitta.server.frontend.http.cluster;
 
 import aitta.api.ClusterReport;
 import aitta.api.ProblemType;
+import aitta.api.ReplicationReport;
+import aitta.core.ring.ReplicationPlan;
 import aitta.server.cluster.request.NodeReply;
 import aitta.server.frontend.http.limit.StoreCall;
 import aitta.server.frontend.http.request.ApiCall;
+import aitta.server.frontend.http.request.BodyReader;
 import aitta.server.frontend.http.response.Problems;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.response.Responses;
@@ -12,6 +15,8 @@ import aitta.server.frontend.http.syntax.PercentText;
 import aitta.server.frontend.http.syntax.Query;
 import aitta.server.store.admin.Administration;
 import aitta.server.store.admin.MemberOutcome;
+import aitta.server.store.admin.PlanOutcome;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -24,7 +29,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * /v1/cluster/nodes/{id}/remove}, the end of an upgrade, and the check {@code
  * /v1/cluster/nodes/{id}/ok-to-stop}.
  */
-public record MemberHandlers(Administration admin, StoreCall storeCall) {
+public record MemberHandlers(Administration admin, BodyReader bodies, StoreCall storeCall) {
   private static final List<String> PARAMETERS = List.of("force", "dry-run");
 
   /**
@@ -32,6 +37,8 @@ public record MemberHandlers(Administration admin, StoreCall storeCall) {
    * before it responds, which includes a short wait for unreachable nodes.
    */
   static final Duration TIMEOUT = Duration.ofSeconds(8);
+
+  private static final int MAX_BODY = 4 * 1024;
 
   /** Makes a node hand off its data and stop. */
   public CompletionStage<HttpResponse> leave(ApiCall call, String encodedId) throws Refusal {
@@ -48,23 +55,14 @@ public record MemberHandlers(Administration admin, StoreCall storeCall) {
     call.query(List.of());
     String id = new String(PercentText.decodePath(encodedId), StandardCharsets.UTF_8);
     String unknown = "there is no node '" + Refusal.truncate(id) + "'";
-    return storeCall.run(
-        TIMEOUT,
-        () -> admin.okToStop(id),
-        reply ->
-            Responses.of(
-                reply,
-                report ->
-                    report == null
-                        ? Problems.response(ProblemType.NOT_FOUND, unknown)
-                        : Responses.ok(report)));
+    return storeCall.ask(
+        TIMEOUT, () -> admin.okToStop(id), report -> Responses.found(report, unknown));
   }
 
   /** Raises the feature level, if every member supports the newest one. */
   public CompletionStage<HttpResponse> finalizeUpgrade(ApiCall call) throws Refusal {
     call.query(List.of());
-    return storeCall.run(
-        TIMEOUT, admin::finalizeUpgrade, reply -> Responses.of(reply, MemberHandlers::finalized));
+    return storeCall.ask(TIMEOUT, admin::finalizeUpgrade, MemberHandlers::finalized);
   }
 
   private static HttpResponse finalized(ClusterReport.Upgrade upgrade) {
@@ -86,10 +84,7 @@ public record MemberHandlers(Administration admin, StoreCall storeCall) {
     boolean force = query.flag("force", false);
     boolean dryRun = query.flag("dry-run", false);
     String id = new String(PercentText.decodePath(encodedId), StandardCharsets.UTF_8);
-    return storeCall.run(
-        TIMEOUT,
-        () -> change.begin(id, force, dryRun),
-        reply -> Responses.of(reply, MemberHandlers::answer));
+    return storeCall.ask(TIMEOUT, () -> change.begin(id, force, dryRun), MemberHandlers::answer);
   }
 
   private static HttpResponse answer(MemberOutcome outcome) {
@@ -102,5 +97,44 @@ public record MemberHandlers(Administration admin, StoreCall storeCall) {
     }
     List<HttpHeader> headers = Responses.headersWith("Location", "/v1/cluster");
     return Responses.empty(202, headers);
+  }
+
+  public CompletionStage<HttpResponse> replicas(ApiCall call) throws Refusal {
+    call.query(List.of());
+    return storeCall.ask(TIMEOUT, admin::replication, Responses::ok);
+  }
+
+  public CompletionStage<HttpResponse> setReplicas(ApiCall call) throws Refusal {
+    boolean dryRun = call.query(List.of("dry-run")).flag("dry-run", false);
+    return bodies.readJson(
+        call,
+        MAX_BODY,
+        body -> {
+          ReplicationPlan plan = planIn(body);
+          return storeCall.ask(
+              TIMEOUT, () -> admin.setPlan(plan, dryRun), outcome -> response(outcome, dryRun));
+        });
+  }
+
+  private static ReplicationPlan planIn(JsonNode body) throws Refusal {
+    if (body.size() != 1 || !body.path("plan").isTextual()) {
+      throw Refusal.invalid(
+          "the body must have only the string 'plan', as in {\"plan\":\"5\"} or {\"plan\":\"eu=3,us=3\"}");
+    }
+    try {
+      return ReplicationPlan.parse(body.path("plan").textValue());
+    } catch (IllegalArgumentException e) {
+      throw Refusal.invalid(e.getMessage());
+    }
+  }
+
+  private static HttpResponse response(PlanOutcome outcome, boolean dryRun) {
+    if (outcome instanceof PlanOutcome.Refused refused) {
+      return Problems.response(ProblemType.MEMBERSHIP_CONFLICT, refused.detail());
+    }
+    ReplicationReport report = ((PlanOutcome.Accepted) outcome).report();
+    return dryRun
+        ? Responses.ok(report)
+        : Responses.json(202, Responses.headersWith("Location", "/v1/cluster/replicas"), report);
   }
 }

@@ -6,9 +6,6 @@ import aitta.server.frontend.http.response.Problems;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.response.Responses;
 import aitta.server.store.Store;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -27,16 +24,8 @@ import org.apache.pekko.util.ByteString;
 public record NodeHandlers(Store store, Telemetry telemetry) {
   private static final ContentType METRICS =
       ContentTypes.parse("text/plain; version=0.0.4; charset=utf-8");
-  private static final ByteString API = read("/aitta/http/openapi.json");
-
-  private static ByteString read(String document) {
-    try (InputStream in = NodeHandlers.class.getResourceAsStream(document)) {
-      return ByteString.fromArrayUnsafe(in.readAllBytes());
-    } catch (IOException e) {
-      throw new UncheckedIOException(
-          document + " cannot be read from the jar; the build is incomplete", e);
-    }
-  }
+  private static final ByteString API =
+      ConsoleHandlers.ConsoleFile.read("http/openapi.json").bytes();
 
   public CompletionStage<HttpResponse> live(ApiCall call) {
     return ok("live");

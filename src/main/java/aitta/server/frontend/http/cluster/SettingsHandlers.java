@@ -4,7 +4,6 @@ import aitta.server.cluster.settings.RuntimeSetting;
 import aitta.server.frontend.http.limit.StoreCall;
 import aitta.server.frontend.http.request.ApiCall;
 import aitta.server.frontend.http.request.BodyReader;
-import aitta.server.frontend.http.request.JsonBodies;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.response.Responses;
 import aitta.server.store.admin.Administration;
@@ -32,12 +31,11 @@ public record SettingsHandlers(Administration admin, BodyReader bodies, StoreCal
 
   public CompletionStage<HttpResponse> update(ApiCall call) throws Refusal {
     call.query(List.of());
-    JsonBodies.checkType(call);
-    return bodies.readThen(
+    return bodies.readJson(
         call,
         MAX_BODY,
-        bytes -> {
-          Map<String, String> changes = changes(JsonBodies.object(bytes));
+        body -> {
+          Map<String, String> changes = changes(body);
           return storeCall.run(
               TIMEOUT, () -> admin.changeSettings(changes), SettingsHandlers::shown);
         });

@@ -1,7 +1,9 @@
 package aitta.server.frontend.http.limit;
 
 import aitta.api.Problem;
+import aitta.server.cluster.request.NodeReply;
 import aitta.server.frontend.http.response.Refusal;
+import aitta.server.frontend.http.response.Responses;
 import aitta.server.support.concurrent.Stages;
 import aitta.server.support.config.TimeFactor;
 import java.time.Duration;
@@ -11,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
  * Calls the store and enforces a deadline on each call.
@@ -32,23 +35,26 @@ public record StoreCall(BodyMemory memory, Duration grace, TimeFactor timeFactor
     CompletableFuture<T> outcome = new CompletableFuture<>();
     CompletionStage<A> answered =
         outcome.exceptionallyCompose(StoreCall::failed).thenApply(toResponse);
-    try {
-      operation
-          .get()
-          .whenComplete(
-              (value, failure) -> {
-                if (failure == null) {
-                  outcome.complete(value);
-                } else {
-                  outcome.completeExceptionally(failure);
-                }
-              });
-    } catch (RuntimeException e) {
-      outcome.completeExceptionally(e);
-    }
+    Stages.start(operation)
+        .whenComplete(
+            (value, failure) -> {
+              if (failure == null) {
+                outcome.complete(value);
+              } else {
+                outcome.completeExceptionally(failure);
+              }
+            });
     // The timer starts after the call, so that it cannot fire before the deadline of a write.
     outcome.orTimeout(timeFactor.dilate(timeout.plus(grace)).toNanos(), TimeUnit.NANOSECONDS);
     return answered;
+  }
+
+  /** Like {@link #run}, for an operation that a node refuses while it is not ready. */
+  public <T> CompletionStage<HttpResponse> ask(
+      Duration timeout,
+      Supplier<CompletionStage<NodeReply<T>>> operation,
+      Function<T, HttpResponse> toResponse) {
+    return run(timeout, operation, reply -> Responses.of(reply, toResponse));
   }
 
   /**

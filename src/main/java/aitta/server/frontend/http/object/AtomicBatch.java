@@ -78,7 +78,8 @@ record AtomicBatch(ApiCall call, BatchRequests requests, StoreCall storeCall) {
   private HttpResponse answer(List<BatchItem> operations, List<Request> all, Outcome outcome) {
     if (outcome instanceof Outcome.BatchRefused one) {
       int index = one.index();
-      return refused(index, result(operations.get(index), all.get(index), one.outcome()));
+      return refused(
+          index, requests.result(operations.get(index), all.get(index).key(), one.outcome()));
     }
     if (!(outcome instanceof Outcome.BatchDone done)) {
       return Problems.response(OutcomeResponses.refusal(outcome));
@@ -86,7 +87,7 @@ record AtomicBatch(ApiCall call, BatchRequests requests, StoreCall storeCall) {
     Permit room = storeCall.memory().forRequest();
     List<BatchResponse.Result> results = new ArrayList<>(all.size());
     for (int i = 0; i < all.size(); i++) {
-      results.add(result(operations.get(i), all.get(i), done.outcomes().get(i)));
+      results.add(requests.result(operations.get(i), all.get(i).key(), done.outcomes().get(i)));
       room.forceGrow(BatchRun.size(results.get(i)));
     }
     try {
@@ -94,12 +95,6 @@ record AtomicBatch(ApiCall call, BatchRequests requests, StoreCall storeCall) {
     } finally {
       room.release();
     }
-  }
-
-  private BatchResponse.Result result(BatchItem operation, Request request, Outcome outcome) {
-    BucketProperties bucket = requests.store().properties(request.key().bucket());
-    return new ObjectResponses(request.key(), bucket, requests.store().tokens(), requests.clock())
-        .toOperation(outcome, operation.kind());
   }
 
   private static HttpResponse refused(int index, BatchResponse.Result result) {

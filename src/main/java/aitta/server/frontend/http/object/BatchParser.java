@@ -5,7 +5,6 @@ import aitta.core.model.PartKind;
 import aitta.server.frontend.http.request.JsonBodies;
 import aitta.server.frontend.http.response.Refusal;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -28,24 +27,18 @@ final class BatchParser {
 
   static final int MAX_OPERATIONS = 1000;
 
-  private final JsonParser json;
-
-  private BatchParser(JsonParser json) {
-    this.json = json;
-  }
+  private BatchParser() {}
 
   static List<BatchItem> parse(byte[] body) throws Refusal {
     try (JsonParser json = Json.MAPPER.getFactory().createParser(body)) {
       json.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
-      return new BatchParser(json).document();
-    } catch (JsonProcessingException e) {
-      throw JsonBodies.malformed(e);
+      return document(json);
     } catch (IOException e) {
-      throw Refusal.invalid("the JSON body is malformed: " + e.getMessage());
+      throw JsonBodies.malformed(e);
     }
   }
 
-  private List<BatchItem> document() throws IOException, Refusal {
+  private static List<BatchItem> document(JsonParser json) throws IOException, Refusal {
     if (json.nextToken() != JsonToken.START_OBJECT) {
       throw Refusal.invalid("the JSON body must be an object");
     }
@@ -57,7 +50,7 @@ final class BatchParser {
                 + json.currentName()
                 + "' is unknown; the only field of a batch is 'operations'");
       }
-      operations = operations();
+      operations = operations(json);
     }
     if (operations == null) {
       throw Refusal.invalid("field 'operations' is missing");
@@ -68,7 +61,7 @@ final class BatchParser {
     return operations;
   }
 
-  private List<BatchItem> operations() throws IOException, Refusal {
+  private static List<BatchItem> operations(JsonParser json) throws IOException, Refusal {
     if (json.nextToken() != JsonToken.START_ARRAY) {
       throw Refusal.invalid("field 'operations' must be an array");
     }
@@ -78,12 +71,12 @@ final class BatchParser {
         throw Refusal.invalid(
             "a batch may have at most " + MAX_OPERATIONS + " operations; nothing was done");
       }
-      operations.add(operation("operations[" + operations.size() + "]"));
+      operations.add(operation(json, "operations[" + operations.size() + "]"));
     }
     return operations;
   }
 
-  private BatchItem operation(String at) throws IOException, Refusal {
+  private static BatchItem operation(JsonParser json, String at) throws IOException, Refusal {
     if (json.currentToken() != JsonToken.START_OBJECT) {
       throw Refusal.invalid(at + " must be an object");
     }

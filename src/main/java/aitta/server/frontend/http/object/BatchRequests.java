@@ -1,5 +1,6 @@
 package aitta.server.frontend.http.object;
 
+import aitta.api.BatchResponse;
 import aitta.api.BucketProperty;
 import aitta.api.DurationText;
 import aitta.core.model.Key;
@@ -81,6 +82,11 @@ record BatchRequests(
         content(operation, key),
         operation.get("idempotencyKey"),
         timeout);
+  }
+
+  BatchResponse.Result result(BatchItem operation, Key key, Outcome outcome) {
+    return new ObjectResponses(key, store.properties(key.bucket()), store.tokens(), clock)
+        .toOperation(outcome, operation.kind());
   }
 
   /** Returns the content that an operation writes, or null for a delete. */

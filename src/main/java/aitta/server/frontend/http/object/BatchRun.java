@@ -7,7 +7,6 @@ import aitta.api.SiblingList;
 import aitta.core.model.Key;
 import aitta.core.model.Token;
 import aitta.core.request.Outcome;
-import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.frontend.http.limit.BodyMemory;
 import aitta.server.frontend.http.limit.StoreCall;
 import aitta.server.frontend.http.request.AccessGuard;
@@ -15,7 +14,6 @@ import aitta.server.frontend.http.request.ApiCall;
 import aitta.server.frontend.http.response.Problems;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.store.RequestScope;
-import aitta.server.store.Store;
 import aitta.server.support.concurrent.Stages;
 import aitta.server.support.memory.Permit;
 import java.time.Duration;
@@ -187,7 +185,10 @@ final class BatchRun {
       Function<RequestScope, CompletionStage<Outcome>> request =
           requests.of(step.operation(), step.key(), timeout);
       return storeCall
-          .run(timeout, () -> request.apply(call.scope()), outcome -> result(step, outcome))
+          .run(
+              timeout,
+              () -> request.apply(call.scope()),
+              outcome -> requests.result(step.operation(), step.key(), outcome))
           .toCompletableFuture();
       // A bug in one operation must not block the others.
     } catch (Refusal | RuntimeException failure) {
@@ -198,13 +199,6 @@ final class BatchRun {
   private static Problem tooLate() {
     return Problem.quorumNotMet(
         1, 0, "the batch timed out before this operation began; nothing was done");
-  }
-
-  private BatchResponse.Result result(Step step, Outcome outcome) {
-    Store store = requests.store();
-    BucketProperties bucket = store.properties(step.key().bucket());
-    return new ObjectResponses(step.key(), bucket, store.tokens(), requests.clock())
-        .toOperation(outcome, step.operation().kind());
   }
 
   private synchronized void completed(Step step, BatchResponse.Result result, Throwable failure) {

@@ -13,7 +13,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /**
  * Converts the elements of lists and streams between their stored form and their text form in the
@@ -129,7 +128,7 @@ public final class FieldText {
       for (int i = 0; i + 1 < fields.size(); i += 2) {
         pairs.add(fields.get(i) + "=" + fields.get(i + 1));
       }
-      form = pairs.stream().collect(Collectors.joining("&"));
+      form = String.join("&", pairs);
     }
     return form.getBytes(StandardCharsets.US_ASCII);
   }

@@ -7,6 +7,7 @@ import aitta.server.frontend.http.limit.UnreadBody;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.settings.HttpServerSettings;
 import aitta.server.support.memory.Permit;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
@@ -28,8 +29,8 @@ import org.apache.pekko.util.ByteString;
 public record BodyReader(
     Materializer materializer, BodyMemory memory, BodyPace.Limits pace, LongSupplier nanos) {
   /** Handles a request once its whole body has arrived. */
-  public interface BodyHandler {
-    CompletionStage<HttpResponse> answer(byte[] body) throws Refusal;
+  public interface BodyHandler<T> {
+    CompletionStage<HttpResponse> answer(T body) throws Refusal;
   }
 
   /** Creates a reader with the stall timeout and the minimum upload rate from the settings. */
@@ -49,7 +50,7 @@ public record BodyReader(
    *     or truncated
    * @throws Refusal if the Content-Length exceeds the limit, or the account for requests is full
    */
-  public CompletionStage<HttpResponse> readThen(ApiCall call, int limit, BodyHandler use)
+  public CompletionStage<HttpResponse> readThen(ApiCall call, int limit, BodyHandler<byte[]> use)
       throws Refusal {
     RequestEntity entity = call.request().entity();
     long length = announced(entity);
@@ -67,7 +68,14 @@ public record BodyReader(
         .whenComplete((answer, failure) -> room.release());
   }
 
-  private static CompletionStage<HttpResponse> answer(BodyHandler use, byte[] body) {
+  /** Like {@link #readThen}, for a body that must be one JSON object. */
+  public CompletionStage<HttpResponse> readJson(ApiCall call, int limit, BodyHandler<JsonNode> use)
+      throws Refusal {
+    JsonBodies.checkType(call);
+    return readThen(call, limit, bytes -> use.answer(JsonBodies.object(bytes)));
+  }
+
+  private static CompletionStage<HttpResponse> answer(BodyHandler<byte[]> use, byte[] body) {
     try {
       return use.answer(body);
     } catch (Refusal refusal) {

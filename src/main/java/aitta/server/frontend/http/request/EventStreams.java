@@ -2,11 +2,9 @@ package aitta.server.frontend.http.request;
 
 import aitta.server.frontend.http.response.Responses;
 import aitta.server.frontend.http.syntax.MediaRanges;
-import java.util.List;
 import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.util.ByteString;
 
@@ -47,14 +45,10 @@ public final class EventStreams {
   public static HttpResponse retryIfTemporary(ApiCall call, HttpResponse response) {
     int status = response.status().intValue();
     boolean isTemporary = status == 429 || status == 503;
-    return isTemporary && isRequested(call.method(), call.target().path(), call.accept())
-        ? retry()
-        : response;
-  }
-
-  /** Returns a stream that has no events and asks the client to reconnect. */
-  private static HttpResponse retry() {
-    List<HttpHeader> headers = Responses.headers();
-    return Responses.response(200, headers, HttpEntities.create(ContentTypes.parse(TYPE), RETRY));
+    if (!isTemporary || !isRequested(call.method(), call.target().path(), call.accept())) {
+      return response;
+    }
+    return Responses.response(
+        200, Responses.headers(), HttpEntities.create(ContentTypes.parse(TYPE), RETRY));
   }
 }

@@ -46,10 +46,8 @@ public final class JsonBodies {
     JsonNode node;
     try {
       node = READER.readTree(bytes);
-    } catch (JsonProcessingException e) {
-      throw malformed(e);
     } catch (IOException e) {
-      throw Refusal.invalid("the JSON body is malformed: " + e.getMessage());
+      throw malformed(e);
     }
     if (node == null || !node.isObject()) {
       throw Refusal.invalid("the JSON body must be an object");
@@ -57,7 +55,10 @@ public final class JsonBodies {
     return node;
   }
 
-  public static Refusal malformed(JsonProcessingException e) {
+  public static Refusal malformed(IOException failure) {
+    if (!(failure instanceof JsonProcessingException e)) {
+      return Refusal.invalid("the JSON body is malformed: " + failure.getMessage());
+    }
     JsonLocation at = e.getLocation();
     String where = at == null ? "" : " in line " + at.getLineNr() + ", column " + at.getColumnNr();
     return Refusal.invalid("the JSON body is malformed" + where + ": " + message(e));

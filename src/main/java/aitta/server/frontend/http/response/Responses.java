@@ -1,6 +1,7 @@
 package aitta.server.frontend.http.response;
 
 import aitta.api.Json;
+import aitta.api.ProblemType;
 import aitta.core.version.ClientView;
 import aitta.core.version.Version;
 import aitta.server.cluster.request.NodeReply;
@@ -21,6 +22,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.scaladsl.model.headers.CustomHeader;
 import org.apache.pekko.util.ByteString;
 import org.apache.pekko.util.ByteStringBuilder;
+import org.jspecify.annotations.Nullable;
 
 /** Builds HTTP responses and their common headers. */
 public final class Responses {
@@ -120,6 +122,11 @@ public final class Responses {
   /** Builds a 200 response with a JSON body. */
   public static HttpResponse ok(Object document) {
     return json(200, headers(), document);
+  }
+
+  /** Returns the document, or 404 with the given detail if there is none. */
+  public static HttpResponse found(@Nullable Object document, String otherwise) {
+    return document == null ? Problems.response(ProblemType.NOT_FOUND, otherwise) : ok(document);
   }
 
   public static HttpResponse json(int status, List<HttpHeader> headers, Object document) {

@@ -3,19 +3,13 @@ package aitta.server.frontend.http.response;
 import aitta.api.SiblingList;
 import aitta.core.version.ClientView;
 import aitta.core.version.Version;
-import java.util.ArrayList;
-import java.util.List;
 
 /** Converts siblings (concurrent versions of a key) to their JSON documents. */
 public final class SiblingsJson {
   private SiblingsJson() {}
 
   public static SiblingList of(ClientView.Several several, long nowMillis) {
-    List<SiblingList.Sibling> siblings = new ArrayList<>(several.versions().size());
-    for (Version version : several.versions()) {
-      siblings.add(of(version, nowMillis));
-    }
-    return new SiblingList(siblings);
+    return new SiblingList(several.versions().stream().map(one -> of(one, nowMillis)).toList());
   }
 
   /**

@@ -2,7 +2,6 @@ package aitta.server.frontend.http.settings;
 
 import aitta.api.ProblemType;
 import aitta.server.frontend.http.response.Refusal;
-import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -31,9 +30,7 @@ public record ServerNames(Set<String> own, Set<String> added) {
   }
 
   private static Set<String> lowerCase(Set<String> names) {
-    Set<String> all = new HashSet<>();
-    names.forEach(name -> all.add(name.toLowerCase(Locale.ROOT)));
-    return Set.copyOf(all);
+    return Set.copyOf(names.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList());
   }
 
   /** The host name and port from an Origin or Host header. */

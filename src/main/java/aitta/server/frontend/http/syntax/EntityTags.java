@@ -58,16 +58,10 @@ public record EntityTags(boolean any, Set<String> strong, Set<String> weak) {
     }
     boolean isWhole = value.substring(end).chars().allMatch(rest -> rest == ' ' || rest == ',');
     if (!isWhole || strong.isEmpty() && weak.isEmpty()) {
-      throw illFormed(header, value);
+      throw Refusal.invalid(
+          "header %s is '%s'; it must be * or entity tags in double quotes, separated by commas"
+              .formatted(header, Refusal.truncate(value)));
     }
     return new EntityTags(false, strong, weak);
-  }
-
-  private static Refusal illFormed(String header, String value) {
-    String shown = Refusal.truncate(value);
-    return Refusal.invalid(
-        String.format(
-            "header %s is '%s'; it must be * or entity tags in double quotes, separated by commas",
-            header, shown));
   }
 }

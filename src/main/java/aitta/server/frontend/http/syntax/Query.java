@@ -6,8 +6,9 @@ import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.settings.HttpServerSettings;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -16,16 +17,13 @@ import java.util.regex.Pattern;
  * with an error that names it, because ignoring it could silently change what the client asked for.
  */
 public final class Query {
-  private static final Query NONE = new Query(List.of(), List.of());
+  private static final Query NONE = new Query();
   private static final Pattern TIMEOUT = Pattern.compile("(?:^|&)timeout=(\\w+)");
 
-  private final List<String> names;
-  private final List<String> values; // one character per byte, see PercentText
+  private final Map<String, String> values =
+      new HashMap<>(); // one character per byte, see PercentText
 
-  private Query(List<String> names, List<String> values) {
-    this.names = names;
-    this.values = values;
-  }
+  private Query() {}
 
   /**
    * Extracts the {@code timeout} parameter from a raw query string without validating the rest.
@@ -50,15 +48,11 @@ public final class Query {
     if (raw == null || raw.isEmpty()) {
       return NONE;
     }
-    Query query = new Query(new ArrayList<>(), new ArrayList<>());
-    int start = 0;
-    while (start <= raw.length()) {
-      int end = raw.indexOf('&', start);
-      end = end < 0 ? raw.length() : end;
-      if (end > start) {
-        query.add(raw.substring(start, end), known);
+    Query query = new Query();
+    for (String pair : raw.split("&")) {
+      if (!pair.isEmpty()) {
+        query.add(pair, known);
       }
-      start = end + 1;
     }
     return query;
   }
@@ -75,17 +69,15 @@ public final class Query {
                   ? "this endpoint takes no parameters"
                   : "supported parameters: " + String.join(", ", known)));
     }
-    if (names.contains(name)) {
+    if (values.containsKey(name)) {
       throw Refusal.invalid("parameter '" + name + "' is given twice; give it once");
     }
-    names.add(name);
-    values.add(equals < 0 ? "" : PercentText.decodeForm(pair.substring(equals + 1)));
+    values.put(name, equals < 0 ? "" : PercentText.decodeForm(pair.substring(equals + 1)));
   }
 
   /** Returns the value of a parameter with one character per byte, or null if it is absent. */
   public String text(String name) {
-    int at = names.indexOf(name);
-    return at < 0 ? null : values.get(at);
+    return values.get(name);
   }
 
   /** Returns the value of a required parameter, or refuses the request if it is absent. */
@@ -109,14 +101,8 @@ public final class Query {
   }
 
   public boolean flag(String name, boolean otherwise) throws Refusal {
-    String text = text(name);
-    if (text == null) {
-      return otherwise;
-    }
-    if (!text.equals("true") && !text.equals("false")) {
-      throw illFormed(name, text, "true or false");
-    }
-    return text.equals("true");
+    String text = choice(name, List.of("true", "false"));
+    return text == null ? otherwise : text.equals("true");
   }
 
   public int number(String name, int least, int most, int otherwise) throws Refusal {
@@ -137,11 +123,7 @@ public final class Query {
 
   /** Returns whether the parameter is present. Any value other than {@code word} is refused. */
   public boolean word(String name, String word) throws Refusal {
-    String text = text(name);
-    if (text != null && !text.equals(word)) {
-      throw illFormed(name, text, word);
-    }
-    return text != null;
+    return choice(name, List.of(word)) != null;
   }
 
   /**
