@@ -2,6 +2,7 @@ package aitta.cli;
 
 import aitta.cli.option.ExitCodes;
 import aitta.cli.subcommand.Subcommand;
+import aitta.server.support.security.BadCredentialsException;
 import aitta.server.support.security.Grant;
 import aitta.server.support.security.Role;
 import aitta.server.support.security.TokenTable;
@@ -141,7 +142,7 @@ final class TokenCommand extends Subcommand {
   private TokenTable check(String lines) {
     try {
       return TokensFile.parse(lines);
-    } catch (TokensFile.MalformedException e) {
+    } catch (BadCredentialsException e) {
       throw usageError(e.getMessage());
     }
   }

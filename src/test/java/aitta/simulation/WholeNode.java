@@ -11,9 +11,9 @@ import aitta.server.cluster.membership.directory.MemberRoles;
 import aitta.server.cluster.membership.join.JoinTimeouts;
 import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.cluster.membership.view.Readiness;
+import aitta.server.node.IdlePart;
 import aitta.server.node.Lifecycle;
 import aitta.server.node.Node;
-import aitta.server.node.Part;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.config.HostPort;
 import aitta.server.support.config.Settings;
@@ -290,7 +290,7 @@ final class WholeNode {
       gossip.start(parent, parent.getSelf().path().child("node"));
       Behavior<Node.Command> node =
           lifecycle.guardian(
-              roles, any -> gossip, Part.NONE, data, this::end, made -> context = made);
+              roles, any -> gossip, IdlePart.INSTANCE, data, this::end, made -> context = made);
       guardian = parent.spawn(node, "node");
       return data.reportingFailures(parent);
     }

@@ -386,7 +386,7 @@ final class DataWiring {
     Ring ring = shared.owners().ring();
     return new Backups(
         system,
-        BackupStorage.at(settings.backup().dir().absolute(), node.directory().path()),
+        BackupStorage.at(settings.backupDir().absolute(), node.directory().path()),
         new NodeIdentity(
             settings.cluster().name(),
             ring.id(),

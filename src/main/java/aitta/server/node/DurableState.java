@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.apache.commons.io.function.Uncheck;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,12 +69,8 @@ final class DurableState {
    * are not mistaken for complete ones.
    */
   private static void distrust(DataDirectory directory) {
-    try {
-      if (directory.hasMadeRanges()) {
-        directory.distrust();
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    if (directory.hasMadeRanges()) {
+      Uncheck.run(directory::distrust);
     }
   }
 

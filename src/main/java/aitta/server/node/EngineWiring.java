@@ -1,6 +1,12 @@
 package aitta.server.node;
 
+import static aitta.server.support.concurrent.Supervision.STORAGE;
+
+import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
+import aitta.core.version.Dot;
+import aitta.server.cluster.changes.LogStarts;
+import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.RouteTable;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.RangeMessage;
@@ -10,16 +16,22 @@ import aitta.server.eventual.coordinator.CoordinatorContext;
 import aitta.server.node.Instrumentation.RandomUse;
 import aitta.server.store.Engines;
 import aitta.server.store.PeerRequests;
+import aitta.server.strong.execution.ExecutionResources;
 import aitta.server.strong.replica.RaftRouter;
+import aitta.server.strong.replica.RaftSetup;
+import aitta.server.strong.replica.RaftStates;
 import aitta.server.strong.replica.RaftStatistics;
+import aitta.server.strong.replica.RaftTransfers;
 import aitta.server.strong.routing.LeaderCache;
 import aitta.server.strong.table.LostRaftLogs;
 import aitta.server.support.concurrent.Spawner;
 import aitta.server.support.memory.Accounts;
 import aitta.server.support.throttle.ResponseThrottle;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
 /**
  * Creates and connects both storage engines: the replicas, the hint store, the coordinators, and
@@ -46,7 +58,7 @@ public final class EngineWiring {
     routes = new RouteTable(metadata::view, owners, metadata::spreadOf);
     local = new EventualWiring(setup, this::mayVote);
     lostLogs = setup.disk().lostLogs(owners);
-    logs = StrongWiring.start(setup, lostLogs, logStatistics, local.signals());
+    logs = startRaft();
     local.startHints(routes);
     engines = startEngines();
     repair = new RepairWiring(setup, local, logs);
@@ -146,5 +158,50 @@ public final class EngineWiring {
 
   public RepairWiring repair() {
     return repair;
+  }
+
+  /** Creates the actors for the Raft groups that store strong buckets, one group per range. */
+  private RaftRouter startRaft() {
+    SharedContext shared = setup.shared();
+    Instrumentation instrumentation = setup.instrumentation();
+    EngineLimits.Raft limits = setup.limits().raft();
+    RaftRouter router =
+        RaftRouter.start(
+            new RaftSetup(
+                shared.self(),
+                setup.disk().raftStore(),
+                shared.clock(),
+                shared.peers(),
+                setup.random(RandomUse.RAFT),
+                range -> instrumentation.voters(RaftSetup.membersOf(shared.owners(), range)),
+                setup.executor(),
+                instrumentation.execution(
+                    ExecutionResources.of(
+                        setup.limits().accounts().execution(), limits.maxRunTime())),
+                lostLogs,
+                new RaftStates(),
+                limits.diskBudget(),
+                new RaftTransfers(
+                    setup.limits().accounts().storing(),
+                    limits.minBatchBytes(),
+                    limits.maxBatchBytes()),
+                setup.retention(),
+                new LogStarts(shared.self(), Dot.drawWriter(setup.random(RandomUse.RAFT_FEEDS))),
+                logStatistics,
+                local.signals()),
+            setup.disk()::logTable,
+            instrumentation::raftReplicaFailed,
+            supervisor -> setup.spawn(supervisor, "raft", STORAGE),
+            setup.guardian().getSystem().scheduler());
+
+    // Start the Raft replicas eagerly. A replica that has lost data must recover while the other
+    // owners are still available, not after one of them has failed.
+    setup.disk().raftRanges(lostLogs).forEach(router::begin);
+    setup.metadata().watch(view -> router.viewChanged(shared.owners(), reachable(view)));
+    return router;
+  }
+
+  private static Set<NodeId> reachable(ClusterView view) {
+    return view.peers().keySet().stream().filter(view::isReachable).collect(Collectors.toSet());
   }
 }

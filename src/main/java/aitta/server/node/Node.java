@@ -18,7 +18,6 @@ import aitta.server.cluster.membership.view.LocalNode;
 import aitta.server.cluster.membership.view.MemberDirectory;
 import aitta.server.cluster.membership.view.Readiness;
 import aitta.server.cluster.membership.view.RingRegistry;
-import aitta.server.cluster.membership.view.ViewBoard;
 import aitta.server.cluster.settings.BucketRegistry;
 import aitta.server.cluster.settings.BucketSnapshot;
 import aitta.server.cluster.settings.LogLevels;
@@ -40,6 +39,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -130,8 +130,8 @@ public final class Node extends AbstractBehavior<Node.Command> {
     LocalNode self =
         new LocalNode(
             roles, Lifecycle.compatibility(wiring.settings()), gossip.address(), gossip.uid());
-    ViewBoard board =
-        new ViewBoard(
+    AtomicReference<ClusterView> board =
+        new AtomicReference<>(
             new ClusterView(
                 self.node(),
                 self.roles().start(),
@@ -143,7 +143,8 @@ public final class Node extends AbstractBehavior<Node.Command> {
                 MemberDirectory.EMPTY));
     ActorRef<Object> replicator =
         context.spawn(
-            OutsiderReplicator.create(gossip, board, replicatedItems()), OutsiderReplicator.NAME);
+            OutsiderReplicator.create(gossip, board::get, replicatedItems()),
+            OutsiderReplicator.NAME);
     ActorRef<Membership.Command> membership =
         context.spawn(
             Membership.create(
@@ -204,7 +205,7 @@ public final class Node extends AbstractBehavior<Node.Command> {
             wiring.settings(),
             Accounts.of(wiring.settings().memory().shares()),
             directory,
-            board,
+            board::get,
             () -> readiness,
             new BucketRegistry(
                 context.getSystem(),
@@ -253,12 +254,7 @@ public final class Node extends AbstractBehavior<Node.Command> {
   }
 
   private void start(Part part, String name, Command started) {
-    CompletionStage<Done> stage;
-    try {
-      stage = part.start(getContext(), node);
-    } catch (RuntimeException e) {
-      stage = CompletableFuture.failedStage(e);
-    }
+    CompletionStage<Done> stage = Stages.start(() -> part.start(getContext(), node));
     ActorRef<Command> self = getContext().getSelf();
     stage.whenComplete(
         (done, failure) -> {

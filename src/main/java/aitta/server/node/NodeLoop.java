@@ -295,7 +295,7 @@ public final class NodeLoop {
     }
     system.terminate();
     try {
-      system.getWhenTerminated().toCompletableFuture().get(limit.toMillis(), TimeUnit.MILLISECONDS);
+      terminated.get(limit.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       LOG.warn("The actor system did not terminate within {}", limit);
     } catch (InterruptedException e) {

@@ -42,6 +42,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.apache.commons.io.function.Uncheck;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.setup.Setup;
@@ -106,17 +107,13 @@ final class NodeStorage implements EngineDisk {
 
   private static RunMark begin(Settings settings, DataDirectory directory) {
     boolean periodic = settings.storage().durability() == Durability.PERIODIC;
-    try {
-      RunMark mark = RunMark.begin(directory, periodic);
-      if (mark.isSuspect()) {
-        LOG.warn(
-            "This machine may have stopped before the last acknowledged writes were on disk;"
-                + " replicas are trusted once enough other owners have verified them");
-      }
-      return mark;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    RunMark mark = Uncheck.get(() -> RunMark.begin(directory, periodic));
+    if (mark.isSuspect()) {
+      LOG.warn(
+          "This machine may have stopped before the last acknowledged writes were on disk;"
+              + " replicas are trusted once enough other owners have verified them");
     }
+    return mark;
   }
 
   private StateSettings stateSettings() {

@@ -3,7 +3,6 @@ package aitta.server.node;
 import aitta.server.cluster.NodeContext;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.setup.Setup;
@@ -17,24 +16,6 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * always called, after the actor system has terminated.
  */
 public interface Part {
-  /** A component that does nothing, for a node without front ends or without data. */
-  Part NONE =
-      new Part() {
-        @Override
-        public CompletionStage<Done> start(ActorContext<?> guardian, NodeContext context) {
-          return stop();
-        }
-
-        @Override
-        public CompletionStage<Done> stop() {
-          return CompletableFuture.completedFuture(Done.getInstance());
-        }
-
-        @Override
-        public void close() {
-          // There is nothing to release.
-        }
-      };
 
   /** Returns the Pekko {@code Setup} objects to create the actor system with. */
   default List<Setup> setups() {

@@ -1,6 +1,5 @@
 package aitta.server.node;
 
-import aitta.server.cluster.membership.directory.ConfigCompatibility;
 import aitta.server.cluster.membership.directory.MemberRoles;
 import aitta.server.cluster.membership.view.Addresses;
 import aitta.server.support.config.Settings;
@@ -42,10 +41,7 @@ final class SystemConfig {
         "pekko.remote.artery.advanced.inbound-lanes", settings.memory().resources().inboundLanes());
 
     own.put("pekko.cluster.roles", List.copyOf(roles.toRoles()));
-    Config compat =
-        ConfigCompatibility.of(
-                settings.cluster().name(), settings.ring().ranges(), settings.ring().replicas())
-            .toConfig();
+    Config compat = Lifecycle.compatibility(settings).toConfig();
     return settings
         .pekko()
         .withFallback(ConfigFactory.parseMap(own, "settings of the node"))

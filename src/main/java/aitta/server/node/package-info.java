@@ -10,9 +10,10 @@
  *
  * <p>The simulation assembles its nodes with the same classes as production. {@code Lifecycle}
  * decides what happens between actor systems and creates the guardian. {@code EngineWiring} creates
- * both storage engines from an {@code EngineSetup}: {@code EventualWiring} and {@code StrongWiring}
- * create the replicas, and {@code RepairWiring} creates the background work. {@code DataWiring}
- * gives the engines RocksDB and Artery, and adds the services that are built on them.
+ * both storage engines from an {@code EngineSetup}. It starts the Raft groups, {@code
+ * EventualWiring} creates the eventual replicas, and {@code RepairWiring} creates the background
+ * work. {@code DataWiring} gives the engines RocksDB and Artery, and adds the services that are
+ * built on them.
  *
  * <p>Invariants:
  *

@@ -51,7 +51,8 @@ public final class InProcessNode implements AutoCloseable {
 
   private final Map<String, String> environment = new HashMap<>();
   private final Path home;
-  private BiFunction<Settings, DataDirectory, Part> dataPlane = (settings, directory) -> Part.NONE;
+  private BiFunction<Settings, DataDirectory, Part> dataPlane =
+      (settings, directory) -> IdlePart.INSTANCE;
   private String config = TestLimits.NODE_CONFIG + PEKKO;
   private long seedWaitMillis = 500;
   private NodeLoop loop;

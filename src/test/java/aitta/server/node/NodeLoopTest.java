@@ -58,7 +58,8 @@ class NodeLoopTest {
     try (DataDirectory directory =
         DataDirectory.open(
             settings.node().dataDir(), settings.node().id(), settings.cluster().name())) {
-      Parts parts = new Parts((s, d) -> Part.NONE, (s, d) -> Part.NONE, Optional.empty());
+      Parts parts =
+          new Parts((s, d) -> IdlePart.INSTANCE, (s, d) -> IdlePart.INSTANCE, Optional.empty());
       NodeLoop loop = new NodeLoop(settings, directory, parts, JoinTimeouts.DEFAULT);
       // Request the stop in advance. Otherwise the loop would run forever if it wrongly accepted
       // the setting.

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.cluster.typed.Cluster;
@@ -71,7 +72,7 @@ class RestartClusterTest {
       cluster.awaitConnected();
       assertThat(cluster.node(1).reachable()).containsExactly("n1", "n2");
       assertThat(cluster.node(1).view().outsiders()).containsExactly(new NodeId("n2"));
-      BucketUpdate update = BucketUpdate.of(BucketProperty.W, ConsistencyLevel.ALL);
+      BucketUpdate update = new BucketUpdate(Map.of()).with(BucketProperty.W, ConsistencyLevel.ALL);
       for (int from : List.of(1, 2)) {
         BucketProperties changed =
             cluster

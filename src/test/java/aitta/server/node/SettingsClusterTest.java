@@ -104,7 +104,7 @@ class SettingsClusterTest {
    */
   @Test
   void consecutiveChangesOnDifferentNodesAreBothPreserved() {
-    BucketUpdate toAll = BucketUpdate.of(BucketProperty.W, ConsistencyLevel.ALL);
+    BucketUpdate toAll = new BucketUpdate(Map.of()).with(BucketProperty.W, ConsistencyLevel.ALL);
     BucketProperties both =
         BucketSamples.of(
             LATEST.r(), ConsistencyLevel.ALL, LATEST.strict(), LATEST.latest(), LATEST.ttl());

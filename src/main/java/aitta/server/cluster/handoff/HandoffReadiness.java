@@ -5,12 +5,12 @@ import aitta.core.ring.NextReplicaSet;
 import aitta.core.ring.ReplicaSet;
 import aitta.server.cluster.peer.message.OwnerMessage.OwnerState;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -144,8 +144,8 @@ final class HandoffReadiness {
   Optional<String> missing() {
     Set<NodeId> silent = new TreeSet<>(owners());
     silent.removeAll(ownerStates.keySet());
-    Set<NodeId> unaware = nodes(one -> !isCurrent(one));
-    Set<NodeId> catchingUp = nodes(one -> !one.caughtUp());
+    List<NodeId> unaware = nodes(one -> !isCurrent(one));
+    List<NodeId> catchingUp = nodes(one -> !one.caughtUp());
     Set<NodeId> split = toCompare();
     if (wanted.isEmpty()) {
       return Optional.of("the range already has its target owners");
@@ -189,15 +189,11 @@ final class HandoffReadiness {
     return newOwner().isPresent() && !filled && owners && !isSealed();
   }
 
-  private Set<NodeId> nodes(java.util.function.Predicate<OwnerState> is) {
-    Set<NodeId> nodes = new HashSet<>();
-    ownerStates.forEach(
-        (node, answer) -> {
-          if (is.test(answer)) {
-            nodes.add(node);
-          }
-        });
-    return new TreeSet<>(nodes);
+  private List<NodeId> nodes(Predicate<OwnerState> is) {
+    return ownerStates.keySet().stream()
+        .filter(node -> is.test(ownerStates.get(node)))
+        .sorted()
+        .toList();
   }
 
   /**

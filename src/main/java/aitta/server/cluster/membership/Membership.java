@@ -20,7 +20,6 @@ import aitta.server.cluster.membership.view.ObservedMember;
 import aitta.server.cluster.membership.view.Readiness;
 import aitta.server.cluster.membership.view.RemoteMessage;
 import aitta.server.cluster.membership.view.RingState;
-import aitta.server.cluster.membership.view.ViewBoard;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.config.ClusterSettings;
 import aitta.server.support.config.HostPort;
@@ -31,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -168,7 +168,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
       JoinTimeouts times,
       ActorRef<OutsiderReplicator.Command> replicator,
       DataDirectory data,
-      ViewBoard board,
+      AtomicReference<ClusterView> board,
       ActorRef<Readiness> readiness,
       Consumer<ExitReason> end) {}
 

@@ -1,7 +1,5 @@
 package aitta.server.cluster.membership;
 
-import aitta.core.ring.Ring;
-import aitta.core.ring.RingFormat;
 import aitta.server.cluster.membership.view.RingRegistry;
 import aitta.server.cluster.membership.view.RingState;
 import aitta.server.support.serialization.Cbor;
@@ -13,12 +11,7 @@ import java.util.List;
  * RingRegistry} as {@link Cbor}.
  */
 public final class MembershipSerializer extends ManifestSerializer {
-  private static final Cbor CBOR =
-      new Cbor()
-          .compact(
-              Ring.class,
-              (ring, out) -> out.putRaw(RingFormat.encode(ring)),
-              in -> RingFormat.decode(in.getRaw(in.remaining())));
+  private static final Cbor CBOR = new Cbor().withRings();
 
   public MembershipSerializer() {
     super(

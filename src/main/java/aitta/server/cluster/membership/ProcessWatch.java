@@ -17,7 +17,6 @@ import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.stream.javadsl.Tcp;
-import org.apache.pekko.stream.javadsl.Tcp.OutgoingConnection;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -104,15 +103,13 @@ final class ProcessWatch {
 
   private void connect(Port port) {
     long begunNanos = System.nanoTime();
-    Pair<
-            CompletionStage<OutgoingConnection>,
-            Pair<CompletionStage<Done>, CompletableFuture<Optional<ByteString>>>>
-        connection =
-            Tcp.get(system)
-                .outgoingConnection(port.target.at().host(), port.target.at().port())
-                .joinMat(SILENT, Keep.both())
-                .run(system);
+    var connection =
+        Tcp.get(system)
+            .outgoingConnection(port.target.at().host(), port.target.at().port())
+            .joinMat(SILENT, Keep.both())
+            .run(system);
     port.connection = connection.second().second();
+    CompletionStage<Done> ended = connection.second().first();
     connection
         .first()
         .whenComplete(
@@ -120,25 +117,20 @@ final class ProcessWatch {
               if (refusal == null) {
                 port.wasOpen = true;
                 if (port.isClosed) {
-                  after(
-                      REOPEN_GRACE_PERIOD,
-                      () -> markAliveIfStillConnected(port, connection.second().first()));
+                  after(REOPEN_GRACE_PERIOD, () -> markAliveIfStillConnected(port, ended));
                 }
               } else if (port.wasOpen && !port.isClosed) {
                 port.isClosed = true;
                 changed.run();
               }
             });
-    connection
-        .second()
-        .first()
-        .whenComplete(
-            (done, failure) -> {
-              long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos);
-              after(
-                  millis < RECONNECT_BACKOFF.toMillis() ? RECONNECT_BACKOFF : IMMEDIATE_RECONNECT,
-                  () -> connectAgain(port));
-            });
+    ended.whenComplete(
+        (done, failure) -> {
+          long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos);
+          after(
+              millis < RECONNECT_BACKOFF.toMillis() ? RECONNECT_BACKOFF : IMMEDIATE_RECONNECT,
+              () -> connectAgain(port));
+        });
   }
 
   private void markAliveIfStillConnected(Port port, CompletionStage<Done> end) {

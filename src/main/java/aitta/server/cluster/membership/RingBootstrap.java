@@ -3,7 +3,6 @@ package aitta.server.cluster.membership;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Ring;
-import aitta.core.ring.RingMember;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.directory.DirectoryClaims;
 import aitta.server.cluster.membership.directory.RingVote;
@@ -286,8 +285,7 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
   }
 
   private Behavior<Command> onPropose(Propose message) {
-    Set<NodeId> ids =
-        message.ring().members().values().stream().map(RingMember::id).collect(Collectors.toSet());
+    Set<NodeId> ids = message.ring().members().keySet();
     boolean bound = ring.isPresent() || proposal != null && proposal.decided();
     BootstrapVote.VoteResult answer =
         BootstrapVote.decideVote(

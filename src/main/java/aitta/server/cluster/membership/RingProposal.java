@@ -7,10 +7,10 @@ import aitta.server.cluster.membership.directory.ConfigCompatibility;
 import aitta.server.cluster.membership.view.ObservedMember;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 
 /**
  * A ring that this node has proposed, together with the members that have voted for it and those
@@ -21,7 +21,6 @@ final class RingProposal {
 
   private final Ring ring;
   private final List<byte[]> secrets;
-  private final SortedSet<NodeId> members;
   private final SortedSet<NodeId> granted = new TreeSet<>();
   private final SortedSet<NodeId> kept = new TreeSet<>();
   private boolean decided;
@@ -29,10 +28,6 @@ final class RingProposal {
   private RingProposal(Ring ring, List<byte[]> secrets) {
     this.ring = ring;
     this.secrets = secrets;
-    this.members =
-        ring.members().values().stream()
-            .map(RingMember::id)
-            .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /** Creates a proposal for a ring of these members, with a new ring id and signing secret. */
@@ -60,12 +55,12 @@ final class RingProposal {
     return ring;
   }
 
-  List<byte[]> secrets() {
-    return secrets;
+  Set<NodeId> members() {
+    return ring.members().keySet();
   }
 
-  SortedSet<NodeId> members() {
-    return members;
+  List<byte[]> secrets() {
+    return secrets;
   }
 
   SortedSet<NodeId> granted() {

@@ -5,10 +5,10 @@ import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.LocalNode;
 import aitta.server.cluster.membership.view.MemberDirectory;
 import aitta.server.cluster.membership.view.NodeStatus;
-import aitta.server.cluster.membership.view.ViewBoard;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -18,14 +18,18 @@ import org.apache.pekko.actor.typed.ActorRef;
 final class ViewPublisher {
   private final LocalNode self;
   private final DataDirectory data;
-  private final ViewBoard board;
+  private final AtomicReference<ClusterView> board;
   private final PeerDirectory knownPeers;
   private final List<ActorRef<ClusterView>> watchers = new ArrayList<>();
   private Optional<ActorRef<RingBootstrap.Command>> bootstrap = Optional.empty();
   private Optional<ActorRef<RingKeeper.Command>> keeper = Optional.empty();
   private RingBootstrap.MembershipUpdate last; // null until the bootstrap actor has had one
 
-  ViewPublisher(LocalNode self, DataDirectory data, ViewBoard board, PeerDirectory knownPeers) {
+  ViewPublisher(
+      LocalNode self,
+      DataDirectory data,
+      AtomicReference<ClusterView> board,
+      PeerDirectory knownPeers) {
     this.self = self;
     this.data = data;
     this.board = board;
@@ -65,7 +69,7 @@ final class ViewPublisher {
   void publish(MemberDirectory members, RingBootstrap.MembershipUpdate update) {
     ClusterView view = knownPeers.view(self, members, update.ring(), update.secrets(), data);
     if (!view.equals(board.get())) {
-      board.publish(view);
+      board.set(view);
       watchers.forEach(watcher -> watcher.tell(view));
     }
     if (!update.equals(last)) {

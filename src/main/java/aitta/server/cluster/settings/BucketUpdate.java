@@ -19,11 +19,6 @@ public record BucketUpdate(Map<String, String> changes) {
     changes = Map.copyOf(changes);
   }
 
-  /** Returns an update that sets one property. A null value clears the property. */
-  public static BucketUpdate of(BucketProperty property, Object value) {
-    return new BucketUpdate(Map.of()).with(property, value);
-  }
-
   /**
    * Returns an update that closes or reopens a bucket on behalf of {@code node}. While any node has
    * closed a bucket, all nodes reject requests to that bucket.

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * The settings that can be changed at runtime. Their keys match those in the configuration file.
@@ -36,6 +35,9 @@ public enum RuntimeSetting {
   public static final String LOGGER = "log.level.";
 
   private static final Pattern LOGGER_NAME = Pattern.compile("[A-Za-z0-9_.$-]{1,128}");
+
+  private static final List<String> LEVELS =
+      Arrays.stream(Level.values()).map(level -> level.name().toLowerCase(Locale.ROOT)).toList();
 
   private enum Form {
     RATE,
@@ -136,13 +138,7 @@ public enum RuntimeSetting {
           value.isEmpty() || BackupSchedule.parse(value) != null
               ? null
               : "a schedule such as 'shop every 1m keep 7d', or empty to disable it";
-      default ->
-          level(value) != null
-              ? null
-              : "one of "
-                  + Arrays.stream(Level.values())
-                      .map(level -> level.name().toLowerCase(Locale.ROOT))
-                      .collect(Collectors.joining(", "));
+      case LEVEL -> LEVELS.contains(value) ? null : "one of " + String.join(", ", LEVELS);
     };
   }
 
@@ -160,12 +156,5 @@ public enum RuntimeSetting {
     } catch (IllegalArgumentException e) {
       return -1;
     }
-  }
-
-  private static Level level(String text) {
-    return Arrays.stream(Level.values())
-        .filter(level -> level.name().toLowerCase(Locale.ROOT).equals(text))
-        .findFirst()
-        .orElse(null);
   }
 }

@@ -5,19 +5,16 @@ import aitta.server.support.config.Settings;
 import aitta.server.support.config.Sizes;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * The runtime settings that are in effect on this node. This class is thread-safe, and reading a
  * setting takes no lock.
  */
 public final class RuntimeSettings {
-  /** Receives all current values whenever any of them changes. */
-  public interface Listener {
-    void changed(Map<String, String> values);
-  }
 
   private final Map<String, String> own;
-  private final Listener listener;
+  private final Consumer<Map<String, String>> listener;
   private volatile Map<String, String> values;
 
   /**
@@ -25,7 +22,7 @@ public final class RuntimeSettings {
    *
    * @param listener is notified after each change of the values
    */
-  public RuntimeSettings(Settings settings, Listener listener) {
+  public RuntimeSettings(Settings settings, Consumer<Map<String, String>> listener) {
     this.own = RuntimeSetting.of(settings);
     this.listener = listener;
     this.values = Map.copyOf(own);
@@ -48,7 +45,7 @@ public final class RuntimeSettings {
     all.putAll(changes);
     if (!all.equals(values)) {
       values = Map.copyOf(all);
-      listener.changed(all);
+      listener.accept(all);
     }
   }
 

@@ -176,12 +176,10 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
                 // A timeout makes the actor fail, so allow enough time for a very slow machine.
                 10));
     table.scopes().forEach(this::adopt);
-    IntStream.range(0, SettingsTable.PARTS)
-        .forEach(
-            part -> {
-              replicator.subscribe(new PartKey(part), Changed::new);
-              restore(part);
-            });
+    for (int part = 0; part < SettingsTable.PARTS; part++) {
+      replicator.subscribe(new PartKey(part), Changed::new);
+      restore(part);
+    }
   }
 
   /** Returns the keys under which the settings are replicated. */

@@ -78,13 +78,8 @@ public final class SettingsTable extends AbstractReplicatedData<SettingsTable>
   /** Returns the current values of a scope by name, without removed ones. */
   public Map<String, String> values(String scope) {
     Map<String, String> values = new TreeMap<>();
-    entries(scope)
-        .forEach(
-            (name, entry) -> {
-              if (!entry.text().isEmpty()) {
-                values.put(name, entry.text());
-              }
-            });
+    entries(scope).forEach((name, entry) -> values.put(name, entry.text()));
+    values.values().removeIf(String::isEmpty);
     return values;
   }
 

@@ -81,14 +81,11 @@ public record RepairRequestHandler(
   }
 
   private int[] caughtUp() {
-    return replicas.ranges().stream()
-        .filter(range -> is(range, RecoveryState.CAUGHT_UP))
-        .mapToInt(range -> range)
-        .toArray();
+    return replicas.ranges().stream().filter(this::isCaughtUp).mapToInt(range -> range).toArray();
   }
 
-  private boolean is(int range, RecoveryState recovery) {
-    return replicas.of(range).filter(replica -> replica.recovery() == recovery).isPresent();
+  private boolean isCaughtUp(int range) {
+    return replicas.of(range).filter(one -> one.recovery() == RecoveryState.CAUGHT_UP).isPresent();
   }
 
   private PeerMessage.PeerResponse acceptLoss(RangeMessage.AcceptLoss accept) {
@@ -98,7 +95,7 @@ public record RepairRequestHandler(
       String detail = "this node has no replica of range " + range + " yet";
       return new PeerMessage.Refused(accept.id(), Reason.NOT_OWNER, detail);
     }
-    if (!is(range, RecoveryState.CAUGHT_UP)) {
+    if (!isCaughtUp(range)) {
       LOG.warn(
           "range {}: an operator has accepted data loss; the range resumes with the data of the reachable nodes",
           range);

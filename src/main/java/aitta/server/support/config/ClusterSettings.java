@@ -1,6 +1,5 @@
 package aitta.server.support.config;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -47,7 +46,8 @@ public record ClusterSettings(
     String host = HostPort.canonical(reader.text("aitta.cluster.host"));
     checkHost("aitta.cluster.host", host);
     int port = reader.port("aitta.cluster.port");
-    List<HostPort> seeds = seeds(reader);
+    List<HostPort> seeds =
+        reader.words("aitta.cluster.seeds").stream().map(ClusterSettings::seed).distinct().toList();
     return new ClusterSettings(
         reader.name("aitta.cluster.name"),
         host,
@@ -59,16 +59,12 @@ public record ClusterSettings(
             : reader.integer("aitta.cluster.initial-nodes", 0, 1000));
   }
 
-  private static List<HostPort> seeds(SettingReader reader) {
-    List<HostPort> seeds = new ArrayList<>();
-    for (String word : reader.words("aitta.cluster.seeds")) {
-      try {
-        seeds.add(HostPort.parse(word));
-      } catch (IllegalArgumentException e) {
-        throw new InvalidSettingException("aitta.cluster.seeds", word, e.getMessage());
-      }
+  private static HostPort seed(String word) {
+    try {
+      return HostPort.parse(word);
+    } catch (IllegalArgumentException e) {
+      throw new InvalidSettingException("aitta.cluster.seeds", word, e.getMessage());
     }
-    return seeds.stream().distinct().toList();
   }
 
   private static void checkHost(String setting, String host) {

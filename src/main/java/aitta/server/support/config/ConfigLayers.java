@@ -108,10 +108,7 @@ final class ConfigLayers {
   private static void refuse(Config merged, String key, Set<String> known) {
     Object value = merged.hasPath(key) ? merged.getValue(key).unwrapped() : "";
     String wanted = "is not a setting" + NearestName.hint(key, known);
-    InvalidSettingException invalid = new InvalidSettingException(key, value, wanted);
-    throw merged.hasPath(key)
-        ? invalid.from(SettingOrigin.of(merged.getValue(key).origin()))
-        : invalid;
+    throw new InvalidSettingException(key, value, wanted).from(merged);
   }
 
   private static String firstKeyUnder(Config merged, String root) {

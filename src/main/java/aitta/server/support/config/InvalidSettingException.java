@@ -1,6 +1,8 @@
 package aitta.server.support.config;
 
 import aitta.core.model.ExplainedFailure;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigOrigin;
 
 /**
  * Thrown when a setting is invalid. The message gives the setting, its value, where the value came
@@ -46,8 +48,22 @@ public final class InvalidSettingException extends RuntimeException implements E
     return setting;
   }
 
-  /** Returns a copy of this exception whose message also says where the value came from. */
-  InvalidSettingException from(SettingOrigin origin) {
-    return new InvalidSettingException(setting, value, requirement, origin.subject(setting, value));
+  /**
+   * Returns this error with the source of the value in its message, such as {@code AITTA_RANGES =
+   * 100 (sets aitta.ring.ranges)}.
+   */
+  InvalidSettingException from(Config merged) {
+    String given = value.isEmpty() ? "" : " = " + value;
+    String subject = setting + given;
+    if (merged.hasPath(setting)) {
+      ConfigOrigin origin = merged.getValue(setting).origin();
+      if (EnvironmentVariable.isVariable(origin.description())) {
+        subject = origin.description() + given + " (sets " + setting + ")";
+      } else if (origin.resource() == null && origin.filename() != null) {
+        // The built-in defaults are a resource, which also has a file name outside a jar.
+        subject += " (" + origin.filename() + ", line " + origin.lineNumber() + ")";
+      }
+    }
+    return new InvalidSettingException(setting, value, requirement, subject);
   }
 }

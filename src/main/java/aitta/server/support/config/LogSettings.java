@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +33,7 @@ public record LogSettings(
 
   static LogSettings read(SettingReader reader) {
     return new LogSettings(
-        reader.choice("aitta.log.level", Level.class),
+        reader.choice("aitta.log.level", List.of(Level.values())),
         reader.path("aitta.log.file"),
         reader.size("aitta.log.max-file-size", "64KiB", "1GiB"),
         reader.integer("aitta.log.max-files", 1, 20),

@@ -15,7 +15,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * Reads and validates typed values from the merged configuration, and records which keys were read.
@@ -31,12 +30,6 @@ final class SettingReader {
   /** Returns the keys that have been read so far. */
   Set<String> keys() {
     return read;
-  }
-
-  SettingOrigin origin(String key) {
-    return merged.hasPath(key)
-        ? SettingOrigin.of(merged.getValue(key).origin())
-        : SettingOrigin.DEFAULT;
   }
 
   String text(String key) {
@@ -113,7 +106,7 @@ final class SettingReader {
   }
 
   boolean flag(String key) {
-    return choice(key, Flag.class) == Flag.TRUE;
+    return choice(key, List.of(true, false));
   }
 
   Duration duration(String key, String least, String most) {
@@ -142,6 +135,17 @@ final class SettingReader {
         .orElseThrow(() -> new InvalidSettingException(key, "", "must be the name of a folder"));
   }
 
+  /** Reads a backup location. An error omits any credentials that the text contains. */
+  BackupLocation backupLocation(String key) {
+    String text = text(key);
+    try {
+      return BackupLocation.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new InvalidSettingException(
+          key, BackupLocation.withoutCredentials(text), e.getMessage());
+    }
+  }
+
   /** Refuses text that would silently become a directory named "~" or "s3:". */
   static Path parsePath(String text) {
     if (text.matches("(?is)(~|[a-z0-9]+:/).*")) {
@@ -156,20 +160,13 @@ final class SettingReader {
   }
 
   /** Reads one of the constants of {@code type}, written in lower case. */
-  <E extends Enum<E>> E choice(String key, Class<E> type) {
-    return as(
-        key,
-        text -> {
-          for (E constant : type.getEnumConstants()) {
-            if (constant.name().toLowerCase(Locale.ROOT).equals(text)) {
-              return constant;
-            }
-          }
-          throw new IllegalArgumentException(
-              Arrays.stream(type.getEnumConstants())
-                  .map(constant -> constant.name().toLowerCase(Locale.ROOT))
-                  .collect(Collectors.joining(", ", "must be one of ", "")));
-        });
+  <T> T choice(String key, List<T> choices) {
+    List<String> words =
+        choices.stream().map(one -> one.toString().toLowerCase(Locale.ROOT)).toList();
+    String word = text(key);
+    InvalidSettingException.unless(
+        words.contains(word), key, word, "must be one of " + String.join(", ", words));
+    return choices.get(words.indexOf(word));
   }
 
   /**
@@ -209,10 +206,5 @@ final class SettingReader {
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException("must be a number, such as 1.5", e);
     }
-  }
-
-  private enum Flag {
-    TRUE,
-    FALSE
   }
 }

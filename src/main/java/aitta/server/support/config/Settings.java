@@ -30,7 +30,7 @@ public record Settings(
     RepairSettings repair,
     HandoffSettings handoff,
     TombstoneSettings tombstone,
-    BackupSettings backup,
+    BackupLocation backupDir,
     ClockSettings clock,
     SecuritySettings security,
     LogSettings log,
@@ -86,7 +86,7 @@ public record Settings(
       NetworkExposure.requireAuthentication(settings.cluster(), settings.security());
       return settings;
     } catch (InvalidSettingException e) {
-      throw e.from(reader.origin(e.setting()));
+      throw e.from(merged);
     }
   }
 
@@ -109,7 +109,7 @@ public record Settings(
         RepairSettings.read(reader),
         HandoffSettings.read(reader),
         TombstoneSettings.read(reader),
-        BackupSettings.read(reader),
+        reader.backupLocation("aitta.backup.dir"),
         ClockSettings.read(reader),
         SecuritySettings.read(reader),
         LogSettings.read(reader),

@@ -1,6 +1,7 @@
 package aitta.server.support.config;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalLong;
 
 /**
@@ -26,7 +27,7 @@ public record StorageSettings(
 
   static StorageSettings read(SettingReader reader) {
     return new StorageSettings(
-        reader.choice("aitta.storage.durability", Durability.class),
+        reader.choice("aitta.storage.durability", List.of(Durability.values())),
         reader.duration("aitta.storage.sync-interval", "10ms", "10s"),
         reader.smallSize("aitta.storage.blob-threshold", "256B", "16MiB"),
         reader.size("aitta.storage.disk-reserve", "1MiB", "1TiB"),

@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -70,7 +69,9 @@ public final class Credentials implements AutoCloseable {
    * @throws InvalidSettingException if a file is unreadable or invalid
    */
   public static Credentials open(SecuritySettings settings) {
-    FileAccess.warnings(settings).forEach(LOG::warn);
+    settings.secretFile().ifPresent(Credentials::warnIfReadable);
+    settings.tls().ifPresent(tls -> warnIfReadable(tls.key()));
+    settings.tokensFile().ifPresent(Credentials::warnIfWritable);
     TlsIdentity.Use use =
         settings.secretFile().isPresent() ? TlsIdentity.Use.CLIENTS : TlsIdentity.Use.PEERS;
     Credentials opened =
@@ -85,59 +86,55 @@ public final class Credentials implements AutoCloseable {
   }
 
   private static WatchedFiles<TokenTable> tokens(Path file) {
-    try {
-      return new WatchedFiles<>("Tokens", List.of(file), files -> tokens(file, files.get(0)));
-    } catch (BadCredentialsException e) {
-      throw new InvalidSettingException("aitta.security.tokens-file", file, e.getMessage());
-    }
-  }
-
-  private static TokenTable tokens(Path file, byte[] bytes) throws BadCredentialsException {
-    try {
-      return TokensFile.parse(WatchedFiles.text(bytes));
-    } catch (TokensFile.MalformedException e) {
-      throw new BadCredentialsException(file + ": " + e.getMessage());
-    }
-  }
-
-  private static WatchedFiles<TlsIdentity> identity(SecuritySettings.Tls tls, TlsIdentity.Use use) {
-    List<Path> paths = List.of(tls.certificate(), tls.key(), tls.authorities());
-    try {
-      return new WatchedFiles<>("Certificate and key", paths, files -> identity(tls, use, files));
-    } catch (BadCredentialsException e) {
-      throw new InvalidSettingException(
-          "aitta.security.tls-cert", tls.certificate(), e.getMessage());
-    }
-  }
-
-  private static TlsIdentity identity(
-      SecuritySettings.Tls tls, TlsIdentity.Use use, List<byte[]> files)
-      throws BadCredentialsException {
-    Path at = tls.certificate();
-    try {
-      var chain = Pem.certificates(files.get(0));
-      at = tls.key();
-      var key = Pem.privateKey(files.get(1));
-      at = tls.authorities();
-      var authorities = Pem.certificates(files.get(2));
-      at = tls.certificate();
-      return TlsIdentity.of(chain, key, authorities, use, Instant.now());
-    } catch (BadCredentialsException e) {
-      throw new BadCredentialsException(at + ": " + e.getMessage());
-    }
+    return watch(
+        "Tokens",
+        "aitta.security.tokens-file",
+        List.of(file),
+        files -> in(file, () -> TokensFile.parse(WatchedFiles.text(files.get(0)))));
   }
 
   private static WatchedFiles<TlsIdentity> secrets(Path file) {
+    return watch(
+        "Secrets",
+        "aitta.security.secret-file",
+        List.of(file),
+        files ->
+            in(
+                file,
+                () -> PeerAuthority.identity(PeerSecret.parse(WatchedFiles.text(files.get(0))))));
+  }
+
+  private static WatchedFiles<TlsIdentity> identity(SecuritySettings.Tls tls, TlsIdentity.Use use) {
+    return watch(
+        "Certificate and key",
+        "aitta.security.tls-cert",
+        List.of(tls.certificate(), tls.key(), tls.authorities()),
+        files -> {
+          var chain = in(tls.certificate(), () -> Pem.certificates(files.get(0)));
+          var key = in(tls.key(), () -> Pem.privateKey(files.get(1)));
+          var trusted = in(tls.authorities(), () -> Pem.certificates(files.get(2)));
+          return in(
+              tls.certificate(), () -> TlsIdentity.of(chain, key, trusted, use, Instant.now()));
+        });
+  }
+
+  private static <T> WatchedFiles<T> watch(
+      String what, String setting, List<Path> paths, WatchedFiles.Reader<T> reader) {
     try {
-      return new WatchedFiles<>("Secrets", List.of(file), files -> secrets(file, files.get(0)));
+      return new WatchedFiles<>(what, paths, reader);
     } catch (BadCredentialsException e) {
-      throw new InvalidSettingException("aitta.security.secret-file", file, e.getMessage());
+      throw new InvalidSettingException(setting, paths.get(0), e.getMessage());
     }
   }
 
-  private static TlsIdentity secrets(Path file, byte[] bytes) throws BadCredentialsException {
+  private interface Parser<T> {
+    T parse() throws BadCredentialsException;
+  }
+
+  /** Runs a parser, and names the file in its errors. */
+  private static <T> T in(Path file, Parser<T> parser) throws BadCredentialsException {
     try {
-      return PeerAuthority.identity(PeerSecret.parse(WatchedFiles.text(bytes)));
+      return parser.parse();
     } catch (BadCredentialsException e) {
       throw new BadCredentialsException(file + ": " + e.getMessage());
     }
@@ -257,41 +254,25 @@ public final class Credentials implements AutoCloseable {
    * 0644 and have no other users. Group permissions are not checked, because a group is the usual
    * way to share these files with a node.
    */
-  private static final class FileAccess {
-    private FileAccess() {}
-
-    static List<String> warnings(SecuritySettings settings) {
-      List<String> found = new ArrayList<>();
-      settings.secretFile().flatMap(FileAccess::readable).ifPresent(found::add);
-      settings.tls().flatMap(tls -> readable(tls.key())).ifPresent(found::add);
-      settings
-          .tokensFile()
-          .filter(file -> has(file, PosixFilePermission.OTHERS_WRITE))
-          .map(
-              file ->
-                  "Every user of this machine can add tokens to "
-                      + file
-                      + ". Run chmod o-w on the file")
-          .ifPresent(found::add);
-      return found;
+  private static void warnIfReadable(Path file) {
+    if (has(file, PosixFilePermission.OTHERS_READ)) {
+      LOG.warn(
+          "Every user of this machine can read {}. Run chmod o= on the file, or mount it with mode 0440",
+          file);
     }
+  }
 
-    private static Optional<String> readable(Path file) {
-      return has(file, PosixFilePermission.OTHERS_READ)
-          ? Optional.of(
-              "Every user of this machine can read "
-                  + file
-                  + ". Run chmod o= on the file, or mount it with mode 0440")
-          : Optional.empty();
+  private static void warnIfWritable(Path file) {
+    if (has(file, PosixFilePermission.OTHERS_WRITE)) {
+      LOG.warn("Every user of this machine can add tokens to {}. Run chmod o-w on the file", file);
     }
+  }
 
-    private static boolean has(Path file, PosixFilePermission permission) {
-      try {
-        Set<PosixFilePermission> all = Files.getPosixFilePermissions(file);
-        return all.contains(permission);
-      } catch (IOException | UnsupportedOperationException e) {
-        return false; // An unreadable file is reported when it is opened.
-      }
+  private static boolean has(Path file, PosixFilePermission permission) {
+    try {
+      return Files.getPosixFilePermissions(file).contains(permission);
+    } catch (IOException | UnsupportedOperationException e) {
+      return false; // An unreadable file is reported when it is opened.
     }
   }
 }

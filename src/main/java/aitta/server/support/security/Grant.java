@@ -9,8 +9,4 @@ public record Grant(Role role, String prefix) {
   boolean covers(Role needed, String bucket) {
     return role.includes(needed) && bucket.startsWith(prefix);
   }
-
-  boolean isEverywhere() {
-    return prefix.isEmpty();
-  }
 }

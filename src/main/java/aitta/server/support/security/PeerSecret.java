@@ -1,7 +1,6 @@
 package aitta.server.support.security;
 
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -75,9 +74,7 @@ public final class PeerSecret {
       throw new BadCredentialsException(
           "the file contains more than " + MAX_SECRETS + " secrets; remove unused ones");
     }
-    List<PeerSecret> secrets = new ArrayList<>();
-    found.forEach(text -> secrets.add(new PeerSecret(text)));
-    return secrets;
+    return found.stream().map(PeerSecret::new).toList();
   }
 
   private static boolean isStrong(String text) {

@@ -28,12 +28,8 @@ public record Principal(String id, List<Grant> grants) {
 
   /** Returns whether this client has the role on all buckets, including future ones. */
   public boolean mayEverywhere(Role needed) {
-    for (Grant grant : grants) {
-      if (grant.isEverywhere() && grant.role().includes(needed)) {
-        return true;
-      }
-    }
-    return false;
+    return grants.stream()
+        .anyMatch(grant -> grant.prefix().isEmpty() && grant.role().includes(needed));
   }
 
   /**
@@ -42,16 +38,15 @@ public record Principal(String id, List<Grant> grants) {
    */
   public List<String> readable() {
     List<String> prefixes = new ArrayList<>();
-    grants.stream()
-        .map(Grant::prefix)
-        .sorted()
-        .forEach(
-            prefix -> {
-              // In sorted order, a prefix precedes all strings that start with it.
-              if (prefixes.isEmpty() || !prefix.startsWith(prefixes.get(prefixes.size() - 1))) {
-                prefixes.add(prefix);
-              }
-            });
+    for (String prefix :
+        grants.stream()
+            .map(Grant::prefix)
+            .sorted()
+            .toList()) { // In sorted order, a prefix precedes all strings that start with it.
+      if (prefixes.isEmpty() || !prefix.startsWith(prefixes.get(prefixes.size() - 1))) {
+        prefixes.add(prefix);
+      }
+    }
     return prefixes;
   }
 }

@@ -44,17 +44,6 @@ public final class TokensFile {
 
   private TokensFile() {}
 
-  /**
-   * Thrown for an invalid tokens file. The message gives the line number but never quotes the line,
-   * which might contain a secret by mistake.
-   */
-  public static final class MalformedException extends Exception {
-
-    MalformedException(String message) {
-      super(message);
-    }
-  }
-
   /** Formats the line of a tokens file that describes one token. */
   public static String line(String id, byte[] hash, List<Grant> grants) {
     ObjectNode line = Json.MAPPER.createObjectNode();
@@ -100,7 +89,7 @@ public final class TokensFile {
     }
   }
 
-  public static TokenTable parse(String text) throws MalformedException {
+  public static TokenTable parse(String text) throws BadCredentialsException {
     List<TokenTable.Entry> found = new ArrayList<>();
     Set<String> nonExpiringIds = new HashSet<>();
     int number = 0;
@@ -126,13 +115,13 @@ public final class TokensFile {
       }
     }
     if (found.isEmpty()) {
-      throw new MalformedException(
+      throw new BadCredentialsException(
           "the file contains no token, so all requests would be denied; add one with `aitta token`");
     }
     return new TokenTable(found);
   }
 
-  private static TokenTable.Entry entry(int number, String line) throws MalformedException {
+  private static TokenTable.Entry entry(int number, String line) throws BadCredentialsException {
     JsonNode node;
     try {
       node = READER.readTree(line);
@@ -150,7 +139,10 @@ public final class TokensFile {
       throw wrong(number, "field sha256 must be 64 lower-case hex digits, the hash of the token");
     }
     List<Grant> grants = new ArrayList<>();
-    for (JsonNode grant : array(number, node)) {
+    if (!node.path("grants").isArray()) {
+      throw wrong(number, "field grants must be an array");
+    }
+    for (JsonNode grant : node.path("grants")) {
       grants.add(grant(number, grant));
     }
     if (grants.isEmpty() || grants.size() > MAX_GRANTS) {
@@ -160,7 +152,7 @@ public final class TokensFile {
         new Principal(id, grants), HexFormat.of().parseHex(hash), until(number, node));
   }
 
-  private static Instant until(int number, JsonNode node) throws MalformedException {
+  private static Instant until(int number, JsonNode node) throws BadCredentialsException {
     if (!node.has("until")) {
       return Instant.MAX;
     }
@@ -171,15 +163,7 @@ public final class TokensFile {
     }
   }
 
-  private static JsonNode array(int number, JsonNode node) throws MalformedException {
-    JsonNode grants = node.path("grants");
-    if (!grants.isArray()) {
-      throw wrong(number, "field grants must be an array");
-    }
-    return grants;
-  }
-
-  private static Grant grant(int number, JsonNode node) throws MalformedException {
+  private static Grant grant(int number, JsonNode node) throws BadCredentialsException {
     onlyKnown(number, node, GRANT_FIELDS);
     String word = text(number, node, "role");
     String prefix = text(number, node, "buckets");
@@ -195,7 +179,7 @@ public final class TokensFile {
   }
 
   private static void onlyKnown(int number, JsonNode node, Set<String> known)
-      throws MalformedException {
+      throws BadCredentialsException {
     if (!node.isObject()) {
       throw wrong(
           number,
@@ -211,7 +195,8 @@ public final class TokensFile {
     }
   }
 
-  private static String text(int number, JsonNode node, String field) throws MalformedException {
+  private static String text(int number, JsonNode node, String field)
+      throws BadCredentialsException {
     JsonNode value = node.get(field);
     if (value == null || !value.isTextual()) {
       throw wrong(number, "field " + field + " must be a string");
@@ -219,7 +204,8 @@ public final class TokensFile {
     return value.textValue();
   }
 
-  private static MalformedException wrong(int number, String what) {
-    return new MalformedException("line " + number + ": " + what);
+  /** Gives the line number, but never quotes the line, which might contain a secret by mistake. */
+  private static BadCredentialsException wrong(int number, String what) {
+    return new BadCredentialsException("line " + number + ": " + what);
   }
 }

@@ -78,17 +78,14 @@ final class WatchedFiles<T> {
       List<ByteBuffer> found = buffers(files);
       boolean settled = found.equals(seen);
       seen = found;
-      if (!settled || found.equals(applied)) {
-        if (found.equals(applied)) {
-          settled();
-        }
-        return;
+      if (found.equals(applied)) {
+        settled();
+      } else if (settled) {
+        current = reader.read(files);
+        applied = found;
+        settled();
+        LOG.info("{} were reloaded from {}", what, paths);
       }
-      T made = reader.read(files);
-      current = made;
-      applied = found;
-      settled();
-      LOG.info("{} were reloaded from {}", what, paths);
     } catch (BadCredentialsException e) {
       failed(e.getMessage());
     }

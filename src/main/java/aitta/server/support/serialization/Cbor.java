@@ -4,6 +4,8 @@ import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
 import aitta.core.model.NodeId;
+import aitta.core.ring.Ring;
+import aitta.core.ring.RingFormat;
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonSetter;
@@ -127,6 +129,14 @@ public final class Cbor {
   public Cbor nullable(Class<?> type) {
     nullable.add(type);
     return this;
+  }
+
+  /** Encodes rings in their {@link RingFormat}. */
+  public Cbor withRings() {
+    return compact(
+        Ring.class,
+        (ring, out) -> out.putRaw(RingFormat.encode(ring)),
+        in -> RingFormat.decode(in.getRaw(in.remaining())));
   }
 
   /** Registers a binary format for {@code type}, which is embedded as a byte string. */

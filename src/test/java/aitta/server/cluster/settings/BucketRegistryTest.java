@@ -33,7 +33,8 @@ class BucketRegistryTest {
       pekko.loglevel = WARNING
       """;
 
-  private static final BucketUpdate ONE = BucketUpdate.of(BucketProperty.R, ConsistencyLevel.ONE);
+  private static final BucketUpdate ONE =
+      new BucketUpdate(Map.of()).with(BucketProperty.R, ConsistencyLevel.ONE);
 
   @TempDir Path home;
   private DataDirectory directory;

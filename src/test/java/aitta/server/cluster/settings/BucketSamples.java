@@ -13,7 +13,8 @@ public final class BucketSamples {
       ConsistencyLevel r, ConsistencyLevel w, boolean strict, boolean latest, Duration ttl) {
     return changed(
         BucketProperties.DEFAULT,
-        BucketUpdate.of(BucketProperty.R, r)
+        new BucketUpdate(Map.of())
+            .with(BucketProperty.R, r)
             .with(BucketProperty.W, w)
             .with(BucketProperty.STRICT, strict)
             .with(BucketProperty.CONFLICTS, latest ? "latest" : "siblings")

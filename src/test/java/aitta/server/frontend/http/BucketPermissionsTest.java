@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.api.Json;
 import aitta.server.support.security.AuditEvent;
+import aitta.server.support.security.BadCredentialsException;
 import aitta.server.support.security.Grant;
 import aitta.server.support.security.Protection;
 import aitta.server.support.security.Role;
@@ -44,7 +45,7 @@ class BucketPermissionsTest {
           TokensFile.line("shop", TokenText.hash(SHOP), grants)
               + "\n"
               + TokensFile.line("ops", TokenText.hash(OPS), List.of(new Grant(Role.ADMIN, ""))));
-    } catch (TokensFile.MalformedException e) {
+    } catch (BadCredentialsException e) {
       throw new IllegalStateException(e);
     }
   }

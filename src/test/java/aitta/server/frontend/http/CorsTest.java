@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.api.Json;
 import aitta.server.frontend.http.RawConnection.Response;
 import aitta.server.support.security.AuditEvent;
+import aitta.server.support.security.BadCredentialsException;
 import aitta.server.support.security.Grant;
 import aitta.server.support.security.Protection;
 import aitta.server.support.security.Role;
@@ -49,7 +50,7 @@ class CorsTest {
     List<Grant> grants = List.of(new Grant(Role.WRITER, "b"));
     try {
       return TokensFile.parse(TokensFile.line("shop", TokenText.hash(TOKEN), grants));
-    } catch (TokensFile.MalformedException e) {
+    } catch (BadCredentialsException e) {
       throw new IllegalStateException(e);
     }
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.api.Json;
 import aitta.server.support.security.AuditEvent;
+import aitta.server.support.security.BadCredentialsException;
 import aitta.server.support.security.Grant;
 import aitta.server.support.security.Protection;
 import aitta.server.support.security.Role;
@@ -103,7 +104,7 @@ class EveryEndpointIsGuardedTest {
   private static TokenTable tokens() {
     try {
       return TokensFile.parse(String.join("\n", lines));
-    } catch (TokensFile.MalformedException e) {
+    } catch (BadCredentialsException e) {
       throw new IllegalStateException(e);
     }
   }

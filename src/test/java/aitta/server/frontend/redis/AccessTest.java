@@ -3,6 +3,7 @@ package aitta.server.frontend.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.server.support.security.AuditEvent;
+import aitta.server.support.security.BadCredentialsException;
 import aitta.server.support.security.Grant;
 import aitta.server.support.security.Protection;
 import aitta.server.support.security.Role;
@@ -37,7 +38,7 @@ class AccessTest {
           TokensFile.line("reader", TokenText.hash(reader), reads)
               + "\n"
               + TokensFile.line("writer", TokenText.hash(writer), writes));
-    } catch (TokensFile.MalformedException e) {
+    } catch (BadCredentialsException e) {
       throw new IllegalStateException(e);
     }
   }

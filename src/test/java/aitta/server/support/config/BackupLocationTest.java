@@ -61,7 +61,7 @@ class BackupLocationTest {
     SettingReader reader =
         new SettingReader(ConfigFactory.parseMap(Map.of("aitta.backup.dir", text)));
 
-    assertThatThrownBy(() -> BackupSettings.read(reader))
+    assertThatThrownBy(() -> reader.backupLocation("aitta.backup.dir"))
         .isInstanceOf(InvalidSettingException.class)
         .hasMessageContaining("s3://BUCKET/PREFIX")
         .hasMessageNotContaining("ter2");

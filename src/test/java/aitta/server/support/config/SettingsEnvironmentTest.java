@@ -40,7 +40,7 @@ class SettingsEnvironmentTest {
     assertThat(settings.repair().interval()).isEqualTo(Duration.ofMinutes(10));
     assertThat(settings.hint().maxAge()).isEqualTo(Duration.ofHours(3));
     assertThat(settings.tombstone().grace()).isEqualTo(Duration.ofHours(24));
-    assertThat(settings.backup().dir())
+    assertThat(settings.backupDir())
         .isEqualTo(new BackupLocation.Directory(Path.of("data", "node-1", "backups")));
     assertThat(settings.http().bodyTimeout()).isEqualTo(Duration.ofSeconds(30));
     assertThat(settings.http().maxUriLength()).isEqualTo(8192);
@@ -122,7 +122,7 @@ class SettingsEnvironmentTest {
     assertThat(settings.repair().interval()).isEqualTo(Duration.ofSeconds(30));
     assertThat(settings.hint().maxAge()).isEqualTo(Duration.ofMinutes(15));
     assertThat(settings.tombstone().grace()).isEqualTo(Duration.ofDays(7));
-    assertThat(settings.backup().dir())
+    assertThat(settings.backupDir())
         .isEqualTo(new BackupLocation.Directory(Path.of("/var/backups")));
     assertThat(settings.log().level()).isEqualTo(LogSettings.Level.DEBUG);
     assertThat(settings.log().file()).contains(Path.of("/var/log/aitta.log"));

@@ -76,7 +76,7 @@ class TokensFileTest {
       })
   void invalidLineIsReportedWithoutQuotingSecrets(String line, String expectedError) {
     assertThatThrownBy(() -> TokensFile.parse("# first\n" + line.replace("HASH", HASH)))
-        .isInstanceOf(TokensFile.MalformedException.class)
+        .isInstanceOf(BadCredentialsException.class)
         .hasMessageStartingWith("line 2: ")
         .hasMessageContaining(expectedError)
         .message()
@@ -123,7 +123,7 @@ class TokensFileTest {
       String cut = line.substring(0, end);
       assertThatThrownBy(() -> TokensFile.parse(cut))
           .as(cut)
-          .isInstanceOf(TokensFile.MalformedException.class);
+          .isInstanceOf(BadCredentialsException.class);
     }
   }
 }

@@ -4,8 +4,6 @@ import aitta.core.codec.Hashes;
 import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
-import aitta.core.ring.Ring;
-import aitta.core.ring.RingFormat;
 import aitta.server.support.io.Folders;
 import aitta.server.support.io.UncachedFile;
 import aitta.server.support.serialization.Cbor;
@@ -56,12 +54,7 @@ final class AtomicFile {
   private static final Set<PosixFilePermission> OWNER =
       // Only the owner may access these files, because some of them hold secrets.
       PosixFilePermissions.fromString("rw-------");
-  private static final Cbor CBOR =
-      new Cbor()
-          .compact(
-              Ring.class,
-              (ring, out) -> out.putRaw(RingFormat.encode(ring)),
-              in -> RingFormat.decode(in.getRaw(in.remaining())));
+  private static final Cbor CBOR = new Cbor().withRings();
 
   /**
    * Produces content that may depend on attributes of the temporary file, such as its inode number.
@@ -156,10 +149,7 @@ final class AtomicFile {
                 StandardOpenOption.TRUNCATE_EXISTING,
                 StandardOpenOption.WRITE),
             PosixFilePermissions.asFileAttribute(OWNER))) {
-      ByteBuffer bytes = ByteBuffer.wrap(enveloped(content.of(unfinished)));
-      while (bytes.hasRemaining()) {
-        file.write(bytes);
-      }
+      Channels.newOutputStream(file).write(enveloped(content.of(unfinished)));
       file.force(true);
     }
     Files.move(

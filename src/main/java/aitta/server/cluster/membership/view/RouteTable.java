@@ -7,13 +7,13 @@ import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Ring;
 import aitta.core.ring.Route;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * Caches the route of each range. A route is computed once per cluster view and replica set epoch.
@@ -52,13 +52,8 @@ public final class RouteTable implements Route.Routes {
 
   private static Table tableOf(ClusterView view) {
     Ring ring = view.knownRing();
-    Set<NodeId> reachable = new HashSet<>();
-    reachable.add(view.self());
-    for (Peer peer : view.peers().values()) {
-      if (view.isReachable(peer.id())) {
-        reachable.add(peer.id());
-      }
-    }
+    Set<NodeId> reachable = new HashSet<>(Set.of(view.self()));
+    view.peers().keySet().stream().filter(view::isReachable).forEach(reachable::add);
     return new Table(view, ring, Set.copyOf(reachable), new AtomicReferenceArray<>(ring.ranges()));
   }
 
@@ -75,11 +70,7 @@ public final class RouteTable implements Route.Routes {
   /** Returns the routes of all ranges, ordered by range number. */
   public List<Route> all() {
     Table now = current();
-    List<Route> all = new ArrayList<>(now.ring().ranges());
-    for (int range = 0; range < now.ring().ranges(); range++) {
-      all.add(routeOf(now, range));
-    }
-    return all;
+    return IntStream.range(0, now.ring().ranges()).mapToObj(range -> routeOf(now, range)).toList();
   }
 
   private Table current() {

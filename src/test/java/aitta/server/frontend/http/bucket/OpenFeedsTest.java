@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.server.frontend.http.request.AccessGuard;
 import aitta.server.frontend.http.request.ApiCall;
+import aitta.server.support.security.BadCredentialsException;
 import aitta.server.support.security.Grant;
 import aitta.server.support.security.Protection;
 import aitta.server.support.security.Role;
@@ -41,7 +42,7 @@ class OpenFeedsTest {
     TestKit.shutdownActorSystem(system);
   }
 
-  private static TokenTable tableOf(String token) throws TokensFile.MalformedException {
+  private static TokenTable tableOf(String token) throws BadCredentialsException {
     List<Grant> grants = List.of(new Grant(Role.READER, "b"));
     return TokensFile.parse(TokensFile.line("reader", TokenText.hash(token), grants));
   }
@@ -66,7 +67,7 @@ class OpenFeedsTest {
 
   @Test
   void changeFeedIsAbortedWhetherItsAccessTokenIsRevokedBeforeOrAfterItOpens()
-      throws TokensFile.MalformedException {
+      throws BadCredentialsException {
     tokens.set(tableOf(token));
     CompletionStage<Done> before = open();
     feeds.abortRevoked();
