@@ -31,7 +31,6 @@ import aitta.cli.data.ListCommand;
 import aitta.cli.data.PutCommand;
 import aitta.cli.data.TouchCommand;
 import aitta.cli.data.WatchCommand;
-import aitta.cli.local.CannotStartException;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.output.Console;
 import aitta.cli.subcommand.Subcommand;
@@ -46,6 +45,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help;
@@ -88,15 +88,11 @@ public final class AittaCommand implements Runnable, Subcommand.Root {
    * A group of related subcommands, which {@code aitta --help} lists together under {@code
    * heading}.
    */
-  private record TaskGroup(String heading, List<Class<?>> subcommands) {
-    static TaskGroup of(String heading, Class<?>... subcommands) {
-      return new TaskGroup(heading, List.of(subcommands));
-    }
-  }
+  private record TaskGroup(String heading, Class<?>... subcommands) {}
 
   private static final List<TaskGroup> GROUPS =
       List.of(
-          TaskGroup.of(
+          new TaskGroup(
               "Read and write keys",
               GetCommand.class,
               PutCommand.class,
@@ -104,7 +100,7 @@ public final class AittaCommand implements Runnable, Subcommand.Root {
               AddCommand.class,
               TouchCommand.class,
               BatchCommand.class),
-          TaskGroup.of(
+          new TaskGroup(
               "Work with buckets",
               ListCommand.class,
               WatchCommand.class,
@@ -112,7 +108,7 @@ public final class AittaCommand implements Runnable, Subcommand.Root {
               BucketCommand.class,
               ExportCommand.class,
               ImportCommand.class),
-          TaskGroup.of(
+          new TaskGroup(
               "Inspect a cluster",
               StatusCommand.class,
               TopCommand.class,
@@ -121,7 +117,7 @@ public final class AittaCommand implements Runnable, Subcommand.Root {
               LeadersCommand.class,
               LocateCommand.class,
               ExplainCommand.class),
-          TaskGroup.of(
+          new TaskGroup(
               "Operate a cluster",
               OkToStopCommand.class,
               RepairCommand.class,
@@ -132,16 +128,16 @@ public final class AittaCommand implements Runnable, Subcommand.Root {
               LeaveCommand.class,
               RemoveCommand.class,
               FinalizeCommand.class),
-          TaskGroup.of("Create credentials", SecretCommand.class, TokenCommand.class),
-          TaskGroup.of(
+          new TaskGroup("Create credentials", SecretCommand.class, TokenCommand.class),
+          new TaskGroup(
               "Run and benchmark nodes",
               NodeCommand.class,
               ClusterCommand.class,
               LoadCommand.class),
-          TaskGroup.of(
+          new TaskGroup(
               "Set up the command line", ClassArchiveCommand.class, CompletionCommand.class));
   private static final List<Class<?>> SUBCOMMANDS =
-      GROUPS.stream().flatMap(group -> group.subcommands().stream()).toList();
+      GROUPS.stream().flatMap(group -> Stream.of(group.subcommands())).toList();
 
   /**
    * The width in characters of the column of subcommand names in the help text, including its
@@ -303,13 +299,20 @@ public final class AittaCommand implements Runnable, Subcommand.Root {
           : ExitCodes.FAILED;
     }
     if (exception instanceof TransferException failure) {
-      command.getErr().println("aitta: " + withFlagNames(failure, command));
+      command
+          .getErr()
+          .println("aitta: " + FlagNames.in(failure.getMessage(), command.getCommandSpec()));
       return ExitCodes.of(failure.reason());
     }
     if (exception instanceof AittaException failure) {
       String uncertainty =
           failure.mayHaveTakenEffect() ? " (an attempt may have taken effect)" : "";
-      command.getErr().println("aitta: " + withFlagNames(failure, command) + uncertainty);
+      command
+          .getErr()
+          .println(
+              "aitta: "
+                  + FlagNames.in(failure.getMessage(), command.getCommandSpec())
+                  + uncertainty);
       if (failure.getCause() instanceof ConnectException) {
         command
             .getErr()
@@ -321,15 +324,8 @@ public final class AittaCommand implements Runnable, Subcommand.Root {
       command.getErr().println("aitta: " + ExplainedFailure.describe(failure));
       return ExitCodes.FAILED;
     }
-    if (exception instanceof CannotStartException) {
-      command.getErr().println("aitta: " + exception.getMessage());
-      return command.getCommandSpec().exitCodeOnExecutionException();
-    }
-    throw exception;
-  }
 
-  private static String withFlagNames(Exception failure, CommandLine command) {
-    return FlagNames.in(failure.getMessage(), command.getCommandSpec());
+    throw exception;
   }
 
   /** Provides the output of {@code --version}. */

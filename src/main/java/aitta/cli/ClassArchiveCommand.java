@@ -14,10 +14,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Properties;
 import java.util.stream.Stream;
+import org.apache.commons.io.file.PathUtils;
 import picocli.CommandLine.Command;
 
 /**
@@ -81,7 +81,7 @@ final class ClassArchiveCommand extends Subcommand {
       Path link = Files.createSymbolicLink(work.resolve("jvm"), Path.of(java.command()));
       replace(siblingOfJar(jar, ".jvm"), link);
     } finally {
-      delete(work);
+      PathUtils.deleteDirectory(work);
     }
     spec.commandLine().getOut().println("Created the class archive for " + java.command());
     return ExitCodes.OK;
@@ -103,14 +103,6 @@ final class ClassArchiveCommand extends Subcommand {
     Path next = file.resolveSibling(file.getFileName() + ".new");
     Files.copy(with, next, StandardCopyOption.REPLACE_EXISTING, LinkOption.NOFOLLOW_LINKS);
     Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-  }
-
-  private static void delete(Path folder) throws IOException {
-    try (Stream<Path> files = Files.walk(folder)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
   }
 
   /**

@@ -1,12 +1,11 @@
 package aitta.cli.admin;
 
-import static aitta.cli.output.Report.row;
-
 import aitta.api.BackupReport;
 import aitta.api.BackupSchedule;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.option.ProgressOptions;
 import aitta.cli.option.WaitOptions;
+import aitta.cli.output.Columns;
 import aitta.cli.output.ProgressBar;
 import aitta.cli.subcommand.ClientSubcommand;
 import aitta.client.AittaClient;
@@ -171,18 +170,14 @@ public final class BackupCommand extends ClientSubcommand {
   }
 
   private void print(BackupReport report) {
-    List<List<String>> rows =
-        report.nodes().stream()
-            .map(
-                node ->
-                    row(
-                        node.node(),
-                        node.state().name().toLowerCase(Locale.ROOT),
-                        age(node),
-                        node.bytes(),
-                        node.path(),
-                        node.detail()))
-            .toList();
-    printTable(List.of("NODE", "STATE", "AGE", "BYTES", "PATH", "DETAIL"), rows, report);
+    printTable(
+        new Columns<>(report.nodes())
+            .add("NODE", node -> node.node())
+            .add("STATE", node -> node.state().name().toLowerCase(Locale.ROOT))
+            .add("AGE", node -> age(node))
+            .add("BYTES", node -> node.bytes())
+            .add("PATH", node -> node.path())
+            .add("DETAIL", node -> node.detail())
+            .report(report));
   }
 }

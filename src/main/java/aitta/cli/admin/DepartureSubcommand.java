@@ -37,9 +37,6 @@ abstract class DepartureSubcommand extends ClientSubcommand {
   private int remainingRanges;
   private List<HeldUpBy> heldUpBy = List.of();
 
-  /** Returns the name of the subcommand, which is shown in the progress line. */
-  abstract String subcommandName();
-
   abstract MovePlan plan(AittaClient client, String node);
 
   abstract void begin(AittaClient client, String node);
@@ -64,7 +61,7 @@ abstract class DepartureSubcommand extends ClientSubcommand {
       begin(client, node);
       return ExitCodes.OK;
     }
-    ProgressBar bar = progress.bar(console(), subcommandName() + " " + node, "ranges");
+    ProgressBar bar = progress.bar(console(), spec.name() + " " + node, "ranges");
     isGone(client); // This call records the initial number of ranges for the progress bar.
     begin(client, node);
     boolean gone =

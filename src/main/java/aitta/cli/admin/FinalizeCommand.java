@@ -5,7 +5,6 @@ import static aitta.cli.output.Report.row;
 import aitta.api.ClusterReport;
 import aitta.api.ProblemType;
 import aitta.cli.option.ExitCodes;
-import aitta.cli.output.OutputFormat;
 import aitta.cli.subcommand.ClientSubcommand;
 import aitta.client.AittaClient;
 import aitta.client.error.RefusedException;
@@ -31,8 +30,8 @@ public final class FinalizeCommand extends ClientSubcommand {
       }
       throw e;
     }
-    if (format(OutputFormat.TABLE) == OutputFormat.TABLE) {
-      console().out().printf("The cluster has feature level %d.%n", upgrade.level());
+    if (isForPeople()) {
+      printf("The cluster has feature level %d.%n", upgrade.level());
     } else {
       printTable(List.of("LEVEL"), List.of(row(upgrade.level())), upgrade);
     }

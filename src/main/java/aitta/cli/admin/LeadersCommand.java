@@ -4,7 +4,6 @@ import static aitta.cli.output.Report.row;
 
 import aitta.api.LeaderReport;
 import aitta.cli.option.ExitCodes;
-import aitta.cli.output.OutputFormat;
 import aitta.cli.subcommand.ClientSubcommand;
 import aitta.client.AittaClient;
 import java.util.List;
@@ -28,7 +27,7 @@ public final class LeadersCommand extends ClientSubcommand {
             .map(one -> row(one.range(), one.leader(), one.term(), one.committed(), lags(one)))
             .toList(),
         report);
-    if (format(OutputFormat.TABLE) == OutputFormat.TABLE && !report.databases().isEmpty()) {
+    if (isForPeople() && !report.databases().isEmpty()) {
       console().out().println();
       printTable(
           List.of("REDIS-DATABASE", "RANGE", "LEADER"),

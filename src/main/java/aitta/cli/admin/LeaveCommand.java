@@ -21,11 +21,6 @@ public final class LeaveCommand extends DepartureSubcommand {
   private boolean force;
 
   @Override
-  String subcommandName() {
-    return "leave";
-  }
-
-  @Override
   MovePlan plan(AittaClient client, String node) {
     return client.cluster().planLeave(node, force);
   }

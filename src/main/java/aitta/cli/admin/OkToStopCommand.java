@@ -5,7 +5,6 @@ import static aitta.cli.output.Report.row;
 import aitta.api.StopReport;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.option.WaitOptions;
-import aitta.cli.output.OutputFormat;
 import aitta.cli.subcommand.ClientSubcommand;
 import aitta.client.AittaClient;
 import aitta.client.error.AittaException;
@@ -44,8 +43,8 @@ public final class OkToStopCommand extends ClientSubcommand {
     if (report == null) {
       throw failure;
     }
-    if (format(OutputFormat.TABLE) == OutputFormat.TABLE) {
-      console().out().printf("It is %s to stop %s.%n", isOk ? "safe" : "not safe", node);
+    if (isForPeople()) {
+      printf("It is %s to stop %s.%n", isOk ? "safe" : "not safe", node);
       report.obstacles().forEach(obstacle -> console().out().println(sentence(obstacle)));
     } else {
       printTable(

@@ -23,11 +23,6 @@ public final class RemoveCommand extends DepartureSubcommand {
   private boolean force;
 
   @Override
-  String subcommandName() {
-    return "remove";
-  }
-
-  @Override
   MovePlan plan(AittaClient client, String node) {
     return client.cluster().planRemove(node, force);
   }

@@ -1,12 +1,11 @@
 package aitta.cli.admin;
 
-import static aitta.cli.output.Report.row;
-
 import aitta.api.LossReport;
 import aitta.api.RepairReport;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.option.ProgressOptions;
 import aitta.cli.option.WaitOptions;
+import aitta.cli.output.Columns;
 import aitta.cli.output.ProgressBar;
 import aitta.cli.subcommand.ClientSubcommand;
 import aitta.client.AittaClient;
@@ -139,21 +138,16 @@ public final class RepairCommand extends ClientSubcommand {
   }
 
   private void print(RepairReport report) {
-    List<List<String>> rows =
-        wanted(report).stream()
-            .map(
-                one ->
-                    row(
-                        one.range(),
-                        one.lastRun(),
-                        one.keysCompared(),
-                        one.keysRepaired(),
-                        one.inSync() ? "yes" : "no",
-                        one.waitingFor().isEmpty() ? null : String.join(", ", one.waitingFor())))
-            .toList();
     printTable(
-        List.of("RANGE", "LAST-RUN", "COMPARED", "REPAIRED", "IN-SYNC", "WAITING-FOR"),
-        rows,
-        new RepairReport(wanted(report), report.heldUpBy()));
+        new Columns<>(wanted(report))
+            .add("RANGE", one -> one.range())
+            .add("LAST-RUN", one -> one.lastRun())
+            .add("COMPARED", one -> one.keysCompared())
+            .add("REPAIRED", one -> one.keysRepaired())
+            .add("IN-SYNC", one -> one.inSync() ? "yes" : "no")
+            .add(
+                "WAITING-FOR",
+                one -> one.waitingFor().isEmpty() ? null : String.join(", ", one.waitingFor()))
+            .report(new RepairReport(wanted(report), report.heldUpBy())));
   }
 }

@@ -1,19 +1,16 @@
 package aitta.cli.admin;
 
-import static aitta.cli.output.Report.row;
-
 import aitta.api.HeldUpBy;
 import aitta.api.ReplicationReport;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.option.ProgressOptions;
 import aitta.cli.option.WaitOptions;
 import aitta.cli.output.Amounts;
-import aitta.cli.output.OutputFormat;
+import aitta.cli.output.Columns;
 import aitta.cli.output.ProgressBar;
 import aitta.cli.subcommand.ClientSubcommand;
 import aitta.client.AittaClient;
 import aitta.client.error.AittaException;
-import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -122,27 +119,24 @@ public final class ReplicasCommand extends ClientSubcommand {
   }
 
   private void print() {
-    boolean forPeople = format(OutputFormat.TABLE) == OutputFormat.TABLE;
+    boolean forPeople = isForPeople();
     if (forPeople) {
-      console()
-          .out()
-          .printf("%s %s: %s%n%n", dryRun ? "Proposed plan" : "Plan", latest.plan(), summary());
+      printf("%s %s: %s%n%n", dryRun ? "Proposed plan" : "Plan", latest.plan(), summary());
     }
     printTable(
-        List.of(
-            "NODE",
-            "ZONE",
-            "REGION",
-            "RANGES",
-            "RECEIVES",
-            "DROPS",
-            "PLANNED",
-            "SIZE",
-            "PLANNED-SIZE"),
-        latest.nodes().stream().map(node -> rowOf(node, forPeople)).toList(),
-        latest);
+        new Columns<>(latest.nodes())
+            .add("NODE", node -> node.id())
+            .add("ZONE", node -> node.zone())
+            .add("REGION", node -> node.region())
+            .add("RANGES", node -> node.rangesOwned())
+            .add("RECEIVES", node -> node.rangesToReceive())
+            .add("DROPS", node -> node.rangesToDrop())
+            .add("PLANNED", node -> node.rangesPlanned())
+            .add("SIZE", node -> StatusCommand.size(node.bytes(), forPeople))
+            .add("PLANNED-SIZE", node -> StatusCommand.size(node.bytesPlanned(), forPeople))
+            .report(latest));
     if (forPeople) {
-      latest.heldUpBy().forEach(node -> console().out().printf("%n%s%n", node.describeMoves()));
+      latest.heldUpBy().forEach(node -> printf("%n%s%n", node.describeMoves()));
     }
   }
 
@@ -158,18 +152,5 @@ public final class ReplicasCommand extends ClientSubcommand {
         toCopy(),
         Amounts.bytes(latest.bytesToCopy()),
         toDrop());
-  }
-
-  private static List<String> rowOf(ReplicationReport.Node node, boolean forPeople) {
-    return row(
-        node.id(),
-        node.zone(),
-        node.region(),
-        node.rangesOwned(),
-        node.rangesToReceive(),
-        node.rangesToDrop(),
-        node.rangesPlanned(),
-        StatusCommand.size(node.bytes(), forPeople),
-        StatusCommand.size(node.bytesPlanned(), forPeople));
   }
 }

@@ -1,12 +1,10 @@
 package aitta.cli.admin;
 
-import static aitta.cli.output.Report.row;
-
 import aitta.api.RingReport;
 import aitta.cli.option.ExitCodes;
+import aitta.cli.output.Columns;
 import aitta.cli.subcommand.ClientSubcommand;
 import aitta.client.AittaClient;
-import java.util.List;
 import picocli.CommandLine.Command;
 
 /** {@code aitta ring}: shows the owners of all ranges. */
@@ -15,19 +13,15 @@ public final class RingCommand extends ClientSubcommand {
   @Override
   protected int run(AittaClient client) {
     RingReport ring = client.cluster().ring();
-    List<List<String>> rows =
-        ring.ranges().stream()
-            .map(
-                range ->
-                    row(
-                        range.range(),
-                        range.from(),
-                        range.to(),
-                        String.join(",", range.owners()),
-                        range.pending().isEmpty() ? null : String.join(",", range.pending()),
-                        range.version()))
-            .toList();
-    printTable(List.of("RANGE", "FROM", "TO", "OWNERS", "PENDING", "VERSION"), rows, ring);
+    printTable(
+        new Columns<>(ring.ranges())
+            .add("RANGE", one -> one.range())
+            .add("FROM", one -> one.from())
+            .add("TO", one -> one.to())
+            .add("OWNERS", one -> String.join(",", one.owners()))
+            .add("PENDING", one -> one.pending().isEmpty() ? null : String.join(",", one.pending()))
+            .add("VERSION", one -> one.version())
+            .report(ring));
     return ExitCodes.OK;
   }
 }

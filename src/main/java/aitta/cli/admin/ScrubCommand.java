@@ -1,10 +1,9 @@
 package aitta.cli.admin;
 
-import static aitta.cli.output.Report.row;
-
 import aitta.api.ScrubReport;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.option.WaitOptions;
+import aitta.cli.output.Columns;
 import aitta.cli.subcommand.ClientSubcommand;
 import aitta.client.AittaClient;
 import java.util.List;
@@ -37,18 +36,13 @@ public final class ScrubCommand extends ClientSubcommand {
       isComplete &= waiting.until(() -> idleNodes(client).containsAll(started));
     }
     printTable(
-        List.of("NODE", "RUNNING", "LAST-PASS", "FOUND", "UNREADABLE"),
-        report.nodes().stream()
-            .map(
-                one ->
-                    row(
-                        one.id(),
-                        one.running() ? "yes" : "no",
-                        one.lastPass(),
-                        names(one.found()),
-                        names(one.unreadable())))
-            .toList(),
-        report);
+        new Columns<>(report.nodes())
+            .add("NODE", one -> one.id())
+            .add("RUNNING", one -> one.running() ? "yes" : "no")
+            .add("LAST-PASS", one -> one.lastPass())
+            .add("FOUND", one -> names(one.found()))
+            .add("UNREADABLE", one -> names(one.unreadable()))
+            .report(report));
     if (report.nodes().stream().anyMatch(one -> !one.unreadable().isEmpty())) {
       return ExitCodes.FAILED;
     }

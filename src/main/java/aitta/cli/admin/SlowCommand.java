@@ -4,7 +4,6 @@ import static aitta.cli.output.Report.row;
 
 import aitta.api.SlowReport;
 import aitta.cli.option.ExitCodes;
-import aitta.cli.output.OutputFormat;
 import aitta.cli.subcommand.ClientSubcommand;
 import aitta.client.AittaClient;
 import java.time.Instant;
@@ -38,7 +37,7 @@ public final class SlowCommand extends ClientSubcommand {
       throw usageError("--limit must be at least 1, not " + limit);
     }
     SlowReport report = client.cluster().slowRequests();
-    if (format(OutputFormat.TABLE) != OutputFormat.TABLE) {
+    if (!isForPeople()) {
       printTable(HEADING, report.requests().stream().map(SlowCommand::rowOf).toList(), report);
     } else if (report.requests().isEmpty()) {
       console().out().println("No slow requests have been recorded.");

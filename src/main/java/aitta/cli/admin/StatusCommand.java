@@ -1,18 +1,14 @@
 package aitta.cli.admin;
 
-import static aitta.cli.output.Report.row;
-
 import aitta.api.Alert;
 import aitta.api.ClusterReport;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.output.Amounts;
-import aitta.cli.output.OutputFormat;
-import aitta.cli.output.Printer;
+import aitta.cli.output.Columns;
 import aitta.cli.output.Report;
 import aitta.cli.subcommand.ClientSubcommand;
 import aitta.client.AittaClient;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -23,30 +19,20 @@ public final class StatusCommand extends ClientSubcommand {
   @Override
   protected int run(AittaClient client) {
     ClusterReport report = client.cluster().status();
-    OutputFormat format = format(OutputFormat.TABLE);
-    Printer printer = printer(OutputFormat.TABLE);
-    if (format == OutputFormat.TABLE) {
-      console()
-          .out()
-          .printf(
-              "As %s sees it: %d replicas%s, %d ranges, ring version %d.%n%n",
-              report.node(),
-              report.replicas(),
-              regions(report),
-              report.ranges(),
-              report.ringVersion());
+    if (!isForPeople()) {
+      printTable(nodes(report, false));
+      return ExitCodes.OK;
     }
-    printer.print(nodes(report, format == OutputFormat.TABLE));
-    if (format == OutputFormat.TABLE && !report.transfers().isEmpty()) {
+    printf(
+        "As %s sees it: %d replicas%s, %d ranges, ring version %d.%n%n",
+        report.node(), report.replicas(), regions(report), report.ranges(), report.ringVersion());
+    printTable(nodes(report, true));
+    if (!report.transfers().isEmpty()) {
       console().out().println();
-      printer.print(transfers(report));
+      printTable(transfers(report));
     }
-    if (format == OutputFormat.TABLE) {
-      report
-          .alerts()
-          .forEach(one -> console().out().printf("%n%s: %s%n", one.severity(), one.message()));
-      printUpgrade(report.upgrade());
-    }
+    report.alerts().forEach(one -> printf("%n%s: %s%n", one.severity(), one.message()));
+    printUpgrade(report.upgrade());
     return ExitCodes.OK;
   }
 
@@ -56,16 +42,14 @@ public final class StatusCommand extends ClientSubcommand {
 
   private void printUpgrade(ClusterReport.Upgrade upgrade) {
     if (upgrade != null && upgrade.level() < upgrade.newestLevel()) {
-      console()
-          .out()
-          .printf(
-              "%nThe upgrade from feature level %d to %d can still be rolled back.%n%s.%n",
-              upgrade.level(),
-              upgrade.newestLevel(),
-              upgrade.waitingFor().isEmpty()
-                  ? "To make it permanent, run 'aitta finalize'"
-                  : "Before you can finalize it, start or upgrade "
-                      + String.join(", ", upgrade.waitingFor()));
+      printf(
+          "%nThe upgrade from feature level %d to %d can still be rolled back.%n%s.%n",
+          upgrade.level(),
+          upgrade.newestLevel(),
+          upgrade.waitingFor().isEmpty()
+              ? "To make it permanent, run 'aitta finalize'"
+              : "Before you can finalize it, start or upgrade "
+                  + String.join(", ", upgrade.waitingFor()));
     }
   }
 
@@ -92,69 +76,41 @@ public final class StatusCommand extends ClientSubcommand {
   }
 
   private static Report nodes(ClusterReport report, boolean forPeople) {
-    List<List<String>> rows =
-        report.nodes().stream()
-            .map(
-                node ->
-                    row(
-                        node.id(),
-                        node.status().name().toLowerCase(Locale.ROOT),
-                        node.zone(),
-                        node.weight(),
-                        node.rangesOwned(),
-                        node.keys(),
-                        size(node.bytes(), forPeople),
-                        forPeople ? hints(node) : node.hintsHeld(),
-                        node.catchingUp(),
-                        node.diskFull() ? "full" : hasSlowDisk(report, node) ? "slow" : "ok",
-                        node.http(),
-                        node.version(),
-                        node.commit(),
-                        size(node.usedBytes(), forPeople),
-                        size(node.freeBytes(), forPeople),
-                        node.region(),
-                        node.lastScrub()))
-            .toList();
-    return new Report(
-        List.of(
-            "NODE",
-            "STATUS",
-            "ZONE",
-            "WEIGHT",
-            "RANGES",
-            "KEYS",
-            "SIZE",
-            "HINTS",
-            "CATCHING-UP",
-            "DISK",
-            "HTTP",
-            "VERSION",
-            "COMMIT",
-            "USED",
-            "FREE",
-            "REGION",
-            "LAST-SCRUB"),
-        rows,
-        report);
+    return new Columns<>(report.nodes())
+        .add("NODE", node -> node.id())
+        .add("STATUS", node -> node.status().name().toLowerCase(Locale.ROOT))
+        .add("ZONE", node -> node.zone())
+        .add("WEIGHT", node -> node.weight())
+        .add("RANGES", node -> node.rangesOwned())
+        .add("KEYS", node -> node.keys())
+        .add("SIZE", node -> size(node.bytes(), forPeople))
+        .add("HINTS", node -> forPeople ? hints(node) : node.hintsHeld())
+        .add("CATCHING-UP", node -> node.catchingUp())
+        .add("DISK", node -> node.diskFull() ? "full" : hasSlowDisk(report, node) ? "slow" : "ok")
+        .add("HTTP", node -> node.http())
+        .add("VERSION", node -> node.version())
+        .add("COMMIT", node -> node.commit())
+        .add("USED", node -> size(node.usedBytes(), forPeople))
+        .add("FREE", node -> size(node.freeBytes(), forPeople))
+        .add("REGION", node -> node.region())
+        .add("LAST-SCRUB", node -> node.lastScrub())
+        .report(report);
   }
 
   private static Report transfers(ClusterReport report) {
-    List<List<String>> rows =
-        report.transfers().stream()
-            .map(
-                transfer ->
-                    row(
-                        transfer.range(),
-                        transfer.from(),
-                        transfer.to(),
-                        Amounts.bytes(transfer.bytesDone()),
-                        Amounts.bytes(transfer.bytesTotal()),
-                        Amounts.bytes(transfer.bytesPerSecond()) + "/s",
-                        transfer.etaSeconds() == null
-                            ? null
-                            : Amounts.time(Duration.ofSeconds(transfer.etaSeconds()))))
-            .toList();
-    return new Report(
-        List.of("RANGE", "FROM", "TO", "DONE", "OF", "RATE", "LEFT"), rows, report.transfers());
+    return new Columns<>(report.transfers())
+        .add("RANGE", one -> one.range())
+        .add("FROM", one -> one.from())
+        .add("TO", one -> one.to())
+        .add("DONE", one -> Amounts.bytes(one.bytesDone()))
+        .add("OF", one -> Amounts.bytes(one.bytesTotal()))
+        .add("RATE", one -> Amounts.bytes(one.bytesPerSecond()) + "/s")
+        .add(
+            "LEFT",
+            one ->
+                one.etaSeconds() == null
+                    ? null
+                    : Amounts.time(Duration.ofSeconds(one.etaSeconds())))
+        .report(report.transfers());
   }
 }

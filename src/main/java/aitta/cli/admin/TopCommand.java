@@ -49,8 +49,8 @@ public final class TopCommand extends ClientSubcommand {
     if (limit < 1 || limit > TopReport.MAX_ENTRIES) {
       throw usageError("--limit must be 1 to " + TopReport.MAX_ENTRIES + ", not " + limit);
     }
-    boolean isForPeople = format(OutputFormat.TABLE) == OutputFormat.TABLE;
-    if (once || !isForPeople || !console().isTerminal() || System.console() == null) {
+
+    if (once || !isForPeople() || !console().isTerminal() || System.console() == null) {
       print(client.cluster().top(order, limit));
       return ExitCodes.OK;
     }
@@ -80,12 +80,9 @@ public final class TopCommand extends ClientSubcommand {
       printTable(List.of(), List.of(), report);
     } else {
       if (format == OutputFormat.TABLE) {
-        console()
-            .out()
-            .printf(
-                "The cluster served %s requests and %s per second in the last 10 seconds.%n",
-                rate(report.requestsPerSecond()),
-                Amounts.bytes(Math.round(report.bytesPerSecond())));
+        printf(
+            "The cluster served %s requests and %s per second in the last 10 seconds.%n",
+            rate(report.requestsPerSecond()), Amounts.bytes(Math.round(report.bytesPerSecond())));
       }
       print("KEY", report.keys(), entry -> entry.bucket() + "/" + entry.key());
       print("BUCKET", report.buckets(), TopReport.Entry::bucket);

@@ -1,7 +1,6 @@
 package aitta.cli.data;
 
 import aitta.cli.option.ExitCodes;
-import aitta.cli.subcommand.ClientSubcommand;
 import aitta.cli.subcommand.FieldArgument;
 import aitta.client.AittaClient;
 import aitta.client.WriteOptions;
@@ -20,7 +19,7 @@ import picocli.CommandLine.Parameters;
       "Prints the new value. A missing counter starts at zero. Needs a strong bucket"
           + " (aitta bucket create --strong)."
     })
-public final class AddCommand extends ClientSubcommand {
+public final class AddCommand extends DataSubcommand {
   @Mixin private FieldArgument key;
 
   @Parameters(
@@ -37,11 +36,6 @@ public final class AddCommand extends ClientSubcommand {
       description =
           "Time to live of a counter that this command creates, or of all fields of the key.")
   private Duration ttl;
-
-  @Override
-  protected boolean reportsUnreachableNodes() {
-    return true;
-  }
 
   @Override
   protected int run(AittaClient client) {

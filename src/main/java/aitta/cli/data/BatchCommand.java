@@ -11,7 +11,6 @@ import aitta.cli.option.ReadFlags;
 import aitta.cli.option.VersionReports;
 import aitta.cli.output.OutputFormat;
 import aitta.cli.output.Printer;
-import aitta.cli.subcommand.ClientSubcommand;
 import aitta.client.AittaClient;
 import aitta.client.BatchOperation;
 import aitta.client.BatchOptions;
@@ -60,7 +59,7 @@ import picocli.CommandLine.Parameters;
       "Fields, add, ifMatch and ifNoneMatch need a strong bucket.",
       "The operations are independent. Exit code 1 means that at least one failed."
     })
-public final class BatchCommand extends ClientSubcommand {
+public final class BatchCommand extends DataSubcommand {
   /**
    * The maximum number of input characters per batch request. The server accepts requests of 16
    * MiB, and the margin leaves room for encoding overhead.
@@ -96,11 +95,6 @@ public final class BatchCommand extends ClientSubcommand {
 
   private boolean failed;
   private long done; // The number of the last input line that was sent.
-
-  @Override
-  protected boolean reportsUnreachableNodes() {
-    return true;
-  }
 
   @Override
   protected int run(AittaClient client) throws IOException {
@@ -194,21 +188,20 @@ public final class BatchCommand extends ClientSubcommand {
       throw new IllegalArgumentException("idempotencyKey is valid only for writes");
     }
     Key key = key(read);
-    switch (read.op()) {
-      case "get":
-        return BatchOperation.get(key);
-      case "delete":
-        return new BatchOperation.Delete(key, options(read));
-      case "put":
+    return switch (read.op()) {
+      case "get" -> BatchOperation.get(key);
+      case "delete" -> new BatchOperation.Delete(key, options(read));
+      case "put" -> {
         String type = read.contentType() == null ? Value.OCTET_STREAM : read.contentType();
         byte[] bytes = read.value() == null ? new byte[0] : read.value();
         Value value = new Value(bytes, type, read.contentEncoding());
-        return new BatchOperation.Put(key, value, options(read));
-      case "add":
-        return new BatchOperation.Add(key, new BigDecimal(read.number()), options(read));
-      default:
-        throw new IllegalArgumentException("op must be get, put, delete or add, not " + read.op());
-    }
+        yield new BatchOperation.Put(key, value, options(read));
+      }
+      case "add" -> new BatchOperation.Add(key, new BigDecimal(read.number()), options(read));
+      default ->
+          throw new IllegalArgumentException(
+              "op must be get, put, delete or add, not " + read.op());
+    };
   }
 
   private static Key key(BatchRequest.Operation read) {

@@ -3,7 +3,6 @@ package aitta.cli.data;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.option.VersionReports;
 import aitta.cli.option.WriteFlags;
-import aitta.cli.subcommand.ClientSubcommand;
 import aitta.cli.subcommand.FieldArgument;
 import aitta.client.AittaClient;
 import picocli.CommandLine.Command;
@@ -18,14 +17,9 @@ import picocli.CommandLine.Mixin;
           + " versions that the context covers are deleted.",
       "Exit code 5 means that the precondition failed."
     })
-public final class DeleteCommand extends ClientSubcommand {
+public final class DeleteCommand extends DataSubcommand {
   @Mixin private FieldArgument key;
   @Mixin private WriteFlags write;
-
-  @Override
-  protected boolean reportsUnreachableNodes() {
-    return true;
-  }
 
   @Override
   protected int run(AittaClient client) {

@@ -22,9 +22,8 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -151,16 +150,13 @@ public final class ExportCommand extends ClientSubcommand {
   /** Verifies the file if that was requested, prints the result, and returns the exit code. */
   private int report(AittaClient client, Format form, byte[] begin, long items) throws IOException {
     long different = verify ? countDifferences(client, form) : 0;
-    Map<String, Object> document = new LinkedHashMap<>();
-    document.put("bucket", bucket);
-    document.put("prefix", begin == null ? null : KeyText.encode(begin));
-    document.put("keys", items);
-    document.put("verified", verify);
-    document.put("different", different);
+    record Document(
+        String bucket, @Nullable String prefix, long keys, boolean verified, long different) {}
+    String encoded = begin == null ? null : KeyText.encode(begin);
     printTable(
         List.of("BUCKET", "KEYS", "VERIFIED", "DIFFERENT"),
         List.of(row(bucket, items, verify ? "yes" : "no", different)),
-        document);
+        new Document(bucket, encoded, items, verify, different));
     return different == 0 ? ExitCodes.OK : ExitCodes.FAILED;
   }
 

@@ -5,7 +5,6 @@ import aitta.cli.option.ReadFlags;
 import aitta.cli.option.VersionReports;
 import aitta.cli.output.OutputFormat;
 import aitta.cli.output.Printer;
-import aitta.cli.subcommand.ClientSubcommand;
 import aitta.cli.subcommand.FieldArgument;
 import aitta.client.AittaClient;
 import aitta.client.FieldOptions;
@@ -29,7 +28,7 @@ import picocli.CommandLine.Option;
       "Exit code 3 means that the key does not exist. Exit code 4 means that the key"
           + " has siblings; they are listed, and --sibling prints one of them."
     })
-public final class GetCommand extends ClientSubcommand {
+public final class GetCommand extends DataSubcommand {
   @Mixin private FieldArgument key;
   @Mixin private ReadFlags read;
 
@@ -61,11 +60,6 @@ public final class GetCommand extends ClientSubcommand {
     HIGHEST,
     LOWEST,
     NAME
-  }
-
-  @Override
-  protected boolean reportsUnreachableNodes() {
-    return true;
   }
 
   @Override

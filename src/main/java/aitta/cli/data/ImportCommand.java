@@ -6,7 +6,6 @@ import aitta.api.BucketProperty;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.option.ProgressOptions;
 import aitta.cli.output.ProgressBar;
-import aitta.cli.subcommand.ClientSubcommand;
 import aitta.cli.transfer.Format;
 import aitta.cli.transfer.Import;
 import aitta.cli.transfer.SkippedRecords;
@@ -15,9 +14,7 @@ import aitta.client.AittaClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -44,7 +41,7 @@ import picocli.CommandLine.Parameters;
           + " more than 100000 keys have fields, the keys must be sorted in byte order, as"
           + " 'aitta export' writes them."
     })
-public final class ImportCommand extends ClientSubcommand {
+public final class ImportCommand extends DataSubcommand {
   @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.")
   private String bucket;
 
@@ -106,11 +103,6 @@ public final class ImportCommand extends ClientSubcommand {
   }
 
   @Override
-  protected boolean reportsUnreachableNodes() {
-    return true;
-  }
-
-  @Override
   protected int run(AittaClient client) throws IOException {
     boolean standard = file == null || file.toString().equals("-");
     Format form = format != null ? format : Format.of(standard ? "" : file.toString());
@@ -152,18 +144,14 @@ public final class ImportCommand extends ClientSubcommand {
               + BucketProperty.MAX_TTL.toDays()
               + " days; import them without an expiry time to keep them longer");
     }
-    Map<String, Object> document = new LinkedHashMap<>();
-    document.put("bucket", bucket);
-    document.put("keys", work.items());
-    document.put("expired", work.expired());
-    document.put("verified", verified);
-    document.put("different", work.different());
-    document.put("leftOut", leftOut.count());
+    record Document(
+        String bucket, long keys, long expired, boolean verified, long different, long leftOut) {}
     printTable(
         List.of("BUCKET", "KEYS", "EXPIRED", "VERIFIED", "DIFFERENT"),
         List.of(
             row(bucket, work.items(), work.expired(), verified ? "yes" : "no", work.different())),
-        document);
+        new Document(
+            bucket, work.items(), work.expired(), verified, work.different(), leftOut.count()));
     return work.different() == 0 ? ExitCodes.OK : ExitCodes.FAILED;
   }
 }

@@ -3,7 +3,6 @@ package aitta.cli.data;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.option.VersionReports;
 import aitta.cli.option.WriteFlags;
-import aitta.cli.subcommand.ClientSubcommand;
 import aitta.cli.subcommand.FieldArgument;
 import aitta.client.AittaClient;
 import aitta.client.Value;
@@ -33,7 +32,7 @@ import picocli.CommandLine.Parameters;
           + " --strong).",
       "Exit code 5 means that the precondition failed."
     })
-public final class PutCommand extends ClientSubcommand {
+public final class PutCommand extends DataSubcommand {
   /** The largest value size, in bytes, that a cluster can be configured to accept. */
   private static final int MAX_VALUE_BYTES = 16 * 1024 * 1024;
 
@@ -73,11 +72,6 @@ public final class PutCommand extends ClientSubcommand {
   private Duration ttl;
 
   @Mixin private WriteFlags write;
-
-  @Override
-  protected boolean reportsUnreachableNodes() {
-    return true;
-  }
 
   @Override
   protected int run(AittaClient client) throws IOException {

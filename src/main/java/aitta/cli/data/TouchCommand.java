@@ -2,7 +2,6 @@ package aitta.cli.data;
 
 import aitta.cli.option.ExitCodes;
 import aitta.cli.option.VersionReports;
-import aitta.cli.subcommand.ClientSubcommand;
 import aitta.cli.subcommand.KeyArgument;
 import aitta.client.AittaClient;
 import java.time.Duration;
@@ -18,7 +17,7 @@ import picocli.CommandLine.Option;
       "Needs a strong bucket (aitta bucket create --strong).",
       "Exit code 3 means that the key does not exist."
     })
-public final class TouchCommand extends ClientSubcommand {
+public final class TouchCommand extends DataSubcommand {
   @Mixin private KeyArgument key;
 
   @Option(
@@ -26,11 +25,6 @@ public final class TouchCommand extends ClientSubcommand {
       paramLabel = "TIME",
       description = "Time to live, such as 30s, 12h or 7d (default: the bucket's).")
   private Duration ttl;
-
-  @Override
-  protected boolean reportsUnreachableNodes() {
-    return true;
-  }
 
   @Override
   protected int run(AittaClient client) {

@@ -47,10 +47,7 @@ public record LoadPlan(
    * @param token the access token, or empty to send none
    * @param authorities the PEM file of trusted CA certificates, or null for the JDK's trust store
    */
-  public record Access(String token, Path authorities) {
-    /** No credentials, for clusters without access control. */
-    public static final Access OPEN = new Access("", null);
-  }
+  public record Access(String token, Path authorities) {}
 
   /**
    * The minimum value size. A generated value starts with a header that holds a key index, a
@@ -160,21 +157,12 @@ public record LoadPlan(
 
   /** Returns a one-line summary of the parameters. */
   String describe() {
-    return "workload "
-        + workload
-        + " ("
-        + workload.readPercent()
-        + " % reads), "
-        + keys
-        + " keys "
-        + (theta == 0 ? "uniform" : "zipf " + theta)
-        + ", values of "
-        + valueBytes
-        + " bytes, "
-        + connections
-        + " connections over "
-        + urls.size()
-        + (urls.size() == 1 ? " url, " : " urls, ")
-        + (rate == 0 ? "closed loop" : "open loop at " + Math.round(rate) + "/s");
+    String choice = theta == 0 ? "uniform" : "zipf " + theta;
+    String targets = urls.size() + (urls.size() == 1 ? " url" : " urls");
+    String loop = rate == 0 ? "closed loop" : "open loop at " + Math.round(rate) + "/s";
+    return "workload %s (%s %% reads), %s keys %s, "
+            .formatted(workload, workload.readPercent(), keys, choice)
+        + "values of %s bytes, %s connections over %s, %s"
+            .formatted(valueBytes, connections, targets, loop);
   }
 }

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * /proc} by their listening ports, so it works only on Linux and only for processes of the same
  * user.
  */
-final class ServerCpu {
+record ServerCpu(Path proc, List<Long> pids) {
   /** The CPU time that a process has used, and the bytes that it has written to disk. */
   record ResourceUsage(double userSeconds, double systemSeconds, long writtenBytes) {
     static final ResourceUsage NOTHING = new ResourceUsage(0, 0, 0);
@@ -47,14 +47,6 @@ final class ServerCpu {
   // Linux reports CPU time in /proc in ticks of 10 ms.
   private static final double TICKS_A_SECOND = 100;
   private static final String LISTENING = "0A";
-
-  private final Path proc;
-  private final List<Long> pids;
-
-  private ServerCpu(Path proc, List<Long> pids) {
-    this.proc = proc;
-    this.pids = pids;
-  }
 
   static ServerCpu of(List<URI> urls) {
     return of(Path.of("/proc"), urls);

@@ -1,7 +1,7 @@
 package aitta.cli.local;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,11 +19,8 @@ final class LogTail {
     try (SeekableByteChannel channel = Files.newByteChannel(file)) {
       long skipped = Math.max(0, channel.size() - MAX_BYTES);
       channel.position(skipped);
-      ByteBuffer buffer = ByteBuffer.allocate(MAX_BYTES);
-      while (buffer.hasRemaining() && channel.read(buffer) >= 0) {
-        // A read may return less than was asked for.
-      }
-      String text = new String(buffer.array(), 0, buffer.position(), StandardCharsets.UTF_8);
+      byte[] bytes = Channels.newInputStream(channel).readNBytes(MAX_BYTES);
+      String text = new String(bytes, StandardCharsets.UTF_8);
       // The first line may be incomplete.
       List<String> lines = text.lines().skip(skipped > 0 ? 1 : 0).toList();
       return lines.subList(Math.max(0, lines.size() - count), lines.size());

@@ -3,7 +3,6 @@ package aitta.cli.local;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -28,7 +27,7 @@ public final class ParentWatch {
     awaitEnd(fromParent);
     try {
       raiseSigterm();
-      new CountDownLatch(1).await(GRACE_SECONDS, TimeUnit.SECONDS);
+      TimeUnit.SECONDS.sleep(GRACE_SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ReflectiveOperationException e) {

@@ -2,11 +2,11 @@ package aitta.cli.local;
 
 import java.io.IOException;
 import java.io.PrintStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import org.apache.commons.io.function.Uncheck;
 
 /**
  * A request to restart a node, which the node's restart script sends to the running {@code aitta
@@ -112,10 +112,6 @@ public final class StartRequest {
    * script that the node is ready or has exited.
    */
   void complete() {
-    try {
-      Files.deleteIfExists(taken);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Uncheck.run(() -> Files.deleteIfExists(taken));
   }
 }

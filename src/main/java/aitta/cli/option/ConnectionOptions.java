@@ -48,9 +48,7 @@ public final class ConnectionOptions {
     ClientBuilder builder =
         AittaClient.builder().token(credentials.token()).deadline(deadline).followRing(followsRing);
     urls.forEach(url -> builder.node(url.strip()));
-    if (credentials.authorities() != null) {
-      builder.trust(credentials.authorities());
-    }
+    builder.trust(credentials.authorities());
     if (networkAllowance != null) {
       builder.networkAllowance(networkAllowance).connectTimeout(networkAllowance);
     }

@@ -10,6 +10,8 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.apache.commons.io.output.CloseShieldOutputStream;
+import org.apache.commons.io.output.ProxyOutputStream;
 
 /**
  * The standard streams of the process. Text is always UTF-8, like keys and values, regardless of
@@ -67,16 +69,7 @@ public record Console(InputStream in, PrintStream out, PrintStream err, boolean 
    * for data that is useless if incomplete, such as an export.
    */
   public OutputStream strictOutput() {
-    return new OutputStream() {
-      @Override
-      public void write(int b) {
-        out.write(b);
-      }
-
-      @Override
-      public void write(byte[] buffer, int from, int length) {
-        out.write(buffer, from, length);
-      }
+    return new ProxyOutputStream(CloseShieldOutputStream.wrap(out)) {
 
       @Override
       public void flush() throws IOException {
@@ -109,27 +102,17 @@ public record Console(InputStream in, PrintStream out, PrintStream err, boolean 
       return recorder.failure;
     }
 
-    private static final class FailureRecorder extends OutputStream {
-      private final OutputStream out;
+    private static final class FailureRecorder extends ProxyOutputStream {
       private volatile IOException failure;
 
       FailureRecorder(OutputStream out) {
-        this.out = out;
+        super(out);
       }
 
       @Override
-      public void write(int b) throws IOException {
-        write(new byte[] {(byte) b}, 0, 1);
-      }
-
-      @Override
-      public void write(byte[] buffer, int from, int length) throws IOException {
-        try {
-          out.write(buffer, from, length);
-        } catch (IOException e) {
-          failure = failure == null ? e : failure;
-          throw e;
-        }
+      protected void handleIOException(IOException e) throws IOException {
+        failure = failure == null ? e : failure;
+        throw e;
       }
     }
   }

@@ -1,10 +1,10 @@
 package aitta.cli.output;
 
 import aitta.api.Json;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import java.io.PrintStream;
 import java.util.List;
+import org.apache.commons.io.function.Uncheck;
 
 /** Prints reports and listings in the chosen format. */
 public final class Printer {
@@ -25,7 +25,7 @@ public final class Printer {
 
   public void print(Report report) {
     if (format == OutputFormat.JSON) {
-      out.println(pretty(report.document()));
+      out.println(Uncheck.get(() -> PRETTY.writeValueAsString(report.document())));
       return;
     }
     begin(report.heading());
@@ -65,18 +65,7 @@ public final class Printer {
   }
 
   public void end() {
-    if (table != null) {
-      table.end();
-      table = null;
-    }
-  }
-
-  private static String pretty(Object document) {
-    try {
-      return PRETTY.writeValueAsString(document);
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException(
-          "a " + document.getClass().getSimpleName() + " cannot be serialized as JSON", e);
-    }
+    flush();
+    table = null;
   }
 }

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -88,15 +88,10 @@ public abstract class ClientSubcommand extends Subcommand {
   }
 
   private int runAndReportUnreachable(AittaClient client) throws Exception {
-    AtomicBoolean isOver = new AtomicBoolean();
+    CompletableFuture<Void> slow = new CompletableFuture<>();
     if (reportsUnreachableNodes()) {
-      CompletableFuture.delayedExecutor(SLOW_NOTICE_DELAY.toMillis(), TimeUnit.MILLISECONDS)
-          .execute(
-              () -> {
-                if (!isOver.get()) {
-                  reportUnreachable(client);
-                }
-              });
+      slow.completeOnTimeout(null, SLOW_NOTICE_DELAY.toMillis(), TimeUnit.MILLISECONDS)
+          .thenRunAsync(() -> reportUnreachable(client));
     }
     try {
       return run(client);
@@ -108,7 +103,7 @@ public abstract class ClientSubcommand extends Subcommand {
       }
       throw e;
     } finally {
-      isOver.set(true);
+      slow.cancel(false);
     }
   }
 
@@ -152,6 +147,15 @@ public abstract class ClientSubcommand extends Subcommand {
 
   public final OutputFormat format(OutputFormat defaultFormat) {
     return format == null ? defaultFormat : format;
+  }
+
+  /** Returns whether the output is a table, which may be surrounded by sentences. */
+  protected final boolean isForPeople() {
+    return format(OutputFormat.TABLE) == OutputFormat.TABLE;
+  }
+
+  protected final void printf(String format, @Nullable Object... values) {
+    console().out().printf(format, values);
   }
 
   /** Returns {@code bucket} if it is a valid bucket name, and throws a usage error otherwise. */

@@ -9,51 +9,16 @@ import java.util.function.BooleanSupplier;
 /** The file formats for import and export. On the command line their names are in lower case. */
 public enum Format {
   /** One line of JSON per key. The reader also accepts arrays and multi-line objects. */
-  NDJSON {
-    @Override
-    ItemReader reader(InputStream in, SkippedRecords skipped, BooleanSupplier isStrong)
-        throws IOException {
-      return skipped.isSkippingEnabled()
-          ? new LenientNdjsonReader(in, skipped)
-          : new NdjsonReader(in);
-    }
-
-    @Override
-    ItemWriter writer(OutputStream out) {
-      return new NdjsonWriter(out);
-    }
-  },
+  NDJSON,
   /** A tar archive with one file per value. */
-  TAR {
-    @Override
-    ItemReader reader(InputStream in, SkippedRecords skipped, BooleanSupplier isStrong) {
-      return new TarReader(in, skipped);
-    }
-
-    @Override
-    ItemWriter writer(OutputStream out) {
-      return new TarWriter(out);
-    }
-  },
+  TAR,
   /**
    * Comma-separated values from a spreadsheet. This format is import-only, because it cannot
    * represent siblings, content types or expiry times.
    */
-  CSV {
-    @Override
-    ItemReader reader(InputStream in, SkippedRecords skipped, BooleanSupplier isStrong)
-        throws IOException {
-      return new CsvReader(in, false, skipped, isStrong.getAsBoolean());
-    }
-  },
+  CSV,
   /** Like {@link #CSV}, but with tab-separated cells, in which a quote is an ordinary character. */
-  TSV {
-    @Override
-    ItemReader reader(InputStream in, SkippedRecords skipped, BooleanSupplier isStrong)
-        throws IOException {
-      return new CsvReader(in, true, skipped, isStrong.getAsBoolean());
-    }
-  };
+  TSV;
 
   /**
    * Opens a reader for this format.
@@ -61,12 +26,22 @@ public enum Format {
    * @param isStrong returns whether the target bucket is strong. It costs a request, so only the
    *     CSV and TSV readers call it.
    */
-  abstract ItemReader reader(InputStream in, SkippedRecords skipped, BooleanSupplier isStrong)
-      throws IOException;
+  ItemReader reader(InputStream in, SkippedRecords skipped, BooleanSupplier isStrong)
+      throws IOException {
+    return switch (this) {
+      case NDJSON ->
+          skipped.isSkippingEnabled() ? new LenientNdjsonReader(in, skipped) : new NdjsonReader(in);
+      case TAR -> new TarReader(in, skipped);
+      case CSV, TSV -> new CsvReader(in, this == TSV, skipped, isStrong.getAsBoolean());
+    };
+  }
 
   ItemWriter writer(OutputStream out) {
-    throw new UnsupportedOperationException(
-        this + " can be imported but not exported; use ndjson or tar");
+    if (isTable()) {
+      throw new UnsupportedOperationException(
+          this + " can be imported but not exported; use ndjson or tar");
+    }
+    return this == TAR ? new TarWriter(out) : new NdjsonWriter(out);
   }
 
   /**

@@ -1,5 +1,6 @@
 package aitta.cli.transfer;
 
+import aitta.api.BucketProperty;
 import aitta.api.DurationText;
 import aitta.api.Json;
 import aitta.api.KeyText;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Reads JSON objects with a key and a value, as written by {@link NdjsonWriter} and by listings. It
@@ -44,18 +46,12 @@ final class NdjsonReader implements ItemReader {
   private static final List<String> OF_VALUE =
       List.of("value", "number", "contentType", "contentEncoding", "expires", "ttl");
 
-  private static final List<PartKind> KINDS =
-      List.of(PartKind.MAP, PartKind.SET, PartKind.RANKING, PartKind.LIST, PartKind.STREAM);
-
   /**
    * The JSON fields that a record may have besides those in {@link #OF_VALUE}. Most of them are
    * metadata from key listings, which an import ignores.
    */
   private static final Set<String> IGNORED =
       Set.of("key", "siblings", "etag", "lastModified", "size", "deleted");
-
-  private static final Duration LEAST_TTL = Duration.ofSeconds(1);
-  private static final Duration MOST_TTL = Duration.ofDays(3650);
 
   private final JsonParser parser;
   private int line; // The 1-based line on which the current object begins.
@@ -91,7 +87,8 @@ final class NdjsonReader implements ItemReader {
       throw new IllegalArgumentException(
           "the record comes from a key listing and lacks the fields of its object; import the output of aitta export instead");
     }
-    List<PartKind> kinds = KINDS.stream().filter(kind -> json.has(kind.label())).toList();
+    List<PartKind> kinds =
+        Stream.of(PartKind.values()).filter(kind -> json.has(kind.label())).toList();
     if (kinds.size() > 1) {
       throw new IllegalArgumentException(
           "a record may have only one of map, set, ranking, list and stream");
@@ -162,7 +159,7 @@ final class NdjsonReader implements ItemReader {
     if (ttl == null) {
       return at == null ? null : Instant.parse(at);
     }
-    Duration left = DurationText.parse(ttl, LEAST_TTL, MOST_TTL);
+    Duration left = DurationText.parse(ttl, BucketProperty.MIN_TTL, BucketProperty.MAX_TTL);
     if (left == null || at != null) {
       throw new IllegalArgumentException(
           "ttl must be a duration from 1s to 3650d, such as 30d, and cannot be combined with expires");

@@ -11,12 +11,7 @@ import java.io.OutputStream;
  * Writes one line of JSON per item, with the same field names as batch operations in the API.
  * Binary keys and values are preserved.
  */
-public final class NdjsonWriter implements ItemWriter {
-  private final OutputStream out;
-
-  NdjsonWriter(OutputStream out) {
-    this.out = out;
-  }
+public record NdjsonWriter(OutputStream out) implements ItemWriter {
 
   @Override
   public void write(Item item) throws IOException {

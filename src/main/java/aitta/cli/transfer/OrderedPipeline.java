@@ -5,22 +5,19 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import org.apache.commons.io.function.IOConsumer;
 
 /**
  * Keeps a bounded number of asynchronous tasks in flight and handles their results in submission
  * order.
  */
 final class OrderedPipeline<T> {
-  /** Handles the result of one task, for example by writing it to disk. */
-  interface ResultHandler<T> {
-    void accept(T result) throws IOException;
-  }
 
   private final int maxInFlight;
-  private final ResultHandler<T> use;
+  private final IOConsumer<T> use;
   private final Deque<CompletionStage<T>> inFlight = new ArrayDeque<>();
 
-  OrderedPipeline(int maxInFlight, ResultHandler<T> use) {
+  OrderedPipeline(int maxInFlight, IOConsumer<T> use) {
     this.maxInFlight = maxInFlight;
     this.use = use;
   }

@@ -126,7 +126,7 @@ class LoadRunTest {
             1_000,
             TestLimits.REQUEST,
             1,
-            LoadPlan.Access.OPEN);
+            new LoadPlan.Access("", null));
     LoadReport report = run(plan).report();
     assertThat(report.unsent()).isGreaterThan(50);
     assertThat(report.writes().count()).isEqualTo(report.operations() + report.unsent());
@@ -188,7 +188,7 @@ class LoadRunTest {
         operations,
         TestLimits.REQUEST,
         1,
-        LoadPlan.Access.OPEN);
+        new LoadPlan.Access("", null));
   }
 
   @Test
