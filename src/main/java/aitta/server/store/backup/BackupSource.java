@@ -15,13 +15,12 @@ import aitta.server.store.backup.continuous.ContinuousBackup;
 import aitta.server.store.backup.format.BackupHistory;
 import aitta.server.store.backup.format.ClusterSecrets;
 import aitta.server.store.backup.full.NodeBackup;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Supplier;
+import org.apache.commons.io.function.Uncheck;
 
 /**
  * Gives backups access to this node's data.
@@ -81,12 +80,8 @@ public record BackupSource(
 
   @Override
   public ClusterSecrets secrets() {
-    try {
-      byte[] kept = directory.settings().orElse(new byte[0]);
-      return new ClusterSecrets(views.get().secrets(), kept);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    byte[] kept = Uncheck.get(directory::settings).orElse(new byte[0]);
+    return new ClusterSecrets(views.get().secrets(), kept);
   }
 
   @Override

@@ -23,7 +23,14 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
  * The entry point for deletions by prefix: it starts them, and finds their progress wherever they
  * run. Thread-safe.
  */
-public final class Deletions {
+public record Deletions(
+    NodeId self,
+    NodeClock clock,
+    ActorRef<DeletionDispatcher.Command> dispatcher,
+    DeletionDispatcher.Entities entities,
+    ControlRequests nodes,
+    Predicate<NodeId> isOutsider,
+    Scheduler scheduler) {
   /**
    * The control-plane topic under which a node serves the reports of the deletions that it has
    * accepted.
@@ -41,31 +48,6 @@ public final class Deletions {
 
   /** The response under {@link #TOPIC} for an unknown id. */
   private static final String NOT_FOUND = "{}";
-
-  private final NodeId self;
-  private final NodeClock clock;
-  private final ActorRef<DeletionDispatcher.Command> dispatcher;
-  private final DeletionDispatcher.Entities entities;
-  private final ControlRequests nodes;
-  private final Predicate<NodeId> isOutsider;
-  private final Scheduler scheduler;
-
-  public Deletions(
-      NodeId self,
-      NodeClock clock,
-      ActorRef<DeletionDispatcher.Command> dispatcher,
-      DeletionDispatcher.Entities entities,
-      ControlRequests nodes,
-      Predicate<NodeId> isOutsider,
-      Scheduler scheduler) {
-    this.self = self;
-    this.clock = clock;
-    this.dispatcher = dispatcher;
-    this.entities = entities;
-    this.nodes = nodes;
-    this.isOutsider = isOutsider;
-    this.scheduler = scheduler;
-  }
 
   /**
    * Starts a deletion; see {@link DeletionJob} for the parameters.

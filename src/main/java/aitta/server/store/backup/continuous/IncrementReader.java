@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
+import org.apache.commons.io.function.IOSupplier;
 
 /** Sequentially reads a file that {@link IncrementWriter} wrote. Not thread-safe. */
 final class IncrementReader implements AutoCloseable {
@@ -36,11 +37,6 @@ final class IncrementReader implements AutoCloseable {
 
   /** The most bytes that the length of a row name can take. */
   private static final int MAX_VARINT_BYTES = 5;
-
-  /** A read operation whose failure is reported as damage, unless the object store has failed. */
-  private interface Reading<T> {
-    T read() throws IOException;
-  }
 
   private final String name;
   private final String file; // The path or URL.
@@ -121,9 +117,10 @@ final class IncrementReader implements AutoCloseable {
     return block;
   }
 
-  private <T> T reading(Reading<T> reading) throws IOException {
+  /** Runs a read whose failure is reported as damage, unless the object store has failed. */
+  private <T> T reading(IOSupplier<T> reading) throws IOException {
     try {
-      return reading.read();
+      return reading.get();
     } catch (BackupDamagedException | BackupFormatException | StorageFailedException e) {
       throw e;
     } catch (EOFException e) {

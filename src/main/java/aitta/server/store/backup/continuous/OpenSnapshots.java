@@ -3,6 +3,7 @@ package aitta.server.store.backup.continuous;
 import aitta.server.cluster.engine.LiveReplica;
 import java.io.IOException;
 import java.util.List;
+import org.apache.commons.io.function.IOSupplier;
 
 /**
  * Holds the snapshots of replicas that an incremental backup is writing. A snapshot keeps deleted
@@ -10,10 +11,6 @@ import java.util.List;
  * close the snapshots, but only between two reads. This class is thread-safe.
  */
 final class OpenSnapshots {
-  /** Reads from the snapshots, without using the backup's storage. */
-  interface Read<T> {
-    T run() throws IOException;
-  }
 
   private enum State {
     CLOSED,
@@ -36,10 +33,10 @@ final class OpenSnapshots {
    *
    * @throws IOException if they have been closed
    */
-  <T> T read(Read<T> read) throws IOException {
+  <T> T read(IOSupplier<T> read) throws IOException {
     beginRead();
     try {
-      return read.run();
+      return read.get();
     } finally {
       endRead();
     }

@@ -24,16 +24,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.apache.commons.io.function.IORunnable;
+import org.apache.commons.io.function.IOSupplier;
 
 /**
  * Reads the RocksDB checkpoints from which a node writes its share of a one-time backup. Not
  * thread-safe.
  */
 public final class SavedShare implements AutoCloseable {
-  /** A read operation that may run into a damaged file. */
-  private interface Reading<T> {
-    T read() throws IOException;
-  }
 
   /** The replica of one range in a checkpoint. */
   record Replica(
@@ -94,11 +92,7 @@ public final class SavedShare implements AutoCloseable {
       throws IOException {
     SavedShare share = new SavedShare(folder, manifest, secrets);
     try {
-      share.reading(
-          () -> {
-            share.openStates(checkpoints);
-            return null;
-          });
+      share.read(() -> share.openStates(checkpoints));
       return share;
     } catch (IOException | RuntimeException e) {
       share.close();
@@ -173,11 +167,7 @@ public final class SavedShare implements AutoCloseable {
    */
   public void visitForJoin(int range, SavedObjects.Visitor<IOException> visitor)
       throws IOException {
-    reading(
-        () -> {
-          logs.get(range).visitForJoin(visitor);
-          return null;
-        });
+    read(() -> logs.get(range).visitForJoin(visitor));
   }
 
   /**
@@ -186,35 +176,35 @@ public final class SavedShare implements AutoCloseable {
    * @throws BackupDamagedException naming the damaged file
    */
   public void verifyListOfTables() throws IOException {
-    reading(
-        () -> {
-          states.forEach(CheckpointReader::verifyMarks);
-          return null;
-        });
+    read(() -> states.forEach(CheckpointReader::verifyMarks));
   }
 
   /** Visits the hints that the node stores for the keys of a range. */
   public void hints(int range, SavedHints.Visitor<IOException> visitor) throws IOException {
-    reading(
-        () -> {
-          hints.visit(range, visitor);
-          return null;
-        });
+    read(() -> hints.visit(range, visitor));
   }
 
   /**
    * Runs a read, and reports any storage failure as a {@link BackupDamagedException} that names the
    * folder.
    */
-  private <T> T reading(Reading<T> reading) throws IOException {
+  private <T> T reading(IOSupplier<T> reading) throws IOException {
     try {
-      return reading.read();
+      return reading.get();
     } catch (CorruptionException e) {
       String file = e.file().orElse("a blob file");
       throw new BackupDamagedException(folder + ": " + file + " is damaged: " + e.getMessage(), e);
     } catch (MalformedException | StorageException e) {
       throw new BackupDamagedException(folder + " cannot be read: " + e.getMessage());
     }
+  }
+
+  private void read(IORunnable action) throws IOException {
+    reading(
+        () -> {
+          action.run();
+          return action;
+        });
   }
 
   @Override

@@ -29,8 +29,10 @@ import org.slf4j.LoggerFactory;
  * Coordinates the steps of a one-time backup across all nodes. Its methods never block. It keeps no
  * state: progress is read from the nodes, so any node can report it, even after the coordinating
  * node has stopped.
+ *
+ * @param later schedules a task to run after a delay
  */
-public final class BackupCoordinator {
+public record BackupCoordinator(ControlRequests nodes, BiConsumer<Duration, Runnable> later) {
   private static final Logger LOG = LoggerFactory.getLogger(BackupCoordinator.class);
   static final int PREPARE_MILLIS = 5_000;
   static final int REPORT_MILLIS = 2_000;
@@ -54,19 +56,6 @@ public final class BackupCoordinator {
    * @param conflict the reason why the backup did not start, or null if it started
    */
   public record Started(BackupReport report, String conflict) {}
-
-  private final ControlRequests nodes;
-  private final BiConsumer<Duration, Runnable> later;
-
-  /**
-   * Creates a coordinator.
-   *
-   * @param later schedules a task to run after a delay
-   */
-  public BackupCoordinator(ControlRequests nodes, BiConsumer<Duration, Runnable> later) {
-    this.nodes = nodes;
-    this.later = later;
-  }
 
   /**
    * Starts a backup on all reachable nodes. The backup contains every write acknowledged before

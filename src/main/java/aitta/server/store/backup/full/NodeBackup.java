@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.commons.io.function.IORunnable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,10 +79,6 @@ public final class NodeBackup {
     public Status(BackupReport.Node report) {
       this(report, List.of(), List.of());
     }
-  }
-
-  private interface Work {
-    void run() throws IOException;
   }
 
   private static final class Running {
@@ -458,7 +455,7 @@ public final class NodeBackup {
   }
 
   /** Runs a step. If the step fails, the backup is aborted and its checkpoints are deleted. */
-  private void work(Running mine, Work work) throws IOException {
+  private void work(Running mine, IORunnable work) throws IOException {
     try {
       work.run();
     } catch (IOException | RuntimeException | LinkageError e) {

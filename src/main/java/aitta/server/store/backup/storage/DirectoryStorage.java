@@ -3,7 +3,6 @@ package aitta.server.store.backup.storage;
 import aitta.server.support.io.Folders;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -111,10 +110,7 @@ public record DirectoryStorage(Path path) implements BackupStorage {
 
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
-      ByteBuffer rest = ByteBuffer.wrap(bytes, offset, length);
-      while (rest.hasRemaining()) {
-        channel.write(rest);
-      }
+      Channels.newOutputStream(channel).write(bytes, offset, length);
     }
 
     @Override
