@@ -163,10 +163,6 @@ public final class ClientConnection {
     onInputEnded.run();
   }
 
-  synchronized boolean isClosed() {
-    return isClosed;
-  }
-
   synchronized void onClosed() {
     isClosed = true;
     Set.copyOf(closeActions).forEach(this::runCloseActionNow);
@@ -174,7 +170,7 @@ public final class ClientConnection {
 
   /** Returns for how long no byte has passed, or 0 while the node is working for the client. */
   synchronized long idleNanos(long nowNanos) {
-    return phase == Phase.BUSY && !isClosed ? 0 : nowNanos - usedNanos;
+    return phase == Phase.BUSY ? 0 : nowNanos - usedNanos;
   }
 
   /**

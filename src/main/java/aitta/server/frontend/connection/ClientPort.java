@@ -1,46 +1,50 @@
 package aitta.server.frontend.connection;
 
 import aitta.server.support.config.TimeFactor;
-import java.io.IOException;
+import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.SocketAddress;
 import java.net.SocketException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.AbstractActorWithTimers;
+import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Props;
 import org.apache.pekko.io.Inet;
-import org.apache.pekko.japi.Pair;
-import org.apache.pekko.stream.javadsl.BidiFlow;
+import org.apache.pekko.io.Tcp;
+import org.apache.pekko.io.TcpMessage;
+import org.apache.pekko.japi.pf.ReceiveBuilder;
 import org.apache.pekko.stream.javadsl.Flow;
-import org.apache.pekko.stream.javadsl.Keep;
-import org.apache.pekko.stream.javadsl.Sink;
-import org.apache.pekko.stream.javadsl.Tcp;
-import org.apache.pekko.stream.scaladsl.TcpAttributes;
 import org.apache.pekko.util.ByteString;
 
 /**
  * A port for HTTP or Redis clients. It runs one stream for each connection, limits the number of
  * connections, and periodically checks their time limits. This class is thread-safe.
+ *
+ * <p>The port uses Pekko I/O directly, because {@code Tcp.bind} of Pekko Streams accepts one
+ * connection at a time. On a busy node, clients would then wait in the operating system's queue,
+ * where admission control cannot see them.
  */
 public final class ClientPort {
   /** The length of the operating system's queue of connections that are waiting to be accepted. */
   private static final int BACKLOG = 1024;
 
-  private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
+  /**
+   * The most connections that are set up at once, so that requests get the dispatcher in between.
+   */
+  private static final int ACCEPT_BATCH = 128;
 
-  /** The time after the end of its stream at which a socket is first checked for being closed. */
-  private static final Duration FIRST_CHECK = Duration.ofMillis(10);
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
   /**
    * The minimum idle time before a connection may be closed to make room for a new one. Active
@@ -73,171 +77,190 @@ public final class ClientPort {
   /** Creates the flow from one client's input to its output. */
   public interface Protocol extends Function<ClientConnection, Flow<ByteString, ByteString, ?>> {}
 
-  private final ActorSystem system;
-  private final Limits limits;
-  private final Protocol protocol;
-  private final Sockets sockets = new Sockets();
-  private final Set<Open> open = ConcurrentHashMap.newKeySet();
-  private final CompletableFuture<Tcp.ServerBinding> binding;
-  private final CompletionStage<Done> drained;
-  private volatile boolean isClosed;
+  private enum Command {
+    CHECK_LIMITS,
+    UNBIND,
+    CLOSE_CONNECTIONS
+  }
+
+  private record Closed(ClientConnection client) {}
+
+  private final CompletableFuture<InetSocketAddress> bound = new CompletableFuture<>();
+  private final CompletableFuture<Done> drained = new CompletableFuture<>();
+  private final ActorRef acceptor;
 
   private ClientPort(
       ActorSystem system, InetSocketAddress address, Limits limits, Protocol protocol) {
-    this.system = system;
-    this.limits = limits;
-    this.protocol = protocol;
-    Pair<CompletionStage<Tcp.ServerBinding>, CompletionStage<Done>> stream =
-        Tcp.get(system)
-            .bind(
-                address.getHostString(),
-                address.getPort(),
-                BACKLOG,
-                List.of(sockets),
-                /* halfClose= */ true,
-                Optional.empty())
-            .mapAsyncUnordered(limits.connections() + 1, this::serve)
-            .log("client port " + address)
-            .toMat(Sink.ignore(), Keep.both())
-            .run(system);
-    binding = stream.first().toCompletableFuture();
-    drained = stream.second();
-    Cancellable checks =
-        system
-            .scheduler()
-            .scheduleWithFixedDelay(
-                CHECK_INTERVAL, CHECK_INTERVAL, this::checkLimits, system.dispatcher());
-    drained.whenComplete((done, failure) -> checks.cancel());
+    Props props = Props.create(Acceptor.class, () -> new Acceptor(address, limits, protocol));
+    acceptor =
+        ((ExtendedActorSystem) system).systemActorOf(props, "client-port-" + UUID.randomUUID());
   }
 
   /** Starts accepting connections. The stage fails if the address cannot be bound. */
   public static CompletionStage<ClientPort> bind(
       ActorSystem system, InetSocketAddress address, Limits limits, Protocol protocol) {
     ClientPort port = new ClientPort(system, address, limits, protocol);
-    return port.binding.thenApply(bound -> port);
-  }
-
-  /** Runs the stream of one connection, and returns a stage that completes when it has closed. */
-  private CompletionStage<Done> serve(Tcp.IncomingConnection tcp) {
-    ClientConnection client = new ClientConnection(tcp.remoteAddress(), tcp.localAddress(), limits);
-    Open connection = new Open(client, sockets.take(tcp));
-    open.add(connection);
-    client.closeRequested.thenRun(connection::stopWriting);
-    client.whenClosed(connection::onStreamEnded);
-    if (isClosed) {
-      client.close();
-    }
-    makeRoom();
-    // With the smallest write buffer, Tcp holds only two writes, so the guard sees a slow reader.
-    protocol
-        .apply(client)
-        .join(BidiFlow.fromGraph(new ConnectionGuard(client)))
-        .join(tcp.flow().addAttributes(TcpAttributes.tcpWriteBufferSize(1)))
-        .run(system);
-    return connection.released;
-  }
-
-  private void checkLimits() {
-    for (Open connection : open) {
-      connection.client.checkLimits();
-      connection.releaseIfClosed();
-    }
-    makeRoom();
-  }
-
-  /** Closes the connection that has been idle longest, if there are too many. */
-  private void makeRoom() {
-    if (open.size() <= limits.connections()) {
-      return;
-    }
-    long seenUntil = limits.nanos().getAsLong() - limits.unseenNanos().getAsLong();
-    ClientConnection idlest = null;
-    long longest = LEAST_IDLE.toNanos();
-    for (Open connection : open) {
-      long idle = connection.client.idleNanos(seenUntil);
-      if (idle >= longest) {
-        longest = idle;
-        idlest = connection.client;
-      }
-    }
-    if (idlest != null) {
-      idlest.close();
-    }
+    return port.bound.thenApply(local -> port);
   }
 
   public InetSocketAddress address() {
-    return binding.join().localAddress();
+    return bound.join();
   }
 
   /** Stops accepting connections. The stage completes once all open connections have closed. */
   public CompletionStage<Done> unbind() {
-    binding.join().unbind();
+    acceptor.tell(Command.UNBIND, ActorRef.noSender());
     return drained;
   }
 
   /** Acts like {@link #unbind}, but also closes all connections. Idempotent. */
   public CompletionStage<Done> close() {
-    isClosed = true;
-    open.forEach(connection -> connection.client.close());
+    acceptor.tell(Command.CLOSE_CONNECTIONS, ActorRef.noSender());
     return unbind();
   }
 
-  /**
-   * A connection that counts against the limit. After its stream has completed, Tcp waits without a
-   * limit for a client that does not read the last write. Only the socket shows and ends that wait.
-   */
-  private final class Open {
-    final ClientConnection client;
-    final Socket socket;
-    final CompletableFuture<Done> released = new CompletableFuture<>();
+  /** The server actor of Pekko I/O in pull mode. It is binding, accepting, or draining. */
+  private final class Acceptor extends AbstractActorWithTimers {
+    private final Limits limits;
+    private final Protocol protocol;
+    private final Set<ClientConnection> open = new HashSet<>();
+    private int requested; // The number of connections that the listener has yet to deliver.
+    private boolean isClosing;
 
-    Open(ClientConnection client, Socket socket) {
-      this.client = client;
-      this.socket = socket;
+    Acceptor(InetSocketAddress address, Limits limits, Protocol protocol) {
+      this.limits = limits;
+      this.protocol = protocol;
+      Tcp.Command bind =
+          TcpMessage.bind(
+              getSelf(), address, BACKLOG, List.of(new KeepAlive()), /* pullMode= */ true);
+      Tcp.get(getContext().getSystem()).manager().tell(bind, getSelf());
     }
 
-    void onStreamEnded() {
-      if (!releaseIfClosed()) {
-        system.scheduler().scheduleOnce(FIRST_CHECK, this::releaseIfClosed, system.dispatcher());
+    @Override
+    public Receive createReceive() {
+      return receiveBuilder()
+          .match(Tcp.Bound.class, done -> onBound(getSender(), done.localAddress()))
+          .match(
+              Tcp.CommandFailed.class,
+              failed -> {
+                bound.completeExceptionally(
+                    failed.cause().getOrElse(() -> new BindException(failed.toString())));
+                getContext().stop(getSelf());
+              })
+          .build();
+    }
+
+    private void onBound(ActorRef listener, InetSocketAddress address) {
+      getTimers()
+          .startTimerWithFixedDelay(Command.CHECK_LIMITS, Command.CHECK_LIMITS, CHECK_INTERVAL);
+      getContext()
+          .become(
+              serving(() -> acceptMore(listener))
+                  .matchEquals(Command.UNBIND, any -> listener.tell(TcpMessage.unbind(), getSelf()))
+                  .match(Tcp.Unbound.class, any -> drain())
+                  .build());
+      acceptMore(listener);
+      bound.complete(address);
+    }
+
+    private void drain() {
+      if (open.isEmpty()) {
+        getContext().stop(getSelf());
+      } else {
+        getContext().become(serving(this::drain).build());
       }
     }
 
-    /** Makes a pending write fail, after which Tcp closes the socket. */
-    void stopWriting() {
-      try {
-        socket.shutdownOutput();
-      } catch (IOException alreadyClosed) {
-        // No write is pending.
-      }
-      releaseIfClosed();
+    /** Manages the connections, and runs {@code onChange} whenever one has opened or closed. */
+    private ReceiveBuilder serving(Runnable onChange) {
+      return receiveBuilder()
+          .match(
+              Tcp.Connected.class,
+              connected -> {
+                requested--;
+                serve(connected, getSender());
+                onChange.run();
+              })
+          .match(
+              Closed.class,
+              closed -> {
+                open.remove(closed.client());
+                onChange.run();
+              })
+          .matchEquals(
+              Command.CHECK_LIMITS,
+              any -> {
+                open.forEach(ClientConnection::checkLimits);
+                makeRoom();
+              })
+          .matchEquals(
+              Command.CLOSE_CONNECTIONS,
+              any -> {
+                isClosing = true;
+                open.forEach(ClientConnection::close);
+              });
     }
 
-    boolean releaseIfClosed() {
-      if (client.isClosed() && (socket.isClosed() || client.closeRequested.isDone())) {
-        open.remove(this);
-        released.complete(Done.getInstance());
+    private void acceptMore(ActorRef listener) {
+      if (requested == 0 && open.size() <= limits.connections()) {
+        requested = Math.min(ACCEPT_BATCH, limits.connections() + 1 - open.size());
+        listener.tell(TcpMessage.resumeAccepting(requested), getSelf());
       }
-      return released.isDone();
+    }
+
+    private void serve(Tcp.Connected connected, ActorRef socket) {
+      ClientConnection client =
+          new ClientConnection(connected.remoteAddress(), connected.localAddress(), limits);
+      open.add(client);
+      ActorRef self = getSelf();
+      client.whenClosed(() -> self.tell(new Closed(client), self));
+      if (isClosing) {
+        client.close();
+      }
+      makeRoom();
+      protocol
+          .apply(client)
+          .join(new ConnectionGuard(client, socket))
+          .run(getContext().getSystem());
+    }
+
+    /** Closes the connection that has been idle longest, if there are too many. */
+    private void makeRoom() {
+      if (open.size() <= limits.connections()) {
+        return;
+      }
+      long seenUntil = limits.nanos().getAsLong() - limits.unseenNanos().getAsLong();
+      ClientConnection idlest = null;
+      long longest = LEAST_IDLE.toNanos();
+      for (ClientConnection client : open) {
+        long idle = client.idleNanos(seenUntil);
+        if (idle >= longest) {
+          longest = idle;
+          idlest = client;
+        }
+      }
+      if (idlest != null) {
+        idlest.close();
+      }
+    }
+
+    @Override
+    public void postStop() {
+      bound.completeExceptionally(
+          new BindException("the node stopped before it had bound the port"));
+      drained.complete(Done.getInstance());
     }
   }
 
-  /** Configures each accepted socket, and keeps it until Tcp emits its connection. */
-  private static final class Sockets extends Inet.AbstractSocketOption {
-    private final Map<List<SocketAddress>, Socket> accepted = new ConcurrentHashMap<>();
-
+  /** Detects dead clients on a port without an idle timeout. */
+  private static final class KeepAlive extends Inet.AbstractSocketOption {
     @Override
     public void afterConnect(Socket socket) {
-      accepted.put(
-          List.of(socket.getRemoteSocketAddress(), socket.getLocalSocketAddress()), socket);
       try {
-        socket.setKeepAlive(true); // This detects dead clients on a port without an idle timeout.
+        socket.setKeepAlive(true);
       } catch (SocketException reset) {
-        // The first read fails too. If an option throws, Tcp.bind accepts no further connection.
+        // The first read fails too. If an option throws, Pekko never delivers the connection.
       }
-    }
-
-    Socket take(Tcp.IncomingConnection tcp) {
-      return accepted.remove(List.<SocketAddress>of(tcp.remoteAddress(), tcp.localAddress()));
     }
   }
 }

@@ -1,7 +1,11 @@
 package aitta.server.frontend.connection;
 
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.Terminated;
+import org.apache.pekko.io.Tcp;
+import org.apache.pekko.io.TcpMessage;
 import org.apache.pekko.stream.Attributes;
-import org.apache.pekko.stream.BidiShape;
+import org.apache.pekko.stream.FlowShape;
 import org.apache.pekko.stream.Inlet;
 import org.apache.pekko.stream.Outlet;
 import org.apache.pekko.stream.stage.AbstractInOutHandler;
@@ -9,37 +13,47 @@ import org.apache.pekko.stream.stage.AsyncCallback;
 import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.util.ByteString;
+import scala.runtime.BoxedUnit;
 
 /**
- * The stage between a socket and its protocol. It reports the traffic to the {@link
- * ClientConnection}, and closes the socket when asked to. It precedes TLS, so that the limits also
- * cover the handshake.
+ * The stage between a connection actor of Pekko I/O and its protocol. It has at most one read and
+ * one write pending, reports the traffic to the {@link ClientConnection}, and closes the socket
+ * when asked to. It precedes TLS, so that the limits also cover the handshake.
  *
  * <p>To the protocol, a reset looks like the end of the input, so it still gets what was received.
- * The stage stops once the protocol has finished and Tcp has all its output.
+ * The stage stops once the protocol has finished and the socket is closed.
  */
-final class ConnectionGuard
-    extends GraphStage<BidiShape<ByteString, ByteString, ByteString, ByteString>> {
+final class ConnectionGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
   /** The stage reads this many bytes ahead, to notice a close that follows them. */
   private static final int READ_AHEAD = 32 << 10;
 
   /** Output is written in pieces of this many bytes, so that a slow reader's progress shows. */
   private static final int MAX_WRITE = 128 << 10;
 
-  private final Inlet<ByteString> fromProtocol = Inlet.create("ConnectionGuard.fromProtocol");
-  private final Outlet<ByteString> toSocket = Outlet.create("ConnectionGuard.toSocket");
-  private final Inlet<ByteString> fromSocket = Inlet.create("ConnectionGuard.fromSocket");
-  private final Outlet<ByteString> toProtocol = Outlet.create("ConnectionGuard.toProtocol");
-  private final BidiShape<ByteString, ByteString, ByteString, ByteString> shape =
-      BidiShape.of(fromProtocol, toSocket, fromSocket, toProtocol);
-  private final ClientConnection client;
+  private enum Written implements Tcp.Event {
+    INSTANCE
+  }
 
-  ConnectionGuard(ClientConnection client) {
+  /** The state of one direction of the socket. */
+  private enum Direction {
+    READY,
+    PENDING,
+    ENDED
+  }
+
+  private final Inlet<ByteString> fromProtocol = Inlet.create("ConnectionGuard.fromProtocol");
+  private final Outlet<ByteString> toProtocol = Outlet.create("ConnectionGuard.toProtocol");
+  private final FlowShape<ByteString, ByteString> shape = FlowShape.of(fromProtocol, toProtocol);
+  private final ClientConnection client;
+  private final ActorRef socket;
+
+  ConnectionGuard(ClientConnection client, ActorRef socket) {
     this.client = client;
+    this.socket = socket;
   }
 
   @Override
-  public BidiShape<ByteString, ByteString, ByteString, ByteString> shape() {
+  public FlowShape<ByteString, ByteString> shape() {
     return shape;
   }
 
@@ -51,23 +65,60 @@ final class ConnectionGuard
   private final class Logic extends GraphStageLogic {
     private ByteString unread = ByteString.emptyByteString();
     private ByteString unsent = ByteString.emptyByteString();
+    private Direction input = Direction.READY;
+    private Direction output = Direction.READY;
 
     Logic() {
       super(shape);
-      Input input = new Input();
-      setHandler(fromSocket, input);
-      setHandler(toProtocol, input);
-      Output output = new Output();
-      setHandler(fromProtocol, output);
-      setHandler(toSocket, output);
+      Handler handler = new Handler();
+      setHandler(fromProtocol, handler);
+      setHandler(toProtocol, handler);
     }
 
     @Override
     public void preStart() {
+      setKeepGoing(true);
+      StageActor self =
+          getStageActor(
+              received -> {
+                onSocketEvent(received._2());
+                return BoxedUnit.UNIT;
+              });
+      self.watch(socket);
+      send(TcpMessage.register(self.ref(), /* keepOpenOnPeerClosed= */ true, false));
       AsyncCallback<Runnable> inStage = createAsyncCallback(Runnable::run);
-      client.closeRequested.thenRun(() -> inStage.invoke(this::completeStage));
+      client.closeRequested.thenRun(() -> inStage.invoke(this::close));
       client.headTimedOut.thenRun(() -> inStage.invoke(() -> complete(toProtocol)));
-      pull(fromSocket);
+      passInput();
+      passOutput();
+    }
+
+    private void onSocketEvent(Object event) {
+      if (event instanceof Tcp.Received received && input != Direction.ENDED) {
+        input = Direction.READY;
+        // Compacting keeps a client that sends single bytes from costing an object for each.
+        unread = unread.concat(received.data()).compact();
+        passInput();
+      } else if (event instanceof Written && output == Direction.PENDING) {
+        output = Direction.READY;
+        passOutput();
+      } else if (event instanceof Tcp.ConnectionClosed) {
+        endInput();
+      } else if (event instanceof Terminated) {
+        endInput();
+        output = Direction.ENDED;
+        client.reset.complete(null);
+        passOutput();
+        setKeepGoing(false);
+      }
+    }
+
+    private void endInput() {
+      if (input != Direction.ENDED) {
+        input = Direction.ENDED;
+        client.onInputEnded();
+        passInput();
+      }
     }
 
     private void passInput() {
@@ -80,28 +131,47 @@ final class ConnectionGuard
         unread = ByteString.emptyByteString();
       }
       client.setReading(isAvailable(toProtocol));
-      if (isClosed(fromSocket) && unread.isEmpty()) {
+      if (input == Direction.ENDED && unread.isEmpty()) {
         complete(toProtocol);
-      } else if (unread.size() < READ_AHEAD && !hasBeenPulled(fromSocket)) {
-        tryPull(fromSocket);
+      } else if (input == Direction.READY && unread.size() < READ_AHEAD) {
+        input = Direction.PENDING;
+        send(TcpMessage.resumeReading());
       }
     }
 
     private void passOutput() {
-      if (isClosed(toSocket)) {
-        unsent = ByteString.emptyByteString();
-      } else if (!isAvailable(toSocket)) {
+      if (output == Direction.PENDING) {
         return;
+      } else if (output == Direction.ENDED) {
+        unsent = ByteString.emptyByteString();
       }
       client.setWriting(Math.min(MAX_WRITE, unsent.size()));
       if (!unsent.isEmpty()) {
-        push(toSocket, unsent.take(MAX_WRITE));
+        output = Direction.PENDING;
+        send(TcpMessage.write(unsent.take(MAX_WRITE), Written.INSTANCE));
         unsent = unsent.drop(MAX_WRITE);
       } else if (isClosed(fromProtocol)) {
-        completeStage();
+        close();
       } else if (!hasBeenPulled(fromProtocol)) {
         pull(fromProtocol);
       }
+    }
+
+    private void close() {
+      if (output != Direction.ENDED) {
+        send(TcpMessage.close());
+      }
+      if (output == Direction.PENDING) {
+        send(TcpMessage.abort()); // Otherwise the close would wait for a client that does not read.
+      }
+      input = Direction.ENDED;
+      output = Direction.ENDED;
+      cancel(fromProtocol);
+      complete(toProtocol);
+    }
+
+    private void send(Tcp.Command command) {
+      socket.tell(command, stageActor().ref());
     }
 
     @Override
@@ -109,37 +179,7 @@ final class ConnectionGuard
       client.onClosed();
     }
 
-    private final class Input extends AbstractInOutHandler {
-      @Override
-      public void onPush() {
-        // Compacting keeps a client that sends single bytes from costing an object for each.
-        unread = unread.concat(grab(fromSocket)).compact();
-        passInput();
-      }
-
-      @Override
-      public void onUpstreamFinish() {
-        client.onInputEnded();
-        passInput();
-      }
-
-      @Override
-      public void onUpstreamFailure(Throwable reset) {
-        onUpstreamFinish();
-      }
-
-      @Override
-      public void onPull() {
-        passInput();
-      }
-
-      @Override
-      public void onDownstreamFinish(Throwable cause) {
-        passInput();
-      }
-    }
-
-    private final class Output extends AbstractInOutHandler {
+    private final class Handler extends AbstractInOutHandler {
       @Override
       public void onPush() {
         unsent = grab(fromProtocol);
@@ -158,13 +198,12 @@ final class ConnectionGuard
 
       @Override
       public void onPull() {
-        passOutput();
+        passInput();
       }
 
       @Override
-      public void onDownstreamFinish(Throwable reset) {
-        client.reset.complete(null);
-        passOutput();
+      public void onDownstreamFinish(Throwable cause) {
+        passInput();
       }
     }
   }

@@ -2,8 +2,7 @@
  * What the HTTP and Redis front ends share: client ports and admission control. The Dynamo paper
  * has no counterpart.
  *
- * <p>A {@link ClientPort} is a {@code Tcp.bind} of Pekko Streams, which runs one stream for each
- * connection:
+ * <p>A {@link ClientPort} is a TCP server of Pekko I/O, which runs one stream for each connection:
  *
  * <pre>
  * Tcp ⇄ ConnectionGuard ⇄ TLS, if configured ⇄ Http.serverLayer or RedisConnection

@@ -10,13 +10,20 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.actor.ActorIdentity;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.Identify;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.testkit.javadsl.TestKit;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -26,19 +33,23 @@ class ClientPortTest {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final int LARGE = 32 << 20; // This exceeds the buffers of the operating system.
 
+  private final ActorSystem system =
+      ActorSystem.create("port", TestHttpServer.SYSTEM.settings().config());
   private final AtomicLong clock = new AtomicLong();
   private final List<ClientConnection> accepted = new CopyOnWriteArrayList<>();
   private final List<Socket> sockets = new ArrayList<>();
+  private Runnable onAccepted = () -> {};
   private ClientPort port;
 
   private void bind(Flow<ByteString, ByteString, ?> protocol) {
     port =
         ClientPort.bind(
-                TestHttpServer.SYSTEM,
+                system,
                 new InetSocketAddress("127.0.0.1", 0),
                 new ClientPort.Limits(2, HOUR, HOUR, TestLimits.FACTOR, clock::get, () -> 0),
                 client -> {
                   accepted.add(client);
+                  onAccepted.run();
                   return protocol;
                 })
             .toCompletableFuture()
@@ -72,6 +83,7 @@ class ClientPortTest {
     for (Socket socket : sockets) {
       socket.close();
     }
+    system.terminate();
   }
 
   @Test
@@ -97,6 +109,39 @@ class ClientPortTest {
     echo(waiting);
     echo(sockets.get(0));
     echo(sockets.get(2));
+  }
+
+  @Test
+  void clientsLeaveTheAcceptQueueWhileAnEarlierConnectionIsStillBeingSetUp() throws IOException {
+    CompletableFuture<Void> setUp = new CompletableFuture<>();
+    onAccepted = setUp::join;
+    bind(Flow.create());
+    TestKit probe = new TestKit(system);
+    Set<ActorRef> socketActors = new HashSet<>();
+    try {
+      for (int i = 0; i < 3; i++) {
+        connect();
+      }
+      await()
+          .until(
+              () -> {
+                system
+                    .actorSelection("/system/IO-TCP/selectors/*/*")
+                    .tell(new Identify(0), probe.getRef());
+                while (probe.msgAvailable()) {
+                  probe
+                      .expectMsgClass(ActorIdentity.class)
+                      .getActorRef()
+                      .ifPresent(socketActors::add);
+                }
+                return socketActors.size() == 4; // The listener has an actor too.
+              });
+    } finally {
+      setUp.complete(null);
+    }
+    for (Socket socket : sockets) {
+      echo(socket);
+    }
   }
 
   @Test

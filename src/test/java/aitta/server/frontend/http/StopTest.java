@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import aitta.core.request.Outcome;
 import aitta.server.frontend.http.settings.HttpServerSettings;
 import aitta.testing.TestLimits;
+import java.net.BindException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -68,6 +69,7 @@ class StopTest {
 
     int port = http.server.address().getPort();
     HttpServerSettings same = TestHttpServer.options().port(port).build();
-    assertThatThrownBy(() -> TestHttpServer.start(same)).hasMessageContaining("Bind failed");
+    assertThatThrownBy(() -> TestHttpServer.start(same))
+        .hasRootCauseInstanceOf(BindException.class);
   }
 }
