@@ -56,7 +56,8 @@ class GrowingFormatsTest {
               "01020005060101016107010101620100"),
           Map.entry(
               "server.eventual.replica.RangeReplicaSerializer#decodeState",
-              "0103ac02fffffffffffffffb1104010161000000000000000b050103"),
+              "0103ac02fffffffffffffffb1104010161000000000000000b050103"
+                  + "01fffffffffffffff70000000000000008"),
           Map.entry("server.eventual.replica.table.RowNames#hash", "0000000000000007"),
           Map.entry("server.eventual.replica.table.StoredSiblings#decode", "030000000007"),
           Map.entry(

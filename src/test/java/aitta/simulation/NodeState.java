@@ -138,7 +138,10 @@ final class NodeState {
     return text.toString();
   }
 
-  /** Returns the siblings of a key that this node's replica has stored, or is about to salvage. */
+  /**
+   * Returns the siblings of a key that this node's replica has stored, even if it is stopped for a
+   * repair.
+   */
   Siblings held(Key key) {
     int range = key.range(SimulatedCluster.RANGES);
     Stream<TableId> tables =

@@ -171,15 +171,20 @@ final class OpenDisk implements RowStore {
 
   @Override
   public void apply(TableId id, long seqNr, List<RowChange> changes, byte[] note) {
+    if (table(id).mark() != null && table(id).mark().seqNr() >= seqNr) {
+      throw new IllegalArgumentException(id + " has event " + seqNr + " already");
+    }
+    repair(id, new TableMark(seqNr, note), changes);
+  }
+
+  @Override
+  public void repair(TableId id, TableMark mark, List<RowChange> changes) {
     checkOpen();
     SimulatedDisk.Table table = table(id);
     TreeMap<byte[], byte[]> rows =
         table.mark() == null ? new TreeMap<>(Arrays::compareUnsigned) : table.rows();
     if (id.kind() == TableId.RAFT_LOG && read.remove(id)) {
       rows = new TreeMap<>(rows);
-    }
-    if (table.mark() != null && table.mark().seqNr() >= seqNr) {
-      throw new IllegalArgumentException(id + " has event " + seqNr + " already");
     }
     for (RowChange change : changes) {
       if (change.isDelete()) {
@@ -188,7 +193,7 @@ final class OpenDisk implements RowStore {
         rows.put(change.row(), change.value());
       }
     }
-    tables.put(id, new SimulatedDisk.Table(rows, new TableMark(seqNr, note), table.holes()));
+    tables.put(id, new SimulatedDisk.Table(rows, mark, table.holes()));
   }
 
   /** Removes a row without writing a journal event. Used only by planted bugs. */
@@ -245,7 +250,7 @@ final class OpenDisk implements RowStore {
   /** Destroys the rows of a span and flushes the hole, as the real store does after corruption. */
   void damage(TableId id, Holes.Span span) {
     SimulatedDisk.Table table = table(id).copy();
-    table.rows().subMap(span.from(), span.to()).clear();
+    table.rows().subMap(span.from(), span.to()).keySet().removeIf(row -> !TableMark.isHeadRow(row));
     tables.replace(
         id, new SimulatedDisk.Table(table.rows(), table.mark(), table.holes().with(span)));
     flush();

@@ -91,6 +91,11 @@ record Plan(
     DAMAGE_KEY(0),
     /** A replica of eventual buckets loses a random span of its rows, which may be last copies. */
     DAMAGE_ROWS(0),
+    /**
+     * A replica loses its indexes and, unless it is the first owner, all keys. It must heal without
+     * an operator.
+     */
+    DAMAGE_TABLE(0),
     /** The disk of one node, or of all nodes, becomes full. Only Raft replicas are affected. */
     FILL_DISK(0),
     /** A node loses incoming messages that carry Raft entries. All other messages arrive. */

@@ -88,4 +88,9 @@ final class RaftDisk implements RowStore {
     disk.fill(table, span, changes);
     faults.atStep.run();
   }
+
+  @Override
+  public void repair(TableId table, TableMark mark, List<RowChange> changes) {
+    disk.repair(table, mark, changes);
+  }
 }

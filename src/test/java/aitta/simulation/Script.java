@@ -125,6 +125,13 @@ final class Script {
       strictReads(key, 1);
       strictWrites(key(), random.nextInt(2));
     }
+    if (!overlaps) {
+      at += 30_000;
+      for (int owner : owners) {
+        add(Kind.DAMAGE_TABLE, 0, owner, 0);
+      }
+      strictReads(key(), 3);
+    }
   }
 
   /**

@@ -112,7 +112,7 @@ final class SimulatedFaults {
               cluster.keyOf(action, random).range(SimulatedCluster.RANGES),
               action.lastsMillis() == 0,
               random);
-      case DAMAGE_KEY, DAMAGE_ROWS ->
+      case DAMAGE_KEY, DAMAGE_ROWS, DAMAGE_TABLE ->
           damage(node, cluster.keyOf(action, random), action.kind(), random);
       case FILL_DISK -> logs.fill(node, lasts(action, random), random);
       case LOSE_ENTRIES -> loseEntries(node, lasts(action, random));
@@ -175,13 +175,17 @@ final class SimulatedFaults {
     Holes.Span row = Holes.Span.of(RowNames.of(key));
     byte[] metadata = {0, (byte) random.nextInt('a', 'z')};
     Holes.Span span =
-        switch (kind == Plan.Kind.DAMAGE_KEY ? 0 : random.nextInt(5)) {
-          case 0 -> row;
-          case 1 -> new Holes.Span(row.from(), Holes.END);
-          case 2 -> new Holes.Span(RowNames.FIRST_KEY, row.to());
-          case 3 -> new Holes.Span(metadata, row.to());
-          default -> new Holes.Span(metadata, RowNames.FIRST_KEY);
-        };
+        kind == Plan.Kind.DAMAGE_TABLE
+            ? new Holes.Span(
+                new byte[0],
+                cluster.ownersOf(range).get(0) == node ? RowNames.FIRST_KEY : Holes.END)
+            : switch (kind == Plan.Kind.DAMAGE_KEY ? 0 : random.nextInt(5)) {
+              case 0 -> row;
+              case 1 -> new Holes.Span(row.from(), Holes.END);
+              case 2 -> new Holes.Span(RowNames.FIRST_KEY, row.to());
+              case 3 -> new Holes.Span(metadata, row.to());
+              default -> new Holes.Span(metadata, RowNames.FIRST_KEY);
+            };
     cluster.log(() -> "rows " + span + " of " + table + " are destroyed at " + node.id);
     state.disk().flush();
     SimulatedDisk before = new SimulatedDisk(node.disk().incarnation);

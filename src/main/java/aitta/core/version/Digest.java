@@ -3,6 +3,7 @@ package aitta.core.version;
 import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -44,6 +45,16 @@ public record Digest(Context context, List<Dot> dots, Newest newest) {
    */
   public boolean lacksVersionOf(Digest other) {
     return !context.coversAll(other.dots);
+  }
+
+  /** Returns tombstones with this digest. Those whose timestamp is unknown get the given one. */
+  public Siblings asTombstones(long timestamp) {
+    List<Version> tombstones = new ArrayList<>();
+    for (Dot dot : dots) {
+      boolean isNewest = dot.equals(newest.dot());
+      tombstones.add(Version.tombstone(dot, isNewest ? newest.timestamp() : timestamp, isNewest));
+    }
+    return new Siblings(context, tombstones, newest);
   }
 
   public void writeTo(Output out) {

@@ -1,6 +1,5 @@
 package aitta.server.eventual;
 
-import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
@@ -19,6 +18,7 @@ import aitta.server.eventual.replica.RangeReplica.Verdict;
 import aitta.server.eventual.replica.ReplicaGuardian;
 import aitta.server.eventual.replica.ReplicaStatistics;
 import aitta.server.eventual.replica.table.RecoveryState;
+import aitta.server.persistence.state.table.Holes;
 import aitta.server.support.concurrent.StallDetector;
 import java.util.Map;
 import java.util.Optional;
@@ -83,9 +83,11 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
     return storage;
   }
 
-  /** Returns whether all replicas have recovered from the event journal. */
+  /** Returns whether all replicas have recovered from the event journal, or are damaged. */
   public boolean haveRecovered() {
-    return statistics.readyRanges() >= replicas.size();
+    Set<Integer> damaged = statistics.repairing();
+    return replicas.keySet().stream()
+        .allMatch(range -> statistics.of(range).isPresent() || damaged.contains(range));
   }
 
   // Requests from coordinators and other owners
@@ -239,17 +241,12 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
   }
 
   @Override
-  public void gathered(int range, long incarnation, @Nullable Key intact) {
-    tell(range, new ReplicaGuardian.Gathered(incarnation, intact));
+  public void gathered(int range, long incarnation, Holes withoutQuorum) {
+    tell(range, new RangeReplica.Gathered(incarnation, withoutQuorum));
   }
 
   /** Reports that a table of the range has holes. The call is idempotent. */
   public void damageFound(int range) {
     tell(range, ReplicaGuardian.CheckHoles.INSTANCE);
-  }
-
-  @Override
-  public Optional<Key> missingKey(int range) {
-    return statistics.missingKey(range);
   }
 }

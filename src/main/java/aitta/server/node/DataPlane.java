@@ -122,7 +122,8 @@ public final class DataPlane implements Part {
             storage.store(),
             storage.manifest(),
             journal,
-            checkpointer);
+            checkpointer,
+            () -> actors.local().router().statistics().repairing());
     Scrubber scrubber =
         new Scrubber(
             context.directory(),

@@ -59,8 +59,8 @@ public final class StartupReplay {
 
   /**
    * Throws an {@link IllegalStateException} if a table lacks events because its replay failed, or
-   * keys because it is replacing a damaged one. The node still serves its other ranges in that
-   * case, but a backup would miss acknowledged writes.
+   * keys because it is damaged. The node still serves its other ranges in that case, but a backup
+   * would miss acknowledged writes.
    */
   public void check() {
     Set<Integer> repairing = local.router().statistics().repairing();

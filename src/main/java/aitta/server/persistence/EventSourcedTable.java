@@ -56,6 +56,7 @@ public final class EventSourcedTable<S> {
   private List<RowChange> staged = new ArrayList<>();
   private long committedSeqNr;
   private long handledSeqNr;
+  private long gapEnd; // The last event of the first gap that the replay has passed, or 0.
   private boolean isReplaying = true;
   private @Nullable RuntimeException failure;
 
@@ -125,6 +126,7 @@ public final class EventSourcedTable<S> {
       }
       try {
         if (isReplaying && journalSeqNr.getAsLong() != handledSeqNr + 1) {
+          gapEnd = gapEnd == 0 ? journalSeqNr.getAsLong() - 1 : gapEnd;
           behindGap.accept(event);
           return state;
         }
@@ -212,11 +214,36 @@ public final class EventSourcedTable<S> {
     committedSeqNr = handledSeqNr;
   }
 
+  /** Writes the staged rows and the state outside of any event, while no actor uses the table. */
+  public void repair(long seqNr, S state) {
+    store.repair(id, new TableMark(seqNr, encode.apply(state)), staged);
+    staged = new ArrayList<>();
+  }
+
+  /**
+   * Returns the last of the missing or malformed events at which the replay has failed, or 0 if it
+   * has failed for another reason.
+   */
+  public long lastMissingEvent(Throwable signalled) {
+    if (!isReplaying || failure != null || gapEnd > 0) {
+      return gapEnd;
+    }
+    for (Throwable cause = signalled; cause != null; cause = cause.getCause()) {
+      if (cause instanceof JournalCorruptException gap) {
+        return gap.lastMissing();
+      } else if (cause instanceof MalformedException) {
+        return committedSeqNr + 1;
+      }
+    }
+    return 0;
+  }
+
   /** Discards the staged rows and prepares for another replay, when the actor restarts. */
   public void reset() {
     staged = new ArrayList<>();
     committedSeqNr = 0;
     handledSeqNr = 0;
+    gapEnd = 0;
     isReplaying = true;
     failure = null;
   }

@@ -1,8 +1,8 @@
 package aitta.server.eventual.antientropy;
 
-import aitta.core.model.Key;
 import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.ReplicaStatistics;
+import aitta.server.persistence.state.table.Holes;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -44,12 +44,9 @@ public interface LocalReplicas {
    * Notifies a replica that it has the data of all other owners, although too few of them are
    * caught up. That can be enough for a replica that has lost only some keys to disk corruption.
    *
-   * @param intact a {@link #missingKey} that enough other owners have not lost, or null
+   * @param withoutQuorum the rows that too few of the other owners have intact
    */
-  void gathered(int range, long incarnation, @Nullable Key intact);
-
-  /** Returns a key that a replica has lost to disk corruption and has not got back unchanged. */
-  Optional<Key> missingKey(int range);
+  void gathered(int range, long incarnation, Holes withoutQuorum);
 
   /**
    * Marks a replica as caught up although it may lack writes, because an operator has accepted

@@ -2,13 +2,16 @@ package aitta.server.eventual.antientropy;
 
 import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
+import aitta.server.persistence.state.table.Holes;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -61,6 +64,7 @@ final class RecoveryExchanges {
   private static final long LONGEST_PAUSE_MILLIS = 8_000;
 
   private static final class Peer {
+    private Holes unreliable = Holes.ALL; // The rows for which no exchange counts so far.
     private boolean running;
     private boolean isStale; // True if the running exchange began too early to count.
     private long notBefore = Long.MIN_VALUE;
@@ -136,6 +140,7 @@ final class RecoveryExchanges {
      */
     private void repeatWithOwners() {
       needs.owners().forEach(caughtUp::remove);
+      peers.values().forEach(peer -> peer.unreliable = Holes.ALL);
       peers.forEach((node, peer) -> peer.isStale = peer.running && needs.owners().contains(node));
     }
 
@@ -258,7 +263,12 @@ final class RecoveryExchanges {
     return attempts;
   }
 
-  void ended(Attempt attempt, Gain gain, long nowMillis) {
+  /**
+   * Records the result of an exchange.
+   *
+   * @param unreliable the rows that the peer may have lacked when the exchange began
+   */
+  void ended(Attempt attempt, Gain gain, Holes unreliable, long nowMillis) {
     Replica replica = replicas.get(attempt.range());
     if (replica == null || replica.needs.incarnation() != attempt.incarnation()) {
       return;
@@ -279,6 +289,7 @@ final class RecoveryExchanges {
     }
     if (gain != Gain.NONE) {
       replica.completed.add(attempt.peer());
+      peer.unreliable = peer.unreliable.intersection(unreliable);
     }
     if (gain == Gain.ALL_OF_CAUGHT_UP) {
       replica.caughtUp.add(attempt.peer());
@@ -296,5 +307,24 @@ final class RecoveryExchanges {
   boolean hasGathered(int range) {
     Replica replica = replicas.get(range);
     return replica != null && replica.completed.containsAll(replica.helpers());
+  }
+
+  /**
+   * Applies the rule for catching up to each row, and returns the rows that fail it. If A, B and C
+   * have lost different keys, none of them is caught up, but B and C are a quorum for A's keys.
+   */
+  Holes withoutQuorum(int range) {
+    Replica replica = Objects.requireNonNull(replicas.get(range));
+    int quorum = Math.max(1, needed(replica.needs.owners().size() + 1));
+    // Element i holds the rows that fewer than i of the owners so far have intact.
+    Holes[] below = new Holes[quorum + 1];
+    Arrays.setAll(below, i -> i == 0 ? Holes.NONE : Holes.ALL);
+    for (NodeId owner : replica.needs.owners()) {
+      Holes unreliable = replica.peers.getOrDefault(owner, new Peer()).unreliable;
+      for (int i = quorum; i > 0; i--) {
+        below[i] = below[i].intersection(unreliable).union(below[i - 1]);
+      }
+    }
+    return below[quorum];
   }
 }

@@ -1,11 +1,9 @@
 package aitta.server.eventual.antientropy;
 
-import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
 import aitta.server.cluster.peer.SharedContext;
-import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.RangeIncarnation;
@@ -15,6 +13,7 @@ import aitta.server.eventual.antientropy.RecoveryExchanges.Attempt;
 import aitta.server.eventual.antientropy.ReplicaVerification.Verdict;
 import aitta.server.eventual.replica.ReplicaStatistics.ReplicaSummary;
 import aitta.server.eventual.replica.table.RecoveryState;
+import aitta.server.persistence.state.table.Holes;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,7 +22,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -55,12 +53,6 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
   }
 
   private record Confirmed(NodeId from, PeerMessage.PeerResponse reply) implements Command {}
-
-  private record Probed(int range, NodeId from, PeerMessage.PeerResponse reply)
-      implements Command {}
-
-  /** Collects the other owners that count as caught up for a key that this node has lost. */
-  private record Probe(long id, long incarnation, Key key, long askedNanos, Set<NodeId> intact) {}
 
   private record ExchangeEnded(Ended ended) implements Command {}
 
@@ -105,7 +97,6 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
   // For each range, the incarnation of the recovering replica whose loss an operator has accepted.
   private final Map<Integer, Long> accepted = new HashMap<>();
   private final RecoveryLog log;
-  private final Map<Integer, Probe> probes = new HashMap<>();
   private boolean wasIdle; // True if no replica was recovering at the previous tick.
 
   private RecoverySupervisor(
@@ -143,7 +134,6 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
         .onMessageEquals(Tick.INSTANCE, this::onTick)
         .onMessage(AcceptLoss.class, this::onAcceptLoss)
         .onMessage(Confirmed.class, this::onConfirmed)
-        .onMessage(Probed.class, this::onProbed)
         .onMessage(ExchangeEnded.class, message -> onExchangeEnded(message.ended()))
         .onSignal(PreRestart.class, signal -> closeAll())
         .onSignal(PostStop.class, signal -> closeAll())
@@ -196,7 +186,6 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
       catchingUp.putAll(unverified);
       catchUp(catchingUp);
     }
-    closeProbes(probe -> shared.clock().nanos() - probe.askedNanos() > RESPONSE_TIMEOUT.toNanos());
     wasIdle = isIdle;
     timers.startSingleTimer(Tick.INSTANCE, caughtUp < ranges.size() ? SHORT_INTERVAL : INTERVAL);
     return this;
@@ -362,8 +351,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
             replicas.caughtUp(range, replica.incarnation());
           } else if (replica.recovery() == RecoveryState.CATCHING_UP
               && exchanges.hasGathered(range)) {
-            replicas.gathered(range, replica.incarnation(), null);
-            replicas.missingKey(range).ifPresent(key -> probe(replica, key));
+            replicas.gathered(range, replica.incarnation(), exchanges.withoutQuorum(range));
           }
         });
     for (Attempt attempt : exchanges.begin(millis(), owners::isReachable)) {
@@ -373,55 +361,14 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
     }
   }
 
-  /**
-   * Applies the rule for catching up to a single key. This settles a lost key that was written
-   * again during the repair, when the other owners are repairing other keys.
-   */
-  private void probe(ReplicaSummary replica, Key key) {
-    int range = replica.table().range();
-    if (!probes.containsKey(range)) {
-      long id =
-          shared
-              .peers()
-              .open(getContext().getSelf(), (from, reply) -> new Probed(range, from, reply));
-      probes.put(
-          range,
-          new Probe(id, replica.incarnation(), key, shared.clock().nanos(), new HashSet<>()));
-      EventualMessage.Fetch fetch = new EventualMessage.Fetch(id, key, false);
-      owners
-          .othersOf(range)
-          .forEach(node -> shared.peers().ask(node, fetch, (int) RESPONSE_TIMEOUT.toMillis()));
-    }
-  }
-
-  private Behavior<Command> onProbed(Probed message) {
-    int range = message.range();
-    Probe probe = probes.get(range);
-    if (probe != null
-        && message.reply() instanceof EventualMessage.DigestReply reply
-        && reply.id() == probe.id()
-        && reply.caughtUp()) {
-      probe.intact().add(message.from());
-      if (probe.intact().size() >= RecoveryExchanges.needed(owners.replicaSet(range).n())
-          && exchanges.hasGathered(range)) {
-        replicas.gathered(range, probe.incarnation(), probe.key());
-        closeProbes(probe::equals);
-      }
-    }
-    return this;
-  }
-
-  private void closeProbes(Predicate<Probe> matches) {
-    for (Probe probe : probes.values().stream().filter(matches).toList()) {
-      shared.peers().close(probe.id());
-      probes.values().remove(probe);
-    }
-  }
-
   private Behavior<Command> onExchangeEnded(Ended ended) {
     Attempt attempt = attempts.remove(ended.task());
     if (attempt != null) {
-      exchanges.ended(attempt, gainOf(attempt, ended.end()), millis());
+      Holes unreliable =
+          ended.end() instanceof ExchangeStep.Completed completed
+              ? completed.peer().unreliableRows()
+              : Holes.ALL;
+      exchanges.ended(attempt, gainOf(attempt, ended.end()), unreliable, millis());
       log.exchanged(ended.keysRepaired());
     }
     return this;
@@ -469,7 +416,6 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
   private Behavior<Command> closeAll() {
     open.keySet().forEach(shared.peers()::close);
     open.clear();
-    closeProbes(probe -> true);
     return this;
   }
 }

@@ -3,6 +3,7 @@ package aitta.server.eventual.antientropy;
 import aitta.server.cluster.peer.message.RangeMessage.RangeIncarnation;
 import aitta.server.eventual.replica.PeerPositions.PeerPosition;
 import aitta.server.eventual.replica.table.RecoveryState;
+import aitta.server.eventual.replica.table.RowNames;
 import java.util.List;
 import java.util.function.Function;
 
@@ -11,9 +12,9 @@ import java.util.function.Function;
  * replicas. A later state would prove that the restarted node has lost writes.
  *
  * <p>This node abstains for a range if its own replica is catching up or still loading, because it
- * may have lost its record of the other owners' sequence numbers. There is one exception: this node
- * does respond if it was added as the second owner of a range and has lost nothing since. No other
- * node could confirm the first owner.
+ * may have lost its record of the other owners' sequence numbers. It does respond if it has lost
+ * only keys to disk corruption. It also responds if it was added as the second owner of a range and
+ * has lost nothing since, because no other node could confirm the first owner.
  *
  * @param confirmed ranges for which this node has seen no later state
  * @param denied ranges for which this node has seen a later state
@@ -50,7 +51,11 @@ public record VerificationResponse(int[] confirmed, int[] denied) {
   private static boolean knows(LocalReplicas replicas, RangeIncarnation position) {
     return replicas
         .of(position.range())
-        .filter(own -> own.recovery() != RecoveryState.CATCHING_UP || own.canVerifyPeer())
+        .filter(
+            own ->
+                own.recovery() != RecoveryState.CATCHING_UP
+                    || own.canVerifyPeer()
+                    || !own.status().unreliableRows().overlaps(new byte[0], RowNames.FIRST_KEY))
         .isPresent();
   }
 

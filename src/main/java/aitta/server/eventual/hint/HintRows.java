@@ -11,7 +11,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** Iterates over the hints in a table, skipping damaged rows. Not thread-safe. */
 final class HintRows {
@@ -28,17 +27,16 @@ final class HintRows {
   private static final int MAX_REPORTED = 1000;
 
   private final RowStore store;
-  private final Supplier<TableId> table;
+  private final TableId table;
   private final Consumer<String> onUnreadable;
   private final Set<String> reported = new HashSet<>();
 
   /**
    * Creates an iterator over hints.
    *
-   * @param table supplies the table that is currently in use
    * @param onUnreadable called once for each row or block that cannot be read
    */
-  HintRows(RowStore store, Supplier<TableId> table, Consumer<String> onUnreadable) {
+  HintRows(RowStore store, TableId table, Consumer<String> onUnreadable) {
     this.store = store;
     this.table = table;
     this.onUnreadable = onUnreadable;
@@ -57,7 +55,7 @@ final class HintRows {
    * @return the row at which the visitor stopped, or null if the rows were exhausted
    */
   byte[] scan(byte[] from, byte[] end, Visitor visitor) {
-    try (RowScan scan = store.scanReadable(table.get(), from, end)) {
+    try (RowScan scan = store.scanReadable(table, from, end)) {
       while (scan.next()) {
         byte[] row = scan.row();
         if (!visit(row, scan.value(), visitor)) {
@@ -72,9 +70,9 @@ final class HintRows {
    * Gives up the hints in the table's holes, which no node can supply. Its writer must be stopped.
    */
   void closeHoles() {
-    for (Holes.Span span : store.holes(table.get()).spans()) {
-      report("rows " + span, Holes.failure(table.get()));
-      store.fill(table.get(), span, List.of());
+    for (Holes.Span span : store.holes(table).spans()) {
+      report("rows " + span, Holes.failure(table));
+      store.fill(table, span, List.of());
     }
   }
 

@@ -64,9 +64,7 @@ import org.slf4j.Logger;
 public final class HintStore
     extends EventSourcedBehavior<HintStore.Command, HintStore.Event, HintStore.State> {
 
-  /**
-   * The id of a node's initial hint table. A table that replaces a damaged one gets the next id.
-   */
+  /** The id of a node's hint table, unless release 1.1.0 has replaced it after damage. */
   public static final TableId TABLE = TableId.hints(0);
 
   // Commands
@@ -161,9 +159,6 @@ public final class HintStore
     INSTANCE
   }
 
-  /** Merges hints that were rescued from a damaged table, and then acts as a {@link Flush}. */
-  record SalvageAndFlush(List<StoredHint> hints) implements Command {}
-
   // Reports to the parent
 
   sealed interface Report extends HintedHandoff.Command {}
@@ -179,8 +174,8 @@ public final class HintStore
   /** The journal or the table has failed, and Pekko will restart the store. */
   record Restarting(boolean hasReplayTimedOut) implements Report {}
 
-  /** The table or its events are damaged, so the table has to be replaced. */
-  record Damaged(String why) implements Report {}
+  /** The replay has failed at a malformed mark, or at a gap that ends with the given event. */
+  record Damaged(String why, long lastMissingEvent) implements Report {}
 
   // Events
 
@@ -268,7 +263,6 @@ public final class HintStore
             AssignVersion.class,
             (state, assign) -> ifAdmitted(state, assign, () -> onAssignVersion(assign)))
         .onCommand(Delete.class, this::onDelete)
-        .onCommand(SalvageAndFlush.class, this::onSalvage)
         .build();
   }
 
@@ -324,7 +318,7 @@ public final class HintStore
     HintRows all =
         new HintRows(
             setup.disk().store(),
-            rows::id,
+            rows.id(),
             place ->
                 context
                     .getLog()
@@ -362,7 +356,7 @@ public final class HintStore
   }
 
   private void onRecoveryFailed(Throwable cause) {
-    if (!needsNewTable(cause)) {
+    if (!needsRepair(cause)) {
       // The node serves requests without hints until a replay succeeds.
       setup.statistics().replayed(false);
     }
@@ -370,14 +364,14 @@ public final class HintStore
   }
 
   /** Damage that does not prevent a replay leaves the table in use, with holes. */
-  private boolean needsNewTable(@Nullable Throwable cause) {
+  private boolean needsRepair(@Nullable Throwable cause) {
     return rows.isReplaying() && Damage.isDamage(cause);
   }
 
   private void onFailure(@Nullable Throwable cause) {
     pending.fail();
-    if (needsNewTable(cause)) {
-      parent.tell(new Damaged(cause.getMessage()));
+    if (cause != null && needsRepair(cause)) {
+      parent.tell(new Damaged(String.valueOf(cause.getMessage()), rows.lastMissingEvent(cause)));
     }
     rows.reset();
     parent.tell(new Restarting(cause instanceof RecoveryTimedOut));
@@ -517,21 +511,6 @@ public final class HintStore
               "Cannot delete hint {}; check the disk for errors: {}", command.id(), e.getMessage());
     }
     return Effect().none();
-  }
-
-  private Effect<Event, State> onSalvage(State state, SalvageAndFlush command) {
-    try {
-      for (StoredHint old : command.hints()) {
-        pending.store(old.id(), newest(old.id()), old.hint().siblings(), old.hint().sinceMillis());
-      }
-    } catch (StorageException | MalformedException e) {
-      if (Damage.isDamage(e)) {
-        parent.tell(new Damaged(e.getMessage()));
-      }
-      throw new StorageException(
-          "cannot copy the readable hints of a damaged table into the new table " + rows.id(), e);
-    }
-    return flush(state);
   }
 
   /** Returns the newest hint, pending or committed, or null if there is none. */

@@ -11,10 +11,12 @@ import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.replica.LocalDisk;
 import aitta.server.persistence.CommandQueue;
+import aitta.server.persistence.state.table.RowChange;
+import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
+import aitta.server.persistence.state.table.TableMark;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -37,6 +39,7 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parent of the {@link HintStore}, and the actor to which the rest of the node sends messages
@@ -47,7 +50,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  *   <li>It serves lookups from the committed rows.
  *   <li>It queues commands while the store persists, and then passes them on together with one
  *       flush. It refuses writes immediately if the store is starting or the queue is full.
- *   <li>It replaces a damaged table by starting a new child with a new persistence id.
+ *   <li>It stops the store to repair a damaged table.
  * </ul>
  *
  * <p>Both actors may block on RocksDB, so they run on the storage dispatcher.
@@ -88,7 +91,7 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
   private enum Timer implements Command {
     DELIVER,
     CHECK,
-    SALVAGE
+    START
   }
 
   /** The lifecycle phase of the child {@link HintStore}. */
@@ -102,12 +105,12 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
 
   private static final Duration FIND_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-  private static final Duration SALVAGE_PAUSE = Duration.ofMillis(5);
 
   private final TimerScheduler<Command> timers;
   private final HintSetup setup;
-  private final HintTables tables;
+  private final TableId table;
   private final HintRows rows;
+  private final HintLookup lookup;
   private final HintDeliveries deliveries;
   private final HintExpiry expiry;
   private final CommandQueue<HintStore.Command> queue;
@@ -115,16 +118,14 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
   private final Set<NodeId> targets = new HashSet<>();
   private List<HintStore.Command> flushing = List.of();
   private ActorRef<HintStore.Command> store;
-  private HintLookup lookup;
   private Phase phase;
-  private boolean isDamaged;
-  private boolean isSalvageDue;
+  private HintStore.@Nullable Damaged damage;
 
   /**
    * Creates the behavior.
    *
    * @param tables supplies the hint tables, oldest first; the last one is in use, and the others
-   *     are damaged
+   *     are damaged leftovers of release 1.1.0
    */
   public static Behavior<Command> create(HintSetup setup, Supplier<List<TableId>> tables) {
     return Behaviors.setup(
@@ -155,8 +156,10 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
             context
                 .getLog()
                 .error("Skipping an unreadable hint; check the disk for errors: {}", place);
-    tables = new HintTables(setup.disk().store(), found, onUnreadable, setup.disk().discard());
-    rows = new HintRows(setup.disk().store(), tables::inUse, onUnreadable);
+    table = found.get(found.size() - 1);
+    found.subList(0, found.size() - 1).forEach(setup.disk().discard());
+    rows = new HintRows(setup.disk().store(), table, onUnreadable);
+    lookup = new HintLookup(setup.disk().store(), table);
     deliveries =
         new HintDeliveries(
             setup,
@@ -186,7 +189,7 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
         .onMessage(ResumeDelivery.class, resume -> resumeDelivery(resume.target()))
         .onMessageEquals(Timer.DELIVER, this::onDeliver)
         .onMessageEquals(Timer.CHECK, this::onCheck)
-        .onMessageEquals(Timer.SALVAGE, this::onSalvageDue)
+        .onMessageEquals(Timer.START, this::startStore)
         .onSignal(Terminated.class, this::onTerminated)
         .onSignal(PreRestart.class, signal -> onStop())
         .onSignal(PostStop.class, signal -> onStop())
@@ -204,7 +207,7 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
   // Lookups
 
   private PeerResponse read(PeerMessage.PeerRequest request, long deadlineNanos) {
-    if (!hasAllHints()) {
+    if (!isServing()) {
       return new PeerMessage.Refused(request.id(), Reason.STARTING, "hints");
     }
     if (deadlineNanos - setup.clock().nanos() < 0) {
@@ -248,7 +251,7 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
     boolean mayHaveLive = true;
     try {
       mayHaveLive =
-          !hasAllHints()
+          !isServing()
               || HintLookup.hasLive(request.bucket(), targets, rows, setup.clock().millis());
     } catch (StorageException e) {
       getContext()
@@ -265,7 +268,7 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
   // Commands for the store
 
   private Behavior<Command> onWrite(HintStore.Write write) {
-    if (!isServing() || write instanceof HintStore.AssignVersion && !hasAllHints()) {
+    if (!isServing()) {
       write.refuse(Reason.STARTING, "hints");
       return this;
     }
@@ -296,19 +299,15 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
   }
 
   private void flushIfIdle() {
-    if (phase == Phase.IDLE && (!queue.isEmpty() || isSalvageDue)) {
+    if (phase == Phase.IDLE && !queue.isEmpty()) {
       flushing = queue.removeAll();
       flushing.forEach(store::tell);
-      store.tell(isSalvageDue ? nextSalvageStep() : HintStore.Flush.INSTANCE);
+      store.tell(HintStore.Flush.INSTANCE);
       phase = Phase.FLUSHING;
     }
   }
 
   private Behavior<Command> onReady() {
-    if (phase == Phase.STARTING) {
-      tables.restartSalvage();
-      isSalvageDue = tables.isSalvaging();
-    }
     targets.addAll(setup.statistics().counts().keySet());
     flushing = List.of();
     phase = Phase.IDLE;
@@ -348,9 +347,7 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
       deliveries.startPasses(setup.statistics().counts().keySet());
     }
     // A new store counts the remaining hints, and draws new writer ids.
-    return isServing() && !setup.disk().store().holes(tables.inUse()).isEmpty()
-        ? replaceStore()
-        : this;
+    return isServing() && !setup.disk().store().holes(table).isEmpty() ? replaceStore() : this;
   }
 
   private Behavior<Command> onDeliveryReplied(DeliveryReplied message) {
@@ -387,23 +384,26 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
     return phase == Phase.IDLE || phase == Phase.FLUSHING;
   }
 
-  private boolean hasAllHints() {
-    return isServing() && !tables.isSalvaging();
-  }
-
-  private void startStore() {
-    TableId table = tables.inUse();
+  private Behavior<Command> startStore() {
     try {
+      if (damage != null || setup.disk().store().hasLostHead(table)) {
+        skipEventsUpTo(damage == null ? 0 : damage.lastMissingEvent());
+        damage = null;
+      }
       rows.closeHoles();
     } catch (StorageException e) {
-      getContext().getLog().error("Cannot close the holes in {} yet: {}", table, e.getMessage());
+      getContext().getLog().error("Cannot repair {} yet: {}", table, e.getMessage());
+      setup.statistics().replayed(false);
+      timers.startSingleTimer(Timer.START, CHECK_INTERVAL);
+      phase = Phase.REPLACING;
+      return this;
     }
-    lookup = new HintLookup(setup.disk().store(), table);
     Behavior<HintStore.Command> behavior =
         HintStore.create(table, setup, getContext().getSelf().narrow());
     store = getContext().spawn(behavior, table.persistenceId(), DispatcherSelector.sameAsParent());
     getContext().watch(store);
     phase = Phase.STARTING;
+    return this;
   }
 
   private Behavior<Command> onRestarting(HintStore.Restarting report) {
@@ -418,10 +418,10 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
     getContext()
         .getLog()
         .error(
-            "Hint table {} is damaged; copying its readable hints to a new table. Check the disk for errors: {}",
-            tables.inUse(),
+            "Hint table {} is damaged, and keeps only its recent, readable hints. Check the disk for errors: {}",
+            table,
             report.why());
-    isDamaged = true;
+    damage = report;
     return replaceStore();
   }
 
@@ -437,12 +437,7 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
       Throwable bug = signal instanceof ChildFailed failed ? failed.getCause() : null;
       throw new IllegalStateException("the hint store stopped unexpectedly", bug);
     }
-    if (isDamaged) {
-      isDamaged = false;
-      tables.replace();
-    }
-    startStore();
-    return this;
+    return startStore();
   }
 
   private Behavior<Command> onStop() {
@@ -452,42 +447,26 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
     return this;
   }
 
-  // Salvaging hints from a damaged table
-
-  private Behavior<Command> onSalvageDue() {
-    isSalvageDue = tables.isSalvaging();
-    flushIfIdle();
-    return this;
-  }
-
   /**
-   * Returns the next flush command, with the next batch of hints read from the damaged table. The
-   * previous batch is durable by now.
+   * Lets the next replay continue behind lost events. Those may have deleted delivered hints, so
+   * the hints that are old enough to restore deleted keys are dropped first.
    */
-  private HintStore.Command nextSalvageStep() {
-    isSalvageDue = false;
-    timers.startSingleTimer(Timer.SALVAGE, SALVAGE_PAUSE);
-    List<HintStore.StoredHint> hints = new ArrayList<>();
-    try {
-      if (setup.disk().refusal() == null) {
-        tables.salvage((id, hint) -> hints.add(new HintStore.StoredHint(id, hint)));
-      }
-    } catch (StorageException | MalformedException e) {
-      timers.startSingleTimer(Timer.SALVAGE, CHECK_INTERVAL);
-      getContext()
-          .getLog()
-          .error(
-              "Cannot copy hints from a damaged table; check the disk for errors: {}",
-              e.getMessage());
-    }
-    int found = hints.size();
-    if (hints.removeIf(old -> setup.outdated().includes(old.hint(), setup.clock()))) {
-      getContext()
-          .getLog()
-          .warn(
-              "Dropped {} old hints from a damaged table: they may already have been delivered, and delivering them again could restore deleted keys",
-              found - hints.size());
-    }
-    return new HintStore.SalvageAndFlush(List.copyOf(hints));
+  private void skipEventsUpTo(long seqNr) {
+    RowStore disk = setup.disk().store();
+    TableMark mark = disk.mark(table).orElse(TableMark.NONE);
+    long[] bytes = {0};
+    rows.scan(
+        new byte[0],
+        null,
+        (id, hint, size) -> {
+          if (setup.outdated().includes(hint, setup.clock())) {
+            disk.repair(table, mark, List.of(RowChange.delete(id.row())));
+          } else {
+            bytes[0] += hint.sizeBound();
+          }
+          return true;
+        });
+    byte[] note = HintStoreSerializer.encodeState(new HintStore.State(bytes[0]));
+    disk.repair(table, new TableMark(Math.max(mark.seqNr(), seqNr), note), List.of());
   }
 }

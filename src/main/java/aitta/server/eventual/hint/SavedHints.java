@@ -129,10 +129,7 @@ public final class SavedHints {
     }
   }
 
-  /**
-   * Returns whether a table is a hint table. A node has several of them while it salvages a damaged
-   * one.
-   */
+  /** Returns whether a table is a hint table. */
   public static boolean isOfHints(TableId table) {
     return table.kind() == TableId.HINTS;
   }

@@ -63,7 +63,7 @@ final class ChangeFeed {
       ReplicaTable table,
       PendingBatch pending,
       ReplicaEpoch epoch,
-      ReplicaTables.@Nullable Origin origin,
+      ReplicaGuardian.@Nullable Origin origin,
       long collections) {
     this.setup = setup;
     this.table = table;
@@ -73,13 +73,15 @@ final class ChangeFeed {
     this.start = setup.starts().next(range);
     this.next = table.seqNr() == 0 ? 0 : FeedPosition.firstNumberAfter(table.seqNr());
     this.positions = table.places().started(start, next);
-    if (origin == null) {
+    if (table.lost() != null && collections > 0) {
+      missedDeletes(); // The table may have lost tombstones that were collected afterwards.
+    } else if (origin == null) {
       if (setup.directory().isCopied().getAsBoolean()) {
         // A copied data directory may lack changes that clients have already received, so expire
         // all cursors.
         missedDeletes();
       }
-    } else if (origin.fresh()) {
+    } else if (origin.fresh() && table.lost() == null) {
       // A replica that was created together with its range cannot have missed a write.
       isCompared = true;
     } else if (collections > 0) {

@@ -54,7 +54,8 @@ public final class EventualLiveReplica implements LiveReplica {
             end.number(),
             state.collections(),
             Completeness.ofRow(store.get(table, RowNames.CAUGHT_UP_IN))
-                instanceof Completeness.Partial);
+                    instanceof Completeness.Partial
+                || store.get(table, RowNames.LOST_KEYS) != null);
     return now.equals(saved)
         ? null
         : new EventualLiveReplica(store, table, now, state.statistics().keys());
@@ -73,7 +74,10 @@ public final class EventualLiveReplica implements LiveReplica {
   @Override
   public Iterable<byte[]> changedSince(SavedPosition saved) {
     FeedPosition after = new FeedPosition(saved.start(), saved.next());
-    return SavedReplicas.changedSince(after, store, table, scan, keys);
+    // The change index of a damaged table may be incomplete.
+    return scan.get(RowNames.LOST_KEYS) != null
+        ? null
+        : SavedReplicas.changedSince(after, store, table, scan, keys);
   }
 
   @Override

@@ -25,11 +25,14 @@ import aitta.server.cluster.peer.message.RangeMessage.KeySiblings;
 import aitta.server.cluster.peer.message.ReplicaStatus;
 import aitta.server.eventual.replica.PeerPositions.PeerPosition;
 import aitta.server.eventual.replica.table.Completeness;
+import aitta.server.eventual.replica.table.KeyChecksum;
 import aitta.server.eventual.replica.table.RangeStatistics;
 import aitta.server.eventual.replica.table.RecoverySources;
 import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.eventual.replica.table.ReplicaTable;
 import aitta.server.eventual.replica.table.RowCache;
+import aitta.server.eventual.replica.table.RowNames;
+import aitta.server.eventual.replica.table.StoredSiblings;
 import aitta.server.eventual.replica.table.TombstoneCollection;
 import aitta.server.persistence.Damage;
 import aitta.server.persistence.EventSourcedTable;
@@ -37,16 +40,14 @@ import aitta.server.persistence.RequestGuard;
 import aitta.server.persistence.journal.OfflineJournal;
 import aitta.server.persistence.journal.SyncedEvent;
 import aitta.server.persistence.state.table.DiskFullException;
+import aitta.server.persistence.state.table.Holes;
+import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.persistence.state.table.TableMark;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.SortedMap;
-import java.util.function.ToLongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -333,8 +334,8 @@ public final class RangeReplica
     INSTANCE
   }
 
-  /** Merges keys that were rescued from a damaged table, and then acts as a {@link Flush}. */
-  record SalvageAndFlush(List<KeySiblings> keys) implements Command {}
+  /** See {@link aitta.server.eventual.antientropy.LocalReplicas#gathered}. */
+  public record Gathered(long incarnation, Holes withoutQuorum) implements Command {}
 
   // Reports to the parent
 
@@ -349,19 +350,15 @@ public final class RangeReplica
   /** The journal or the table has failed, and Pekko will restart the replica. */
   record Restarting(boolean hasReplayTimedOut) implements Report {}
 
-  /** The replica's table can no longer be used, and the parent must replace it. */
+  /** The replica's table can no longer be used, and the parent must repair or replace it. */
   sealed interface Unusable extends Report {}
 
   /**
-   * The table or its events are damaged. Its readable keys can be salvaged.
+   * The table or its events are damaged.
    *
-   * @param lacksEvents whether the damage has prevented a complete replay of the journal
+   * @param lastMissingEvent the end of the gap that has stopped the journal replay, or 0
    */
-  record Damaged(String why, boolean lacksEvents) implements Unusable {
-    static Damaged of(Throwable cause) {
-      return new Damaged(String.valueOf(cause.getMessage()), false);
-    }
-  }
+  record Damaged(Throwable cause, long lastMissingEvent) implements Unusable {}
 
   /**
    * The replica has missed a round of tombstone garbage collection, so its rows could resurrect
@@ -451,8 +448,10 @@ public final class RangeReplica
       long unverifiedSeqNr,
       long collections,
       Map<NodeId, PeerPosition> peerPositions,
-      long keptFrom) {
-    static final State EMPTY = new State(RangeStatistics.NONE, 0, 0, 0, Map.of(), 0);
+      long keptFrom,
+      KeyChecksum checksum) {
+    static final State EMPTY =
+        new State(RangeStatistics.NONE, 0, 0, 0, Map.of(), 0, KeyChecksum.UNKNOWN);
 
     public State {
       peerPositions = Map.copyOf(peerPositions);
@@ -462,19 +461,20 @@ public final class RangeReplica
       return incarnation == 0;
     }
 
-    State grownBy(RangeStatistics growth) {
+    State withKeys(RangeStatistics size, KeyChecksum sum) {
       return new State(
-          statistics.plus(growth),
-          incarnation,
-          unverifiedSeqNr,
-          collections,
-          peerPositions,
-          keptFrom);
+          size, incarnation, unverifiedSeqNr, collections, peerPositions, keptFrom, sum);
     }
 
     State withRecovery(long newIncarnation, long newUnverifiedSeqNr) {
       return new State(
-          statistics, newIncarnation, newUnverifiedSeqNr, collections, peerPositions, keptFrom);
+          statistics,
+          newIncarnation,
+          newUnverifiedSeqNr,
+          collections,
+          peerPositions,
+          keptFrom,
+          checksum);
     }
 
     State withCollectionsUpTo(long number) {
@@ -484,16 +484,18 @@ public final class RangeReplica
           unverifiedSeqNr,
           Math.max(collections, number),
           peerPositions,
-          keptFrom);
+          keptFrom,
+          checksum);
     }
 
     State withPeerPositions(Map<NodeId, PeerPosition> positions) {
-      return new State(statistics, incarnation, unverifiedSeqNr, collections, positions, keptFrom);
+      return new State(
+          statistics, incarnation, unverifiedSeqNr, collections, positions, keptFrom, checksum);
     }
 
     State withKeptFrom(long number) {
       return new State(
-          statistics, incarnation, unverifiedSeqNr, collections, peerPositions, number);
+          statistics, incarnation, unverifiedSeqNr, collections, peerPositions, number, checksum);
     }
   }
 
@@ -501,7 +503,7 @@ public final class RangeReplica
   private final TimerScheduler<Command> timers;
   private final ActorRef<Report> parent;
   private final ReplicaSetup setup;
-  private final ReplicaTables.Origin origin;
+  private final ReplicaGuardian.Origin origin;
   private final int range;
   private final RowCache.OfReplica cache;
   private final EventSourcedTable<State> rows;
@@ -524,7 +526,7 @@ public final class RangeReplica
    */
   static Behavior<Command> create(
       TableId table,
-      ReplicaTables.Origin origin,
+      ReplicaGuardian.Origin origin,
       RowCache.OfReplica cache,
       ReplicaSetup setup,
       ActorRef<Report> parent) {
@@ -541,7 +543,7 @@ public final class RangeReplica
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       TableId id,
-      ReplicaTables.Origin origin,
+      ReplicaGuardian.Origin origin,
       RowCache.OfReplica cache,
       ReplicaSetup setup,
       ActorRef<Report> parent) {
@@ -591,41 +593,39 @@ public final class RangeReplica
         .onCommand(ApplyVerdict.class, this::onVerdict)
         .onCommand(Rebuild.class, this::onRebuild)
         .onCommand(SaveIncarnations.class, (state, save) -> onSaveIncarnations(state))
-        .onCommand(SalvageAndFlush.class, this::onSalvage)
+        .onCommand(Gathered.class, this::onGathered)
         .build();
   }
 
   @Override
   public EventHandler<State, Event> eventHandler() {
-    return rows.wrap(
-        eventHandler(table), () -> lastSequenceNumber(context), this::onEventBehindGap);
+    return rows.wrap(tableUpdates(), () -> lastSequenceNumber(context), behindGap -> {});
   }
 
-  /** Only versions merge in any order. A later collection would hide that a delete was missed. */
-  private void onEventBehindGap(Event event) {
-    if (event instanceof VersionsStored stored && rows.seqNr() > 0) {
-      stored.keys().forEach(table::mergeForSalvage);
-    }
+  private State grown(State state, RangeStatistics growth, List<KeySiblings> stored) {
+    return state.withKeys(
+        state.statistics().plus(growth), table.checksum(state.checksum(), stored));
   }
 
-  private static EventHandler<State, Event> eventHandler(ReplicaTable table) {
+  private EventHandler<State, Event> tableUpdates() {
     return EventHandlerBuilder.<State, Event>builder()
         .forAnyState()
         .onEvent(
             VersionsStored.class,
             (state, event) ->
-                state
-                    .grownBy(table.storeVersions(event.keys()))
+                grown(state, table.storeVersions(event.keys()), event.keys())
                     .withPeerPositions(event.peerPositions()))
         .onEvent(
             TombstonesCollected.class,
             (state, event) -> {
               TombstoneCollection round = event.collection();
+              if (table.isBehindGap(round, state.collections())) {
+                return state; // The replica fetches this round from another owner.
+              }
               if (state.keptFrom() != 0 && state.keptFrom() <= round.number()) {
                 table.keepCollection(round);
               }
-              return state
-                  .grownBy(table.collectTombstones(round))
+              return grown(state, table.collectTombstones(round), List.of())
                   .withCollectionsUpTo(round.number());
             })
         .onEvent(
@@ -664,7 +664,8 @@ public final class RangeReplica
             FeedPositionsRecorded.class,
             (state, event) -> {
               table.storePlaces(event.places());
-              return state;
+              // Each start has this event, so even a table without writes gets a checksum.
+              return grown(state, RangeStatistics.NONE, List.of());
             })
         .build();
   }
@@ -683,7 +684,6 @@ public final class RangeReplica
 
   private void onRecoveryCompleted(State state) {
     rows.finishReplay(lastSequenceNumber(context));
-    table.requireCurrentIndexes();
     // Load the Merkle tree now, so that any damage to it is detected before the replica serves
     // requests.
     table.tree();
@@ -706,11 +706,10 @@ public final class RangeReplica
 
   private void onFailure(@Nullable Throwable signalled) {
     Throwable cause = rows.failure() != null ? rows.failure() : signalled;
-    boolean lacksEvents = rows.isReplaying();
-    close("the replica is restarting after a failure");
     if (cause != null && Damage.isDamage(cause)) {
-      parent.tell(new Damaged(String.valueOf(cause.getMessage()), lacksEvents));
+      parent.tell(new Damaged(cause, rows.lastMissingEvent(cause)));
     }
+    close("the replica is restarting after a failure");
     parent.tell(new Restarting(cause instanceof RecoveryTimedOut));
   }
 
@@ -765,7 +764,7 @@ public final class RangeReplica
             rows.id(),
             e.getMessage());
     if (Damage.isDamage(e)) {
-      parent.tell(Damaged.of(e));
+      parent.tell(new Damaged(e, 0));
     }
   }
 
@@ -904,6 +903,12 @@ public final class RangeReplica
 
   private Effect<Event, State> onVerdict(State state, ApplyVerdict command) {
     if (command.incarnation() == tracker.incarnation()) {
+      if (command.verdict() == Verdict.LOSS_ACCEPTED && table.lost() != null) {
+        context
+            .getLog()
+            .warn(
+                "Range {}: giving up {}", range, setup.published().statistics().unreadable(range));
+      }
       tracker.apply(command.verdict());
       publish(state);
     }
@@ -941,16 +946,11 @@ public final class RangeReplica
     }
   }
 
-  private Effect<Event, State> onSalvage(State state, SalvageAndFlush command) {
-    tracker.beforeRepair();
-    try {
-      command.keys().forEach(key -> pending.merge(key.key(), key.siblings(), SiblingLimits.NONE));
-    } catch (StorageException | MalformedException e) {
-      reportReadFailure(e);
-      throw new StorageException(
-          "cannot copy the readable keys of a damaged table into the new table " + rows.id(), e);
+  private Effect<Event, State> onGathered(Gathered command) {
+    if (command.incarnation() == tracker.incarnation()) {
+      tracker.gathered(command.withoutQuorum());
     }
-    return flush(state);
+    return Effect().none();
   }
 
   // Group commit
@@ -994,6 +994,7 @@ public final class RangeReplica
         context.getSelf().tell(Flush.INSTANCE);
         return;
       }
+      table.saveLost();
       if (isStarting && tracker.recovery() == RecoveryState.CATCHING_UP) {
         // The table may be new. Flush it to disk, or the next startup would use an older table.
         setup.store().flush();
@@ -1006,6 +1007,7 @@ public final class RangeReplica
     }
     isStarting = false;
     tracker.persisted();
+    setup.published().statistics().setRepairing(range, table.lost() != null);
     // Notify the parent actor before publishing the state. A thread that sees the published state
     // can then be sure that the parent accepts its requests.
     parent.tell(new Ready(tracker.isCaughtUp()));
@@ -1043,38 +1045,25 @@ public final class RangeReplica
   }
 
   /**
-   * Replays the events of an offline journal into a replica's table, without starting the actor.
-   *
-   * @param ranges the number of ranges in the ring
+   * Copies the keys in an offline journal into a replica's table, for an export. This reads no row,
+   * so damage to the table cannot stop it. It updates no index and keeps all tombstones.
    */
-  public static void replay(OfflineJournal journal, TableId id, RowStore store, int ranges)
+  public static void replay(OfflineJournal journal, TableId id, RowStore store)
       throws InterruptedException {
-    EventSourcedTable<State> rows =
-        new EventSourcedTable<>(id, store, RangeReplicaSerializer::encodeState);
-    ReplicaTable table = new ReplicaTable(rows, ranges, new RowCache(0).ofReplica(id.range()));
-    State restored = RangeReplicaSerializer.decodeState(rows.mark().note());
-    rows.replay(journal, restored, Event.class, eventHandler(table));
-  }
-
-  /**
-   * Returns the current table of each replica, and the damaged tables whose keys it may have yet to
-   * copy. A table that has missed a round of tombstone garbage collection is omitted.
-   */
-  public static List<TableId> tablesWithValidKeys(SortedMap<TableId, TableMark> marks) {
-    ToLongFunction<TableMark> rounds =
-        mark -> RangeReplicaSerializer.decodeState(mark.note()).collections();
-    List<TableId> valid = new ArrayList<>();
-    marks.forEach(
-        (table, mark) -> {
-          if (table.kind() == TableId.RANGE) {
-            valid.removeIf(
-                old ->
-                    old.range() == table.range()
-                        && rounds.applyAsLong(Objects.requireNonNull(marks.get(old)))
-                            < rounds.applyAsLong(mark));
-            valid.add(table);
+    EventSourcedTable<byte[]> rows = new EventSourcedTable<>(id, store, note -> note);
+    rows.replay(
+        journal,
+        rows.mark().note(),
+        Event.class,
+        (note, event) -> {
+          if (event instanceof VersionsStored stored) {
+            for (KeySiblings key : stored.keys()) {
+              rows.stage(
+                  RowChange.put(
+                      RowNames.of(key.key()), new StoredSiblings(key.siblings(), 0).encode()));
+            }
           }
+          return note;
         });
-    return valid;
   }
 }

@@ -23,6 +23,7 @@ import aitta.server.eventual.replica.RangeReplica.State;
 import aitta.server.eventual.replica.RangeReplica.TombstonesCollected;
 import aitta.server.eventual.replica.RangeReplica.VersionsStored;
 import aitta.server.eventual.replica.table.Completeness;
+import aitta.server.eventual.replica.table.KeyChecksum;
 import aitta.server.eventual.replica.table.RangeStatistics;
 import aitta.server.eventual.replica.table.RecoverySources;
 import aitta.server.eventual.replica.table.TombstoneCollection;
@@ -166,6 +167,12 @@ public final class RangeReplicaSerializer extends ManifestSerializer implements 
     out.putVarint(state.statistics().keys()).putVarint(state.statistics().bytes());
     out.putLong(state.incarnation()).putVarint(state.unverifiedSeqNr());
     writePositions(state.peerPositions(), out.putVarint(state.collections()));
+    KeyChecksum checksum = state.checksum();
+    if (checksum.isKnown()) {
+      // Release 1.1.0 drops these fields with its first write, so they cannot become stale.
+      out.putVarint(state.keptFrom()).putByte(1);
+      return out.putLong(checksum.sum()).putLong(checksum.newest()).toBytes();
+    }
     return (state.keptFrom() == 0 ? out : out.putVarint(state.keptFrom())).toBytes();
   }
 
@@ -188,7 +195,8 @@ public final class RangeReplicaSerializer extends ManifestSerializer implements 
         in.optional().getVarint(),
         in.getVarint(),
         readPositions(in),
-        in.optional().getVarint());
+        in.optional().getVarint(),
+        new KeyChecksum(in.getByte() == 1, in.getLong(), in.getLong()));
   }
 
   private static Output writePositions(Map<NodeId, PeerPosition> positions, Output out) {

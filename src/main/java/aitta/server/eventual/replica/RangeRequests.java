@@ -97,7 +97,8 @@ final class RangeRequests {
         tracker.isCaughtUp(),
         epoch.replicaSet().epoch(),
         epoch.acceptor().state(),
-        kept.oldest());
+        kept.oldest(),
+        tracker.lostRows().spans());
   }
 
   void handle(RangeRequest command, RangeStatistics statistics) {
@@ -263,6 +264,11 @@ final class RangeRequests {
     boolean lacksKeys = false;
     for (DeadKey dead : apply.keys()) {
       Siblings held = pending.newest(dead.key());
+      if (table.lost() != null && ReplicaTable.lacksDelete(held, dead)) {
+        // The damage has cost the delete. A rebuild could destroy the last copies of other keys.
+        held = held.join(dead.digest().asTombstones(held.highestTimestamp()));
+        pending.put(dead.key(), held);
+      }
       if (held.isEmpty()) {
         lacksKeys = true;
       } else if (!held.digest().includes(dead.digest())) {

@@ -6,9 +6,11 @@ import aitta.core.version.Dot;
 import aitta.server.eventual.replica.RangeReplica.RecoveryStateChanged;
 import aitta.server.eventual.replica.table.Completeness;
 import aitta.server.eventual.replica.table.Completeness.Partial;
+import aitta.server.eventual.replica.table.LostKeys;
 import aitta.server.eventual.replica.table.RecoverySources;
 import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.eventual.replica.table.ReplicaTable;
+import aitta.server.persistence.state.table.Holes;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,7 @@ final class RecoveryTracker {
   private static final long VERIFIED = 0;
 
   private final ReplicaSetup setup;
+  private final ReplicaTable table;
   private final PendingBatch pending;
   private final long seqNrToVerify;
   private ReplicaSet replicaSet;
@@ -49,9 +52,10 @@ final class RecoveryTracker {
       ReplicaTable table,
       PendingBatch pending,
       RangeReplica.State state,
-      ReplicaTables.Origin origin,
+      ReplicaGuardian.Origin origin,
       ReplicaSet replicaSet) {
     this.setup = setup;
+    this.table = table;
     this.pending = pending;
     this.replicaSet = replicaSet;
     seqNrToVerify = state.unverifiedSeqNr() == VERIFIED ? table.seqNr() : state.unverifiedSeqNr();
@@ -59,14 +63,21 @@ final class RecoveryTracker {
     completeness = table.completeness();
     sources = table.recoverySources(setup.directory().id());
     saved = event(state.unverifiedSeqNr());
-    if (state.isEmpty() && origin.fresh()) {
+    LostKeys lost = table.lost();
+    if (lost != null) {
+      // The table stays as complete as it was, apart from the lost keys.
+      Completeness before = wasCaughtUpHere() ? completeness : Partial.MAY_HAVE_OLD_DATA;
+      startCatchingUp();
+      completeness = before;
+      table.setLost(lost.resumed());
+    } else if (state.isEmpty() && origin.fresh()) {
       recovery = RecoveryState.CAUGHT_UP;
       incarnation = Dot.drawWriter(setup.random());
       recordCaughtUp();
     } else if (state.isEmpty()) {
-      completeness = origin.salvaged() ? Partial.MAY_HAVE_OLD_DATA : Partial.ONLY_NEW_WRITES;
+      completeness = Partial.ONLY_NEW_WRITES;
       startCatchingUp();
-    } else if (wasCaughtUpHere(completeness, replicaSet, setup)) {
+    } else if (wasCaughtUpHere()) {
       recovery = RecoveryState.UNVERIFIED;
       awaitsVerdict = true;
     } else {
@@ -80,8 +91,7 @@ final class RecoveryTracker {
    * original of which this directory is a copy. Returns false if a change of owners has been forced
    * since then.
    */
-  static boolean wasCaughtUpHere(
-      Completeness completeness, ReplicaSet replicaSet, ReplicaSetup setup) {
+  private boolean wasCaughtUpHere() {
     return completeness instanceof Completeness.CaughtUp was
         && (was.directoryId().equals(setup.directory().id())
             || setup.directory().isCopied().getAsBoolean())
@@ -132,6 +142,24 @@ final class RecoveryTracker {
     return recovery == RecoveryState.CAUGHT_UP;
   }
 
+  /** Returns the rows that a damaged replica may lack. Any other replica has none. */
+  Holes lostRows() {
+    return table.lost() == null || completeness instanceof Completeness.CaughtUp
+        ? table.lostRows()
+        : Holes.ALL;
+  }
+
+  /** Ends the repair of a damaged replica once it waits for no more keys. */
+  void gathered(Holes withoutQuorum) {
+    LostKeys lost = table.lost();
+    if (lost != null) {
+      table.setLost(lost.within(withoutQuorum));
+      if (withoutQuorum.isEmpty() || lostRows().isEmpty()) {
+        apply(RangeReplica.Verdict.CAUGHT_UP);
+      }
+    }
+  }
+
   void apply(RangeReplica.Verdict verdict) {
     switch (verdict) {
       case CONFIRMED -> {
@@ -151,6 +179,7 @@ final class RecoveryTracker {
           isCaughtUpOnceDurable = true;
           awaitsVerdict = false;
           sources = RecoverySources.NONE;
+          table.setLost(null);
           recordCaughtUp();
         }
       }
@@ -202,7 +231,7 @@ final class RecoveryTracker {
    */
   void learn(ReplicaSet next, boolean isForced) {
     replicaSet = next;
-    if (isForced && (recovery != RecoveryState.CATCHING_UP || isCaughtUpOnceDurable)) {
+    if (isForced && completeness instanceof Completeness.CaughtUp) {
       startCatchingUp();
     }
     updateSources();

@@ -23,6 +23,7 @@ import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -48,7 +49,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>It queues the other commands while the replica persists, and then passes them on together
  *       with one flush. The replica's stash therefore stays empty and cannot overflow.
  *   <li>It refuses requests immediately if the replica is starting or the queue is full.
- *   <li>It replaces a damaged or outdated table by starting a new child with a new persistence id.
+ *   <li>It stops the replica to {@linkplain TableRepair repair} a damaged table, or to replace an
+ *       outdated one with a table that has a new persistence id.
  * </ul>
  *
  * <p>Both actors may block on RocksDB, so they run on the storage dispatcher.
@@ -58,7 +60,6 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
       permits HandleReplicaRequest,
           StopAndDelete,
           CheckHoles,
-          Gathered,
           Timer,
           RangeReplica.Command,
           RangeReplica.Report {}
@@ -88,16 +89,23 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     INSTANCE
   }
 
-  /** See {@link aitta.server.eventual.antientropy.LocalReplicas#gathered}. */
-  public record Gathered(long incarnation, @Nullable Key intact) implements Command {}
+  /**
+   * Describes how a new, empty table was created.
+   *
+   * @param fresh whether the table was created at ring bootstrap, when the range had no data
+   * @param collections the last round of tombstone garbage collection to treat as applied
+   */
+  record Origin(boolean fresh, long collections) {}
 
   private enum Timer implements Command {
     CHECK_QUEUE,
-    SALVAGE
+    REPAIR
   }
 
   /** The lifecycle phase of the child {@link RangeReplica}. */
   private enum Phase {
+    /** There is no child actor, because the table is being checked or repaired. */
+    REPAIRING,
     STARTING,
     IDLE,
     FLUSHING,
@@ -113,11 +121,10 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
    */
   static final Duration STALL_TIMEOUT = Duration.ofSeconds(1);
 
-  private static final Duration SALVAGE_PAUSE = Duration.ofMillis(5);
-
   private final TimerScheduler<Command> timers;
   private final ReplicaSetup setup;
-  private final ReplicaTables tables;
+  // Oldest first. The outdated tables before the last one are kept until the replica has caught up.
+  private final List<TableId> tables;
   private final int range;
   private final CommandQueue<RangeReplica.Command> queue;
   private final LargeRows largeRows = new LargeRows();
@@ -125,7 +132,8 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   private RowCache.OfReplica cache;
   private Phase phase;
   private long flushStartNanos;
-  private boolean isSalvageDue;
+  private Origin origin;
+  private @Nullable TableRepair repair;
   // The replica set from all of whose owners the repair of a damaged table has the data, if any.
   private @Nullable ReplicaSet gatheredFrom;
   private RangeReplica.@Nullable Unusable unusable;
@@ -140,26 +148,29 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   public static Behavior<Command> create(List<TableId> tables, boolean fresh, ReplicaSetup setup) {
     // Create this object outside the behavior, so that an actor restart cannot bring a replaced
     // table back into use.
-    ReplicaTables kept = new ReplicaTables(tables, fresh, setup);
+    List<TableId> kept = new ArrayList<>(tables);
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(timers -> new ReplicaGuardian(context, timers, kept, setup)));
+            Behaviors.withTimers(
+                timers -> new ReplicaGuardian(context, timers, kept, fresh, setup)));
   }
 
+  @SuppressWarnings("NullAway.Init") // The child and its cache are unused while REPAIRING.
   private ReplicaGuardian(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
-      ReplicaTables tables,
+      List<TableId> tables,
+      boolean fresh,
       ReplicaSetup setup) {
     super(context);
     context.setLoggerName(ReplicaGuardian.class);
     this.timers = timers;
     this.setup = setup;
     this.tables = tables;
-    this.range = tables.inUse().range();
+    this.range = inUse().range();
     this.queue = new CommandQueue<>(setup.disk().budget());
-    setup.published().statistics().setRepairing(range, tables.origin().salvaged());
-    startReplica();
+    this.origin = new Origin(fresh && tables.size() == 1, 0);
+    repairAndStart();
   }
 
   @Override
@@ -167,16 +178,19 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     return newReceiveBuilder()
         .onMessage(HandleReplicaRequest.class, this::onPeerRequest)
         .onMessage(RangeReplica.ApplyVerdict.class, this::onVerdict)
-        .onMessage(Gathered.class, this::onGathered)
+        .onMessage(RangeReplica.Gathered.class, this::onGathered)
         .onMessageEquals(CheckHoles.INSTANCE, this::onCheckHoles)
         .onMessage(RangeReplica.Command.class, this::submit)
         .onMessage(RangeReplica.Report.class, report -> isStopping(), stale -> Behaviors.same())
         .onMessage(RangeReplica.Ready.class, this::onReady)
         .onMessage(RangeReplica.Restarting.class, this::onRestarting)
+        .onMessage(RangeReplica.Damaged.class, this::onDamaged)
         .onMessage(RangeReplica.Unusable.class, this::onUnusable)
         .onMessageEquals(Timer.CHECK_QUEUE, this::onCheckQueue)
-        .onMessageEquals(Timer.SALVAGE, this::onSalvageDue)
-        .onMessageEquals(StopAndDelete.INSTANCE, () -> stopReplica(Phase.ENDING))
+        .onMessageEquals(Timer.REPAIR, () -> phase == Phase.REPAIRING ? repairAndStart() : this)
+        .onMessageEquals(
+            StopAndDelete.INSTANCE,
+            () -> phase == Phase.REPAIRING ? deleteTables() : stopReplica(Phase.ENDING))
         .onSignal(Terminated.class, this::onTerminated)
         .onSignal(PreRestart.class, signal -> onStop())
         .onSignal(PostStop.class, signal -> onStop())
@@ -217,15 +231,20 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     if (refusal != null) {
       return refusal;
     }
-    boolean isCaughtUp =
-        summary.recovery() == RecoveryState.CAUGHT_UP
-            || tables.isRepairing()
-                && summary.replicaSet().equals(gatheredFrom)
-                && !tables.mayLack(request.key());
+    List<Holes.Span> lost = summary.status().lost();
     try {
-      if (tables.isRepairing() && !isCaughtUp && request instanceof EventualMessage.Fetch fetch) {
-        return fetchDuringRepair(fetch);
+      boolean mayLack = !lost.isEmpty() && new Holes(lost).contains(RowNames.of(request.key()));
+      if (mayLack
+          && request instanceof EventualMessage.Fetch
+          && committed(request.key()).isEmpty()) {
+        return new PeerMessage.Refused(
+            request.id(),
+            Reason.DAMAGED,
+            "disk corruption may have destroyed this copy of " + request.key());
       }
+      boolean isCaughtUp =
+          summary.recovery() == RecoveryState.CAUGHT_UP
+              || !lost.isEmpty() && !mayLack && summary.replicaSet().equals(gatheredFrom);
       return request instanceof EventualMessage.Fetch fetch
           ? fetch(fetch, isCaughtUp)
           : ((EventualMessage.FetchContext) request)
@@ -244,10 +263,10 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
         .error(
             "Range {}: cannot read table {}; check the disk for errors: {}",
             range,
-            tables.inUse(),
+            inUse(),
             e.getMessage());
     if (Damage.isDamage(e)) {
-      onUnusable(RangeReplica.Damaged.of(e));
+      onDamaged(new RangeReplica.Damaged(e, 0));
     }
   }
 
@@ -263,27 +282,10 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     return fetch.toResponse(siblings, isCaughtUp);
   }
 
-  /** Never reports a key as absent that a damaged table may have had. */
-  private PeerResponse fetchDuringRepair(EventualMessage.Fetch fetch) {
-    Siblings siblings = committed(fetch.key());
-    boolean mayLack = tables.mayLack(fetch.key());
-    try {
-      siblings = tables.withUncopied(fetch.key(), siblings);
-    } catch (StorageException | MalformedException e) {
-      mayLack = true;
-    }
-    return mayLack && siblings.isEmpty()
-        ? new PeerMessage.Refused(
-            fetch.id(),
-            Reason.DAMAGED,
-            "disk corruption may have destroyed this copy of " + fetch.key())
-        : fetch.toResponse(siblings, false);
-  }
-
   private Siblings committed(Key key) {
     StoredSiblings stored = cache.get(key);
     if (stored == null) {
-      stored = StoredSiblings.decode(setup.store().get(tables.inUse(), RowNames.of(key)));
+      stored = StoredSiblings.decode(setup.store().get(inUse(), RowNames.of(key)));
       // During a flush, the child actor may cache a newer row. The row that was read here must not
       // overwrite it.
       if (phase == Phase.IDLE) {
@@ -298,7 +300,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
         .published()
         .statistics()
         .of(range)
-        .filter(summary -> summary.table().equals(tables.inUse()))
+        .filter(summary -> summary.table().equals(inUse()))
         .orElse(null);
   }
 
@@ -328,12 +330,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   }
 
   private @Nullable Reason refusal(RangeReplica.Refusable request, long bytes) {
-    // While keys are being copied from a damaged table, an exchange would miss the remaining ones,
-    // and a tombstone garbage collection would make them outdated.
-    boolean needsAllKeys =
-        request instanceof RangeReplica.FindDeadKeys
-            || request instanceof RangeReplica.RangeRequest;
-    if (!isServing() || needsAllKeys && tables.salvage() != null) {
+    if (!isServing()) {
       return Reason.STARTING;
     }
     if (queue.isFull()) {
@@ -385,7 +382,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   }
 
   private void flush() {
-    replica.tell(isSalvageDue ? nextSalvageStep() : RangeReplica.Flush.INSTANCE);
+    replica.tell(RangeReplica.Flush.INSTANCE);
     phase = Phase.FLUSHING;
     flushStartNanos = setup.clock().nanos();
   }
@@ -396,15 +393,12 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     }
     if (phase == Phase.STARTING) {
       gatheredFrom = null;
-      tables.restartSalvage();
-      isSalvageDue = tables.salvage() != null;
     }
-    if (ready.isCaughtUp()) {
-      tables.dropReplaced();
+    while (ready.isCaughtUp() && tables.size() > 1) {
+      setup.disk().discard().accept(tables.remove(0));
     }
-    setup.published().statistics().setRepairing(range, tables.isRepairing());
     phase = Phase.IDLE;
-    if (!queue.isEmpty() || isSalvageDue) {
+    if (!queue.isEmpty()) {
       queue.removeAll().forEach(replica::tell);
       flush();
     }
@@ -421,11 +415,15 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
     return phase == Phase.REPLACING || phase == Phase.ENDING;
   }
 
+  private TableId inUse() {
+    return tables.get(tables.size() - 1);
+  }
+
   private void startReplica() {
-    TableId table = tables.inUse();
+    TableId table = inUse();
     cache = setup.published().cache().ofReplica(range);
     Behavior<RangeReplica.Command> behavior =
-        RangeReplica.create(table, tables.origin(), cache, setup, getContext().getSelf().narrow());
+        RangeReplica.create(table, origin, cache, setup, getContext().getSelf().narrow());
     replica =
         getContext().spawn(behavior, table.persistenceId(), DispatcherSelector.sameAsParent());
     getContext().watch(replica);
@@ -443,12 +441,12 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   }
 
   /**
-   * Stops the replica in order to replace its table. If a flush is in progress, the replica first
-   * finishes it and sends its responses.
+   * Stops the replica in order to repair or replace its table. If a flush is in progress, the
+   * replica first finishes it and sends its responses.
    */
   private Behavior<Command> onUnusable(RangeReplica.Unusable report) {
     if (unusable == null || report instanceof RangeReplica.Outdated) {
-      unusable = report; // An outdated table must not be salvaged, even if it is also damaged.
+      unusable = report; // An outdated table is replaced even if it is also damaged.
     }
     return phase == Phase.FLUSHING ? Behaviors.same() : stopReplica(Phase.REPLACING);
   }
@@ -462,9 +460,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
 
   private Behavior<Command> onTerminated(Terminated signal) {
     if (phase == Phase.ENDING) {
-      setup.published().statistics().setRepairing(range, false);
-      tables.discardAll();
-      return Behaviors.stopped();
+      return deleteTables();
     }
     if (phase != Phase.REPLACING) {
       Throwable bug = signal instanceof ChildFailed failed ? failed.getCause() : null;
@@ -472,14 +468,24 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
           "the replica of range " + range + " stopped unexpectedly", bug);
     }
     if (unusable instanceof RangeReplica.Outdated outdated) {
-      tables.replaceOutdated(outdated.collections());
-    } else if (unusable instanceof RangeReplica.Damaged damaged) {
-      setup.published().statistics().setRepairing(range, true);
-      tables.replaceDamaged(damaged);
+      getContext()
+          .getLog()
+          .error(
+              "Range {}: the local replica (table {}) is dropped and rebuilt from the other owners."
+                  + " Cause: the replica could resurrect deleted keys, because it missed a tombstone collection",
+              range,
+              inUse());
+      tables.add(inUse().next());
+      origin = new Origin(false, outdated.collections());
+      unusable = null;
     }
-    unusable = null;
-    startReplica();
-    return Behaviors.same();
+    return repairAndStart();
+  }
+
+  private Behavior<Command> deleteTables() {
+    setup.published().statistics().setRepairing(range, false);
+    tables.forEach(setup.disk().discard());
+    return Behaviors.stopped();
   }
 
   private Behavior<Command> onStop() {
@@ -489,111 +495,79 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
 
   // Repairing a damaged table
 
-  private Behavior<Command> onCheckHoles() {
-    if (isServing() && !setup.store().holes(tables.inUse()).isEmpty()) {
-      return onUnusable(RangeReplica.Damaged.of(Holes.failure(tables.inUse())));
+  /** The repair of a corrupt file must wait until the store has turned it into holes. */
+  private Behavior<Command> onDamaged(RangeReplica.Damaged report) {
+    if (phase == Phase.STARTING) {
+      setup.published().statistics().setRepairing(range, true);
     }
-    findMissing();
+    return report.lastMissingEvent() == 0 && Damage.isDamageOfDisk(report.cause())
+        ? onCheckHoles()
+        : onUnusable(report);
+  }
+
+  private Behavior<Command> onCheckHoles() {
+    return phase == Phase.REPAIRING || isStopping() || setup.store().holes(inUse()).isEmpty()
+        ? Behaviors.same()
+        : onUnusable(new RangeReplica.Damaged(Holes.failure(inUse()), 0));
+  }
+
+  /** Runs the next step of a repair, or starts the replica if its table needs none. */
+  private Behavior<Command> repairAndStart() {
+    phase = Phase.REPAIRING;
+    try {
+      if (repair == null && unusable == null && !TableRepair.isNeeded(inUse(), setup.store())) {
+        startReplica();
+        return Behaviors.same();
+      }
+      if (repair == null) {
+        RangeReplica.Damaged damage =
+            unusable instanceof RangeReplica.Damaged reported
+                ? reported
+                : new RangeReplica.Damaged(Holes.failure(inUse()), 0);
+        getContext()
+            .getLog()
+            .error(
+                "Range {}: the local replica is damaged, and fetches its lost keys from the other owners."
+                    + " If 'aitta scrub --status' keeps listing the range, restore a backup or run"
+                    + " 'aitta repair --accept-loss'. Cause: {}",
+                range,
+                damage.cause().getMessage());
+        setup.published().statistics().setRepairing(range, true);
+        repair = new TableRepair(inUse(), damage.lastMissingEvent(), setup);
+      }
+      if (repair.step()) {
+        repair = null;
+        unusable = null;
+      }
+      getContext().getSelf().tell(Timer.REPAIR);
+    } catch (StorageException e) {
+      getContext().getLog().warn("Range {}: cannot use its table yet: {}", range, e.getMessage());
+      setup.published().statistics().setRepairing(range, true);
+      repair = null;
+      timers.startSingleTimer(Timer.REPAIR, EventSourcedTable.RETRY_DELAY);
+    }
     return Behaviors.same();
   }
 
-  /** The supervisor repeats a verdict until it has taken effect, so an early one is dropped. */
+  /** A sole owner catches up without any exchange, which says nothing about its lost keys. */
   private Behavior<Command> onVerdict(RangeReplica.ApplyVerdict command) {
     ReplicaStatistics.ReplicaSummary summary = published();
-    if (!tables.isRepairing()
-        || summary != null && summary.recovery() != RecoveryState.CATCHING_UP) {
-      return submit(command);
-    } else if (summary == null || tables.salvage() != null) {
-      return Behaviors.same();
-    }
-    if (command.verdict() == RangeReplica.Verdict.LOSS_ACCEPTED && findMissing() != null) {
-      getContext()
-          .getLog()
-          .warn("Range {}: giving up {}", range, setup.published().statistics().unreadable(range));
-    }
-    // A sole owner needs no exchange for this verdict, which then says nothing about the lost keys.
-    return command.verdict() == RangeReplica.Verdict.CAUGHT_UP && summary.replicaSet().n() == 1
-        ? onGathered(new Gathered(command.incarnation(), null))
+    return command.verdict() == RangeReplica.Verdict.CAUGHT_UP
+            && summary != null
+            && summary.replicaSet().n() == 1
+            && !summary.status().lost().isEmpty()
+        ? onGathered(new RangeReplica.Gathered(command.incarnation(), Holes.ALL))
         : submit(command);
   }
 
-  /**
-   * Ends a repair that too few caught-up owners could end. Each key that is known to have existed
-   * must be back, or be intact on enough other owners. A replica that has lost unknown keys or its
-   * votes needs as many caught-up owners as one that has lost its disk.
-   */
-  private Behavior<Command> onGathered(Gathered gathered) {
+  private Behavior<Command> onGathered(RangeReplica.Gathered command) {
     ReplicaStatistics.ReplicaSummary summary = published();
-    if (summary == null || summary.incarnation() != gathered.incarnation()) {
+    if (summary == null
+        || summary.incarnation() != command.incarnation()
+        || !setup.published().statistics().repairing().contains(range)) {
       return Behaviors.same();
     }
-    if (gathered.intact() != null) {
-      tables.settle(gathered.intact());
-    }
-    List<Holes.Span> missing = findMissing();
-    if (missing == null) {
-      return Behaviors.same();
-    }
-    if (missing.isEmpty()) {
-      return submit(
-          new RangeReplica.ApplyVerdict(RangeReplica.Verdict.CAUGHT_UP, gathered.incarnation()));
-    }
-    if (!summary.replicaSet().equals(gatheredFrom)) {
-      gatheredFrom = summary.replicaSet();
-      getContext()
-          .getLog()
-          .error(
-              "Range {}: no other owner has supplied the keys that disk corruption has destroyed. If"
-                  + " this lasts, restore a backup or run 'aitta repair --accept-loss'",
-              range);
-    }
-    return Behaviors.same();
-  }
-
-  /** Finds and publishes the rows that the repair lacks. Returns null if they are not known now. */
-  private @Nullable List<Holes.Span> findMissing() {
-    if (!isServing() || !tables.isRepairing() || tables.salvage() != null) {
-      return null;
-    }
-    try {
-      List<Holes.Span> missing = tables.findMissing();
-      setup.published().statistics().setMissing(tables.inUse(), missing);
-      return missing;
-    } catch (StorageException | MalformedException e) {
-      onReadFailure(e);
-      return null;
-    }
-  }
-
-  private Behavior<Command> onSalvageDue() {
-    isSalvageDue = true;
-    if (phase == Phase.IDLE) {
-      flush();
-    }
-    return Behaviors.same();
-  }
-
-  /**
-   * Returns the next flush command, with the next batch of keys read from the damaged table. The
-   * previous batch is durable by now.
-   */
-  private RangeReplica.Command nextSalvageStep() {
-    isSalvageDue = false;
-    TableSalvage salvage = tables.salvage();
-    if (salvage == null) {
-      return RangeReplica.Flush.INSTANCE;
-    }
-    timers.startSingleTimer(Timer.SALVAGE, SALVAGE_PAUSE);
-    try {
-      if (setup.disk().refusal() == null) {
-        return new RangeReplica.SalvageAndFlush(salvage.next());
-      }
-    } catch (StorageException e) {
-      getContext()
-          .getLog()
-          .warn("Range {}: cannot copy the keys of a damaged table yet: {}", range, e.getMessage());
-      timers.startSingleTimer(Timer.SALVAGE, EventSourcedTable.RETRY_DELAY);
-    }
-    return RangeReplica.Flush.INSTANCE;
+    gatheredFrom = summary.replicaSet();
+    return submit(command);
   }
 }

@@ -1,6 +1,5 @@
 package aitta.server.eventual.replica;
 
-import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
 import aitta.server.cluster.peer.message.ReplicaStatus;
@@ -14,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,20 +55,15 @@ public final class ReplicaStatistics {
 
   private final Map<Integer, ReplicaSummary> ready = new ConcurrentHashMap<>();
   private final Set<Integer> repairing = ConcurrentHashMap.newKeySet();
-  private final Map<TableId, List<Holes.Span>> missing = new ConcurrentHashMap<>();
 
   void put(int range, ReplicaSummary replica) {
     ready.put(range, replica);
-    if (replica.recovery() == RecoveryState.CAUGHT_UP) {
-      missing.remove(replica.table());
-    }
   }
 
   /**
    * Removes the published state of a replica, unless the replica already uses a different table.
    */
   void remove(TableId table) {
-    missing.remove(table);
     ready.computeIfPresent(
         table.range(), (range, known) -> known.table().equals(table) ? null : known);
   }
@@ -142,33 +135,19 @@ public final class ReplicaStatistics {
     }
   }
 
-  /** Returns the ranges whose table has replaced a damaged one and may still lack its keys. */
+  /** Returns the ranges whose table was damaged and may still lack keys. */
   public Set<Integer> repairing() {
     return Set.copyOf(repairing);
   }
 
-  void setMissing(TableId table, List<Holes.Span> rows) {
-    missing.put(table, rows);
-  }
-
   /** Describes the keys that disk corruption has destroyed and no other owner has supplied yet. */
   public List<String> unreadable(int range) {
-    return missing(range).map(RowNames::describe).toList();
-  }
-
-  /** Returns the first {@link #unreadable} key whose name is known. */
-  public Optional<Key> missingKey(int range) {
-    return missing(range)
-        .filter(Holes.Span::isOneRow)
-        .findFirst()
-        .map(row -> RowNames.keyOf(row.from()));
-  }
-
-  private Stream<Holes.Span> missing(int range) {
-    return of(range)
-        .filter(replica -> replica.recovery() == RecoveryState.CATCHING_UP)
-        .map(replica -> missing.get(replica.table()))
-        .orElse(List.of())
-        .stream();
+    return of(range).stream()
+        .flatMap(
+            one ->
+                new Holes(one.status().lost())
+                    .within(RowNames.FIRST_KEY, Holes.END).spans().stream())
+        .map(RowNames::describe)
+        .toList();
   }
 }

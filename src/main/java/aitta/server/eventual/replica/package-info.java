@@ -14,7 +14,7 @@
  *       aitta.server.eventual.replica.MemoryReads} serves cached siblings without any actor, but
  *       only if the replica is caught up and the request has the current epoch.
  *   <li>Rows are derived from the events and the earlier rows only, so a replay derives the same
- *       rows.
+ *       rows. Only the repair of a damaged table writes rows outside of events.
  *   <li>A replica uses fresh writer ids after every restart, because peers may have dots that this
  *       replica has lost.
  *   <li>A new version is sent with all siblings, durable or not, since a context entry {@code i:n}

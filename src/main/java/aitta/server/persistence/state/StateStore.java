@@ -244,7 +244,16 @@ public final class StateStore implements RowStore, AutoCloseable {
    */
   @Override
   public void apply(TableId table, long seqNr, List<RowChange> changes, byte[] note) {
-    TableMark mark = new TableMark(seqNr, note);
+    write(table, new TableMark(seqNr, note), changes, seqNr);
+  }
+
+  @Override
+  public void repair(TableId table, TableMark mark, List<RowChange> changes) {
+    write(table, mark, changes, mark.seqNr() + 1);
+  }
+
+  /** Writes to a table that has not reached event {@code seqNr} yet. */
+  private void write(TableId table, TableMark mark, List<RowChange> changes, long seqNr) {
     long stamp = guard.enter();
     try {
       TableState state = tables.computeIfAbsent(table, any -> new TableState(null));

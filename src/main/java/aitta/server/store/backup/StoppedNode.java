@@ -11,6 +11,7 @@ import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.eventual.hint.HintStore;
 import aitta.server.eventual.hint.SavedHints;
 import aitta.server.eventual.replica.RangeReplica;
+import aitta.server.eventual.replica.table.LostKeys;
 import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.persistence.journal.OfflineJournal;
 import aitta.server.persistence.journal.segment.JournalCorruptException;
@@ -77,12 +78,12 @@ public final class StoppedNode {
    */
   public void visit(Path scratch, SavedObjects.Visitor<IOException> visitor)
       throws IOException, InterruptedException {
-    int ranges = DataDirectory.readRing(directory).ranges();
+    DataDirectory.readRing(directory); // This fails unless the directory holds a node's data.
     Path replayed = scratch.resolve("replayed");
     Closeable lock = DataDirectory.lockForReading(directory);
     try (lock;
         StateStore sorted = StateStore.open(scratch.resolve("sorted"), StateSettings.defaults())) {
-      replayJournal(replayed, ranges);
+      replayJournal(replayed);
       try (CheckpointReader state = CheckpointReader.open(replayed)) {
         collect(state, sorted);
       }
@@ -98,7 +99,7 @@ public final class StoppedNode {
     }
   }
 
-  private void replayJournal(Path target, int ranges) throws IOException, InterruptedException {
+  private void replayJournal(Path target) throws IOException, InterruptedException {
     // This actor system only supplies the serializers of the events.
     ActorSystem system =
         ActorSystem.create(
@@ -112,7 +113,7 @@ public final class StoppedNode {
         unlessDamaged(
             () -> {
               switch (table.kind()) {
-                case TableId.RANGE -> RangeReplica.replay(journal, table, store, ranges);
+                case TableId.RANGE -> RangeReplica.replay(journal, table, store);
                 case TableId.HINTS -> HintStore.replay(journal, table, store);
                 default -> RaftReplica.replay(journal, table, store);
               }
@@ -126,19 +127,21 @@ public final class StoppedNode {
   private void collect(CheckpointReader state, StateStore sorted) throws InterruptedException {
     unlessDamaged(state::verifyMarks);
     unlessDamaged(() -> SavedHints.read(state, (key, siblings) -> add(key, siblings, sorted)));
-    for (TableId table : RangeReplica.tablesWithValidKeys(state.marks())) {
+    for (TableId table : state.newest(TableId.RANGE).keySet()) {
       unlessDamaged(
           () -> {
             try (RowScan scan = state.scanReadable(table, RowNames.FIRST_KEY, null)) {
-              state
-                  .holes(table)
-                  .within(RowNames.FIRST_KEY, Holes.END)
-                  .spans()
-                  .forEach(span -> damage.accept(table + " has lost " + RowNames.describe(span)));
               while (scan.next()) {
                 add(RowNames.keyOf(scan.row()), SiblingsFormat.decode(scan.value()), sorted);
               }
             }
+            LostKeys lost = LostKeys.ofRow(state.get(table, RowNames.LOST_KEYS));
+            state
+                .holes(table)
+                .union(lost == null ? Holes.NONE : lost.rows())
+                .within(RowNames.FIRST_KEY, Holes.END)
+                .spans()
+                .forEach(span -> damage.accept(table + " has lost " + RowNames.describe(span)));
           });
     }
     for (Map.Entry<TableId, TableMark> table : state.newest(TableId.RAFT_LOG).entrySet()) {

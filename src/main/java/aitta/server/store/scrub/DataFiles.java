@@ -32,7 +32,8 @@ public record DataFiles(
     StateStore store,
     ManifestCopy manifest,
     JournalMonitor journal,
-    Checkpointer checkpointer)
+    Checkpointer checkpointer,
+    Supplier<Set<Integer>> repairingRanges)
     implements Scrubber.Target {
   /** Stands for the manifest, whose number changes, together with its copy and CURRENT. */
   private static final String MANIFEST = "state/MANIFEST";
@@ -112,6 +113,9 @@ public record DataFiles(
     // A table stops being a suspect only after it has received its holes.
     Set<TableId> tables = new TreeSet<>(store.suspects());
     tables.addAll(store.holes().keySet());
-    return tables.stream().map(TableId::persistenceId).toList();
+    return Stream.concat(
+            tables.stream().map(TableId::persistenceId),
+            repairingRanges.get().stream().sorted().map(range -> "range " + range))
+        .toList();
   }
 }

@@ -1,6 +1,5 @@
 package aitta.server.eventual.antientropy;
 
-import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
@@ -19,6 +18,7 @@ import aitta.server.eventual.replica.PeerPositions.PeerPosition;
 import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.ReplicaStatistics;
 import aitta.server.eventual.replica.table.RecoveryState;
+import aitta.server.persistence.state.table.Holes;
 import aitta.server.support.clock.NodeClock;
 import aitta.testing.DirectRef;
 import java.nio.ByteBuffer;
@@ -88,12 +88,7 @@ final class ExchangingNode implements LocalHandlers {
         }
 
         @Override
-        public void gathered(int range, long incarnation, Key intact) {}
-
-        @Override
-        public Optional<Key> missingKey(int range) {
-          return Optional.empty();
-        }
+        public void gathered(int range, long incarnation, Holes withoutQuorum) {}
 
         @Override
         public void orphan(int range, long incarnation, long collections) {

@@ -6,6 +6,7 @@ import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
 import aitta.server.eventual.antientropy.RecoveryExchanges.Attempt;
 import aitta.server.eventual.antientropy.RecoveryExchanges.Gain;
+import aitta.server.persistence.state.table.Holes;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -32,7 +33,7 @@ class RecoveryExchangesTest {
     for (int i = 0; i < needed; i++) {
       assertThat(exchanges.hasCaughtUp(7)).isFalse();
       exchanges.begin(0, others.get(i)::equals);
-      exchanges.ended(new Attempt(7, 70, others.get(i)), Gain.ALL_OF_CAUGHT_UP, 0);
+      exchanges.ended(new Attempt(7, 70, others.get(i)), Gain.ALL_OF_CAUGHT_UP, Holes.ALL, 0);
     }
     assertThat(exchanges.hasCaughtUp(7)).isTrue();
   }
@@ -41,9 +42,9 @@ class RecoveryExchangesTest {
   void onlyDistinctCaughtUpOwnersCountTowardsRecovery() {
     exchanges.add(7, 70, List.of(N2, N3), null);
     exchanges.begin(0, ALL);
-    exchanges.ended(new Attempt(7, 70, N2), Gain.ALL_OF_CAUGHT_UP, 0);
-    exchanges.ended(new Attempt(7, 70, N2), Gain.ALL_OF_CAUGHT_UP, 0);
-    exchanges.ended(new Attempt(7, 70, N3), Gain.ALL, 0);
+    exchanges.ended(new Attempt(7, 70, N2), Gain.ALL_OF_CAUGHT_UP, Holes.ALL, 0);
+    exchanges.ended(new Attempt(7, 70, N2), Gain.ALL_OF_CAUGHT_UP, Holes.ALL, 0);
+    exchanges.ended(new Attempt(7, 70, N3), Gain.ALL, Holes.ALL, 0);
     assertThat(exchanges.hasCaughtUp(7)).isFalse();
   }
 
@@ -51,11 +52,11 @@ class RecoveryExchangesTest {
   void replicaRestoredFromACopyMustSyncWithAllOwnersIfNoneHasCaughtUp() {
     exchanges.addCopied(7, 70, List.of(N2, N3));
     exchanges.begin(0, ALL);
-    exchanges.ended(new Attempt(7, 70, N2), Gain.ALL, 0);
-    exchanges.ended(new Attempt(7, 70, N3), Gain.NONE, 0);
+    exchanges.ended(new Attempt(7, 70, N2), Gain.ALL, Holes.ALL, 0);
+    exchanges.ended(new Attempt(7, 70, N3), Gain.NONE, Holes.ALL, 0);
     assertThat(exchanges.hasCaughtUp(7)).isFalse();
     exchanges.begin(10_000, ALL);
-    exchanges.ended(new Attempt(7, 70, N3), Gain.ALL, 10_000);
+    exchanges.ended(new Attempt(7, 70, N3), Gain.ALL, Holes.ALL, 10_000);
     assertThat(exchanges.hasCaughtUp(7)).isTrue();
   }
 
@@ -82,10 +83,10 @@ class RecoveryExchangesTest {
     List<NodeId> others = List.of(N2, N3, onlyHolder);
     exchanges.addAfterShrinking(7, 70, others, others);
     exchanges.begin(0, ALL);
-    exchanges.ended(new Attempt(7, 70, N2), Gain.ALL_OF_CAUGHT_UP, 0);
-    exchanges.ended(new Attempt(7, 70, N3), Gain.ALL_OF_CAUGHT_UP, 0);
+    exchanges.ended(new Attempt(7, 70, N2), Gain.ALL_OF_CAUGHT_UP, Holes.ALL, 0);
+    exchanges.ended(new Attempt(7, 70, N3), Gain.ALL_OF_CAUGHT_UP, Holes.ALL, 0);
     assertThat(exchanges.hasCaughtUp(7)).isFalse();
-    exchanges.ended(new Attempt(7, 70, onlyHolder), Gain.ALL_OF_CAUGHT_UP, 0);
+    exchanges.ended(new Attempt(7, 70, onlyHolder), Gain.ALL_OF_CAUGHT_UP, Holes.ALL, 0);
     assertThat(exchanges.hasCaughtUp(7)).isTrue();
   }
 
@@ -94,15 +95,15 @@ class RecoveryExchangesTest {
     exchanges.addAfterShrinking(7, 70, List.of(N2), List.of(N2, N3));
     assertThat(exchanges.begin(0, ALL))
         .containsExactly(new Attempt(7, 70, N2), new Attempt(7, 70, N3));
-    exchanges.ended(new Attempt(7, 70, N3), Gain.ALL, 0);
-    exchanges.ended(new Attempt(7, 70, N2), Gain.ALL, 0);
+    exchanges.ended(new Attempt(7, 70, N3), Gain.ALL, Holes.ALL, 0);
+    exchanges.ended(new Attempt(7, 70, N2), Gain.ALL, Holes.ALL, 0);
     assertThat(exchanges.hasCaughtUp(7)).as("the owner has not caught up").isFalse();
     assertThat(exchanges.begin(1_000, ALL)).containsExactly(new Attempt(7, 70, N2));
-    exchanges.ended(new Attempt(7, 70, N2), Gain.ALL_OF_CAUGHT_UP, 0);
+    exchanges.ended(new Attempt(7, 70, N2), Gain.ALL_OF_CAUGHT_UP, Holes.ALL, 0);
     assertThat(exchanges.hasCaughtUp(7)).isTrue();
     exchanges.addAfterShrinking(7, 71, List.of(N2), List.of(N2, N3));
     exchanges.begin(0, ALL);
-    exchanges.ended(new Attempt(7, 71, N2), Gain.ALL_OF_CAUGHT_UP, 0);
+    exchanges.ended(new Attempt(7, 71, N2), Gain.ALL_OF_CAUGHT_UP, Holes.ALL, 0);
     assertThat(exchanges.hasCaughtUp(7)).as("the former owner has not responded").isFalse();
   }
 
@@ -114,7 +115,7 @@ class RecoveryExchangesTest {
     assertThat(exchanges.begin(100_000, ALL)).isEmpty();
     long now = 0;
     for (long pause : new long[] {250, 500, 1_000, 2_000, 4_000, 8_000, 8_000}) {
-      exchanges.ended(attempt, Gain.NONE, now);
+      exchanges.ended(attempt, Gain.NONE, Holes.ALL, now);
       assertThat(exchanges.begin(now + pause - 1, ALL)).isEmpty();
       now += pause;
       assertThat(exchanges.begin(now, ALL)).containsExactly(attempt);
@@ -126,9 +127,9 @@ class RecoveryExchangesTest {
     exchanges.add(7, 70, List.of(N2), N3);
     assertThat(exchanges.begin(0, ALL))
         .containsExactly(new Attempt(7, 70, N2), new Attempt(7, 70, N3));
-    exchanges.ended(new Attempt(7, 70, N2), Gain.NONE, 0);
+    exchanges.ended(new Attempt(7, 70, N2), Gain.NONE, Holes.ALL, 0);
     assertThat(exchanges.hasCaughtUp(7)).isFalse();
-    exchanges.ended(new Attempt(7, 70, N3), Gain.ALL_OF_CAUGHT_UP, 0);
+    exchanges.ended(new Attempt(7, 70, N3), Gain.ALL_OF_CAUGHT_UP, Holes.ALL, 0);
     assertThat(exchanges.hasCaughtUp(7)).isTrue();
     exchanges.add(7, 70, List.of(N2), null); // The owners have changed again.
     assertThat(exchanges.hasCaughtUp(7)).isFalse();
@@ -146,7 +147,7 @@ class RecoveryExchangesTest {
     exchanges.add(7, 70, List.of(N2), N3);
     exchanges.add(8, 80, List.of(N2, N3), null);
     for (Attempt attempt : exchanges.begin(0, ALL)) {
-      exchanges.ended(attempt, attempt.peer().equals(N2) ? ofOwner : ofPredecessor, 0);
+      exchanges.ended(attempt, attempt.peer().equals(N2) ? ofOwner : ofPredecessor, Holes.ALL, 0);
     }
     assertThat(exchanges.hasCaughtUp(7)).isEqualTo(isEnough);
     assertThat(exchanges.hasCaughtUp(8)).as("caught up in a range with three owners").isFalse();
@@ -162,9 +163,9 @@ class RecoveryExchangesTest {
   void recoveryStartsFromScratchAfterTheReplicaIsRebuilt() {
     exchanges.add(7, 70, List.of(N2, N3), null);
     exchanges.begin(0, ALL);
-    exchanges.ended(new Attempt(7, 70, N2), Gain.ALL_OF_CAUGHT_UP, 0);
+    exchanges.ended(new Attempt(7, 70, N2), Gain.ALL_OF_CAUGHT_UP, Holes.ALL, 0);
     exchanges.add(7, 71, List.of(N2, N3), null);
-    exchanges.ended(new Attempt(7, 70, N3), Gain.ALL_OF_CAUGHT_UP, 0);
+    exchanges.ended(new Attempt(7, 70, N3), Gain.ALL_OF_CAUGHT_UP, Holes.ALL, 0);
     assertThat(exchanges.begin(0, ALL))
         .containsExactly(new Attempt(7, 71, N2), new Attempt(7, 71, N3));
     assertThat(exchanges.hasCaughtUp(7)).isFalse();
@@ -178,8 +179,8 @@ class RecoveryExchangesTest {
       Gain ofLast, boolean isEnough) {
     exchanges.addCopiedNewOwner(7, 70, List.of(N2, N3), null);
     exchanges.begin(0, ALL);
-    exchanges.ended(new Attempt(7, 70, N2), Gain.ALL_OF_UNVERIFIED, 0);
-    exchanges.ended(new Attempt(7, 70, N3), ofLast, 0);
+    exchanges.ended(new Attempt(7, 70, N2), Gain.ALL_OF_UNVERIFIED, Holes.ALL, 0);
+    exchanges.ended(new Attempt(7, 70, N3), ofLast, Holes.ALL, 0);
     assertThat(exchanges.hasCaughtUp(7)).isEqualTo(isEnough);
   }
 
@@ -191,12 +192,29 @@ class RecoveryExchangesTest {
     exchanges.addAfterShrinking(7, 70, List.of(N2), List.of(N2, N3));
     exchanges.begin(0, ALL);
     for (Attempt attempt : ownerAnswersFirst ? List.of(owner, former) : List.of(former, owner)) {
-      exchanges.ended(attempt, attempt.equals(owner) ? Gain.ALL_OF_CAUGHT_UP : Gain.ALL, 0);
+      exchanges.ended(
+          attempt, attempt.equals(owner) ? Gain.ALL_OF_CAUGHT_UP : Gain.ALL, Holes.ALL, 0);
     }
     assertThat(exchanges.hasCaughtUp(7)).isFalse();
 
     assertThat(exchanges.begin(1_000, ALL)).containsExactly(owner);
-    exchanges.ended(owner, Gain.ALL_OF_CAUGHT_UP, 1_000);
+    exchanges.ended(owner, Gain.ALL_OF_CAUGHT_UP, Holes.ALL, 1_000);
     assertThat(exchanges.hasCaughtUp(7)).isTrue();
+  }
+
+  @Test
+  void rowsHaveAQuorumWhereBothOtherOwnersHaveThemIntact() {
+    RecoveryExchanges repair = new RecoveryExchanges();
+    repair.add(1, 7, List.of(new NodeId("x"), new NodeId("y")), null);
+    List<RecoveryExchanges.Attempt> both = repair.begin(0, node -> true);
+    repair.ended(both.get(0), RecoveryExchanges.Gain.ALL, rows(2, 5), 0);
+    repair.ended(both.get(1), RecoveryExchanges.Gain.NONE, Holes.NONE, 0);
+    assertThat(repair.withoutQuorum(1)).isEqualTo(Holes.ALL);
+    repair.ended(both.get(1), RecoveryExchanges.Gain.ALL, rows(4, 7), 0);
+    assertThat(repair.withoutQuorum(1)).isEqualTo(rows(2, 7));
+  }
+
+  private static Holes rows(int from, int to) {
+    return Holes.NONE.with(new Holes.Span(new byte[] {(byte) from}, new byte[] {(byte) to}));
   }
 }

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RecoverySupervisorTest {
   private static final int RANGE = ExchangingNode.RANGE;
@@ -105,9 +106,11 @@ class RecoverySupervisorTest {
     passUntil("accepted 3");
   }
 
-  @Test
-  void soleOwnerThatLosesItsDiskDuringGrowthWaitsForAnOperatorAndFetchesTheFutureOwnersCopy() {
-    own.ownerCount = 1;
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void soleOwnerThatLosesItsDiskDuringGrowthWaitsForAnOperatorAndFetchesTheFutureOwnersCopy(
+      int ownersSoFar) {
+    own.ownerCount = ownersSoFar;
     own.be(RANGE, RecoveryState.CATCHING_UP);
     cluster.node("n2").be(RANGE, RecoveryState.CATCHING_UP);
     cluster.node("n2").replica.join(Key.of("b", "copied"), Writes.set(9, 1, "v"));

@@ -188,7 +188,14 @@ final class SimulatedReplica {
 
   private ReplicaStatus status() {
     return new ReplicaStatus(
-        incarnation, 1, collections, caughtUp, ExchangingNode.FIRST_EPOCH, state, keptFrom);
+        incarnation,
+        1,
+        collections,
+        caughtUp,
+        ExchangingNode.FIRST_EPOCH,
+        state,
+        keptFrom,
+        List.of());
   }
 
   private RangeMessage.Piece piece(RangeMessage.FetchPiece fetch) {

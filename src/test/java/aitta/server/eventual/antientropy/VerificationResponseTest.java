@@ -3,8 +3,11 @@ package aitta.server.eventual.antientropy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.server.cluster.peer.message.RangeMessage.RangeIncarnation;
+import aitta.server.eventual.replica.KnownReplicas;
 import aitta.server.eventual.replica.PeerPositions.PeerPosition;
 import aitta.server.eventual.replica.table.RecoveryState;
+import aitta.server.eventual.replica.table.RowNames;
+import aitta.server.persistence.state.table.Holes;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -54,6 +57,17 @@ class VerificationResponseTest {
     expect(new PeerPosition(70, 12, 1), true);
     expect(new PeerPosition(70, 13, 1), false);
     expect(new PeerPosition(71, 1, 1), false);
+  }
+
+  @Test
+  void damagedReplicaChecksItsPeerOnlyIfItHasLostNothingButKeys() {
+    node.replicas.put(
+        3, KnownReplicas.damaged(List.of(new Holes.Span(RowNames.FIRST_KEY, Holes.END))));
+    expect(null, true);
+    node.replicas.put(3, KnownReplicas.damaged(Holes.ALL.spans()));
+    assertThat(
+            VerificationResponse.to(List.of(POSITION), node.replicas(), range -> null).confirmed())
+        .isEmpty();
   }
 
   private void expect(PeerPosition seen, boolean confirmed) {

@@ -94,7 +94,7 @@ class HintDeliveryTest {
             () -> throttling,
             targets,
             new HintStatistics());
-    HintRows walk = new HintRows(store, () -> HintStore.TABLE, unreadable::add);
+    HintRows walk = new HintRows(store, HintStore.TABLE, unreadable::add);
     return new HintDelivery(
         TARGET, setup, walk, DirectRef.of(message -> replied.add(message.reply().id())));
   }

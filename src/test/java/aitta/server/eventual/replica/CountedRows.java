@@ -18,6 +18,7 @@ public final class CountedRows implements RowStore {
   private final AtomicInteger read = new AtomicInteger();
   private final AtomicInteger gets = new AtomicInteger();
   final AtomicInteger refusedWrites = new AtomicInteger();
+  public final AtomicInteger repairsUntilFailure = new AtomicInteger();
   volatile boolean isFull;
 
   /**
@@ -120,5 +121,13 @@ public final class CountedRows implements RowStore {
   @Override
   public void fill(TableId table, Holes.Span span, List<RowChange> changes) {
     inner.fill(table, span, changes);
+  }
+
+  @Override
+  public void repair(TableId table, TableMark mark, List<RowChange> changes) {
+    if (repairsUntilFailure.decrementAndGet() == 0) {
+      throw new DiskFullException("for the test", null);
+    }
+    inner.repair(table, mark, changes);
   }
 }

@@ -5,7 +5,9 @@ import aitta.core.ring.ReplicaSet;
 import aitta.server.cluster.peer.message.ReplicaStatus;
 import aitta.server.eventual.replica.table.RangeStatistics;
 import aitta.server.eventual.replica.table.RecoveryState;
+import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.TableId;
+import java.util.List;
 
 /** Creates replica statistics for tests that run no replica actors. */
 public final class KnownReplicas {
@@ -59,6 +61,22 @@ public final class KnownReplicas {
         null,
         false,
         canVerifyPeer,
+        null,
+        false);
+  }
+
+  /** Creates the summary of a fake replica that has lost the given rows. */
+  public static ReplicaStatistics.ReplicaSummary damaged(List<Holes.Span> lost) {
+    ReplicaStatus status = new ReplicaStatus(1, 0, 0, false, 0, AcceptorState.NONE, 0, lost);
+    return new ReplicaStatistics.ReplicaSummary(
+        null,
+        RangeStatistics.NONE,
+        status,
+        RecoveryState.CATCHING_UP,
+        0,
+        null,
+        false,
+        false,
         null,
         false);
   }

@@ -182,7 +182,6 @@ class RangeReplicaPersistTest {
 
     ReplicaUnderTest replica = ReplicaUnderTest.lost(system);
 
-    assertThat(replica.replica().table()).isEqualTo(ReplicaUnderTest.TABLE.next());
     system.awaitUntil(() -> replica.fetch(OTHER).equals(later));
     system.awaitUntil(() -> replica.fetch(KEY).equals(overwrite));
   }

@@ -15,6 +15,7 @@ import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.cluster.peer.message.RangeMessage.KeySiblings;
 import aitta.server.eventual.replica.PeerPositions.PeerPosition;
 import aitta.server.eventual.replica.table.Completeness;
+import aitta.server.eventual.replica.table.KeyChecksum;
 import aitta.server.eventual.replica.table.RangeStatistics;
 import aitta.server.eventual.replica.table.RecoverySources;
 import aitta.server.eventual.replica.table.TombstoneCollection;
@@ -59,7 +60,8 @@ class RangeReplicaSerializerTest {
   @Test
   void stateSurvivesEncodingAndDecoding() {
     RangeReplica.State state =
-        new RangeReplica.State(new RangeStatistics(3, 1 << 20), -5, 17, 4, POSITIONS, 3);
+        new RangeReplica.State(
+            new RangeStatistics(3, 1 << 20), -5, 17, 4, POSITIONS, 3, new KeyChecksum(true, -9, 8));
 
     assertThat(RangeReplicaSerializer.decodeState(RangeReplicaSerializer.encodeState(state)))
         .isEqualTo(state);

@@ -172,11 +172,12 @@ class RangeReplicaTest extends ReplicaFixture {
 
     OfflineJournal journal =
         OfflineJournal.open(dir.resolve("journal"), system.kit().system(), Assertions::fail);
-    RangeReplica.replay(journal, ReplicaUnderTest.TABLE, system.store(), 128);
+    RangeReplica.replay(journal, ReplicaUnderTest.TABLE, system.store());
 
     byte[] row = system.store().get(ReplicaUnderTest.TABLE, RowNames.of(KEY));
     assertThat(SiblingsFormat.decode(row)).isEqualTo(both);
-    assertThat(system.store().mark(ReplicaUnderTest.TABLE)).contains(mark);
+    assertThat(system.store().mark(ReplicaUnderTest.TABLE).map(TableMark::seqNr))
+        .contains(mark.seqNr());
   }
 
   @Test

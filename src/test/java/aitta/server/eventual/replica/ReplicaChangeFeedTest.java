@@ -216,7 +216,7 @@ class ReplicaChangeFeedTest extends ReplicaFixture {
   }
 
   @Test
-  void expiredCursorStaysExpiredAfterADamagedTableIsReplaced() {
+  void expiredCursorStaysExpiredAfterADamagedTableIsRepaired() {
     put(RYE, "1");
     FeedPosition before = changes(FeedPosition.BEGINNING).at();
     delete(RYE);
@@ -226,9 +226,7 @@ class ReplicaChangeFeedTest extends ReplicaFixture {
     replica.actor.tell(ReplicaGuardian.CheckHoles.INSTANCE);
     await()
         .until(
-            () ->
-                replica.statistics.of(RANGE).filter(one -> !one.table().equals(TABLE)).isPresent());
-    replica.awaitSalvaged();
+            () -> replica.statistics.of(RANGE).filter(one -> !one.status().caughtUp()).isPresent());
     replica.applyVerdict(RangeReplica.Verdict.CAUGHT_UP);
     replica.awaitCaughtUp();
     compare(40);

@@ -244,14 +244,6 @@ public final class ReplicaUnderTest {
     await().until(() -> replica().recovery() == RecoveryState.CAUGHT_UP);
   }
 
-  /** Waits until the replica serves and has the readable keys of its damaged tables. */
-  public void awaitSalvaged() {
-    system.awaitUntil(
-        () ->
-            system.get(ask(new RangeMessage.FetchCollection(0, TABLE.range(), 0)))
-                instanceof RangeMessage.LastCollection);
-  }
-
   public void awaitReady() {
     system.awaitUntil(() -> statistics.readyRanges() == 1);
   }

@@ -1,6 +1,8 @@
 package aitta.server.cluster.peer.message;
 
 import aitta.core.ring.AcceptorState;
+import aitta.server.persistence.state.table.Holes;
+import java.util.List;
 
 /**
  * The status that a replica reports to the other owners of its range.
@@ -17,6 +19,8 @@ import aitta.core.ring.AcceptorState;
  *     this state, so that it can be recovered if the replica is lost.
  * @param keptFrom the number from which the replica keeps its rounds of tombstone garbage
  *     collection, or 0. It keeps the last round in any case.
+ * @param lost the only rows that a damaged replica may lack. It is empty for any other replica, and
+ *     in release 1.1.0.
  */
 public record ReplicaStatus(
     long incarnation,
@@ -25,7 +29,8 @@ public record ReplicaStatus(
     boolean caughtUp,
     int epoch,
     AcceptorState acceptorState,
-    long keptFrom) {
+    long keptFrom,
+    List<Holes.Span> lost) {
   /** The status that a node reports if it has no replica of the range. */
   public static final ReplicaStatus NONE = new ReplicaStatus(0, 0, 0, false, 0, AcceptorState.NONE);
 
@@ -37,7 +42,7 @@ public record ReplicaStatus(
       boolean caughtUp,
       int epoch,
       AcceptorState acceptorState) {
-    this(incarnation, seqNr, collections, caughtUp, epoch, acceptorState, 0);
+    this(incarnation, seqNr, collections, caughtUp, epoch, acceptorState, 0, List.of());
   }
 
   /** Returns whether this replica can supply all its rounds that follow round {@code number}. */
@@ -51,5 +56,10 @@ public record ReplicaStatus(
    */
   public boolean isCatchingUp() {
     return !caughtUp && incarnation != 0;
+  }
+
+  /** Returns the rows for which this replica does not count towards a quorum. */
+  public Holes unreliableRows() {
+    return caughtUp || !lost.isEmpty() ? new Holes(lost) : Holes.ALL;
   }
 }

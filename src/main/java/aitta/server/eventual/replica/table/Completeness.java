@@ -22,7 +22,7 @@ public sealed interface Completeness {
      * that an earlier round of tombstone garbage collection removed.
      */
     ONLY_NEW_WRITES,
-    /** The table may have data from another replica or from a damaged table. */
+    /** The table may have data from another replica, or from before it was damaged. */
     MAY_HAVE_OLD_DATA
   }
 

@@ -19,7 +19,7 @@ import java.util.Map;
 /**
  * Derives index rows from changed keys: the leaf hashes of the Merkle tree, the keys of each leaf
  * with their hashes, the deleted or expiring ("dead") keys, and the keys with several siblings. The
- * index rows are committed together with the keys and never rebuilt. Not thread-safe.
+ * index rows are committed together with the keys. Not thread-safe.
  */
 public final class KeyIndex {
   /** The result of {@link #deadFrom} for a key that has a value without an expiry time. */
@@ -30,6 +30,7 @@ public final class KeyIndex {
   private final int ranges;
   private final MerkleTree tree;
   private final ExpiringKeys expiring = new ExpiringKeys();
+  private long sum;
 
   private KeyIndex(int ranges) {
     this.ranges = ranges;
@@ -42,7 +43,7 @@ public final class KeyIndex {
     byte[] from = RowNames.leaves();
     try (RowScan scan = store.scan(table, from, RowNames.endOf(from))) {
       while (scan.next()) {
-        index.tree.set(RowNames.leafOf(scan.row()), RowNames.hash(scan.value()));
+        index.sum += index.tree.set(RowNames.leafOf(scan.row()), RowNames.hash(scan.value()));
       }
     }
     return index;
@@ -50,6 +51,11 @@ public final class KeyIndex {
 
   MerkleTree tree() {
     return tree;
+  }
+
+  /** Returns the sum of the hashes of all keys. */
+  long sum() {
+    return sum;
   }
 
   ExpiringKeys expiring() {
@@ -65,7 +71,9 @@ public final class KeyIndex {
       Siblings after = change.after().siblings();
       int leaf = MerkleTree.leafOf(change.key().token(), ranges, tree.leafCount());
       long hash = hash(row, after);
-      leaves.put(leaf, tree.change(leaf, hash(row, before), hash));
+      long replaced = hash(row, before);
+      sum += hash - replaced;
+      leaves.put(leaf, tree.change(leaf, replaced, hash));
       rows.stage(
           new RowChange(
               RowNames.leafIndexRow(leaf, row), after.isEmpty() ? null : RowNames.hash(hash)));

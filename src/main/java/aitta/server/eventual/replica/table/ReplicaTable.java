@@ -10,19 +10,16 @@ import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.ColdFormat;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.cluster.peer.message.RangeMessage.KeySiblings;
-import aitta.server.persistence.Damage;
 import aitta.server.persistence.EventSourcedTable;
-import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.RowChange;
-import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +43,10 @@ public final class ReplicaTable {
   private BucketSizes sizes;
   private @Nullable KeyIndex keyIndex; // This field and the next are loaded on first use.
   private @Nullable KnownFeedPositions places;
+  private @Nullable LostKeys lost;
+  private Holes lostRows = Holes.NONE;
+  private boolean isLostLoaded;
+  private boolean isLostUnsaved;
 
   /**
    * Creates the table of one replica.
@@ -66,15 +67,29 @@ public final class ReplicaTable {
    * range's key count and size.
    */
   public RangeStatistics storeVersions(List<KeySiblings> keys) {
-    try {
-      List<KeyChange> changes = new ArrayList<>(keys.size());
-      for (KeySiblings key : keys) {
-        changes.add(change(key.key(), previous(key.key()), key.siblings(), changes.size()));
-      }
-      return stage(changes);
-    } catch (StorageException | MalformedException e) {
-      return stageForSalvage(keys, e);
+    List<KeyChange> changes = new ArrayList<>(keys.size());
+    LostKeys left = lost();
+    for (KeySiblings key : keys) {
+      // In a table that has lost its mark, a row can be newer than a replayed event.
+      Siblings after =
+          left != null && rows.isReplaying()
+              ? load(key.key()).siblings().join(key.siblings())
+              : key.siblings();
+      KeyChange change = change(key.key(), previous(key.key()), after, changes.size());
+      changes.add(change);
+      left = left == null ? null : left.stored(change.row(), change.before().siblings(), after);
     }
+    stageLost(left);
+    return stage(changes);
+  }
+
+  /** Returns the checksum of all keys, after the given ones were stored. */
+  public KeyChecksum checksum(KeyChecksum before, List<KeySiblings> stored) {
+    long newest = before.newest();
+    for (KeySiblings key : stored) {
+      newest = Math.max(newest, key.siblings().highestTimestamp());
+    }
+    return new KeyChecksum(true, keyIndex().sum(), newest);
   }
 
   /**
@@ -82,72 +97,18 @@ public final class ReplicaTable {
    * versions. Returns the change in the range's key count and size.
    */
   public RangeStatistics collectTombstones(TombstoneCollection collection) {
-    try {
-      return stageCollection(collection);
-    } catch (StorageException | MalformedException e) {
-      return stageForSalvage(List.of(), e); // The tombstones stay in the table, which is safe.
-    }
-  }
-
-  /**
-   * Lets a journal replay continue although a row of the table is damaged, because the journal may
-   * hold the only copy of the remaining events. This method stages only the rows that are needed to
-   * copy the keys into a new table later. It also flags the table as damaged, so that the table
-   * never serves requests again, even after a crash.
-   *
-   * @param failure why the indexes could not be updated; rethrown unless a replay has found damage
-   */
-  private RangeStatistics stageForSalvage(List<KeySiblings> keys, RuntimeException failure) {
-    if (!rows.isReplaying() || !Damage.isDamage(failure)) {
-      throw failure;
-    }
-    rows.stage(RowChange.put(RowNames.STALE_INDEXES, new byte[0]));
-    for (KeySiblings key : keys) {
-      byte[] row = RowNames.of(key.key());
-      int leaf = MerkleTree.leafOf(key.key().token(), ranges, MerkleTree.leavesFor(ranges));
-      rows.stage(RowChange.put(row, new StoredSiblings(key.siblings(), 0).encode()));
-      rows.stage(RowChange.put(RowNames.leafIndexRow(leaf, row), new byte[0]));
-    }
-    return RangeStatistics.NONE;
-  }
-
-  /** Keeps a key from behind a gap in the journal. The mark stays, so each replay finds the gap. */
-  public void mergeForSalvage(KeySiblings key) {
-    Siblings merged;
-    try {
-      merged = load(key.key()).siblings().join(key.siblings());
-    } catch (CorruptionException | MalformedException e) {
-      merged = key.siblings();
-    }
-    RowChange row = RowChange.put(RowNames.of(key.key()), new StoredSiblings(merged, 0).encode());
-    RowChange stale = RowChange.put(RowNames.STALE_INDEXES, new byte[0]);
-    rows.store().fill(id(), Holes.Span.of(RowNames.STALE_INDEXES), List.of(row, stale));
-  }
-
-  /**
-   * Checks that the indexes agree with the keys.
-   *
-   * @throws CorruptionException if the table has holes, or a replay has skipped index updates
-   *     because of a damaged row
-   */
-  public void requireCurrentIndexes() {
-    if (!rows.store().holes(id()).isEmpty()) {
-      throw Holes.failure(id());
-    }
-    if (rows.get(RowNames.STALE_INDEXES) != null) {
-      String message = "the replay of the event journal found an unreadable row in " + id();
-      throw new CorruptionException(message, null, Set.of(id()), null);
-    }
-  }
-
-  private RangeStatistics stageCollection(TombstoneCollection collection) {
     Map<Key, KeyChange> changes = new LinkedHashMap<>();
+    LostKeys left = lost();
     for (DeadKey dead : collection.keys()) {
       KeyMetadata before = previous(dead.key());
       if (!before.siblings().isEmpty() && before.siblings().digest().equals(dead.digest())) {
         changes.put(dead.key(), change(dead.key(), before, Siblings.EMPTY, changes.size()));
+      } else if (before.siblings().isEmpty() && left != null) {
+        byte[] row = RowNames.of(dead.key());
+        left = left.stored(row, 0, KeyIndex.hash(row, dead.digest()), false);
       }
     }
+    stageLost(left);
     KnownFeedPositions next = places();
     for (KeyChange change : changes.values()) {
       next = next.withCollectedTombstone(change.key().bucket(), change.before().change());
@@ -198,9 +159,17 @@ public final class ReplicaTable {
   }
 
   private RangeStatistics stage(List<KeyChange> changes) {
+    for (KeyChange change : changes) {
+      StoredSiblings after = change.after();
+      rows.stage(new RowChange(change.row(), after.siblings().isEmpty() ? null : after.encode()));
+    }
+    return stageIndexes(changes);
+  }
+
+  private RangeStatistics stageIndexes(List<KeyChange> changes) {
     RangeStatistics growth = RangeStatistics.NONE;
     for (KeyChange change : changes) {
-      stageKeyAndChangeEntry(change);
+      stageChangeEntry(change);
       growth = growth.plus(change.growth());
     }
     keyIndex().stage(changes, rows);
@@ -214,19 +183,13 @@ public final class ReplicaTable {
     return growth;
   }
 
-  /**
-   * Stages a key's row and updates the change index, which lists each key once, under the number of
-   * its newest change.
-   */
-  private void stageKeyAndChangeEntry(KeyChange change) {
+  /** Updates the change index, which lists each key once, under the number of its newest change. */
+  private void stageChangeEntry(KeyChange change) {
     String bucket = change.key().bucket();
     if (!change.before().siblings().isEmpty()) {
       rows.stage(RowChange.delete(RowNames.change(bucket, change.before().change())));
     }
-    if (change.after().siblings().isEmpty()) {
-      rows.stage(RowChange.delete(change.row()));
-    } else {
-      rows.stage(RowChange.put(change.row(), change.after().encode()));
+    if (!change.after().siblings().isEmpty()) {
       rows.stage(RowChange.put(RowNames.change(bucket, change.after().change()), change.row()));
     }
   }
@@ -256,6 +219,95 @@ public final class ReplicaTable {
     sizes = new BucketSizes(rows, ranges);
     keyIndex = null;
     places = null;
+    isLostLoaded = false;
+    isLostUnsaved = false;
+  }
+
+  // Damage
+
+  /** Returns what the table has lost, or null if it is intact or its repair has ended. */
+  public @Nullable LostKeys lost() {
+    if (!isLostLoaded) {
+      replaceLost(LostKeys.ofRow(rows.get(RowNames.LOST_KEYS)));
+      isLostLoaded = true;
+    }
+    return lost;
+  }
+
+  /** Returns the {@link LostKeys#rows}. */
+  public Holes lostRows() {
+    return lost() == null ? Holes.NONE : lostRows;
+  }
+
+  /** Changes the result of {@link #lost} outside of any event; see {@link #saveLost}. */
+  public void setLost(@Nullable LostKeys next) {
+    isLostUnsaved |= replaceLost(next);
+  }
+
+  /** Makes the last {@link #setLost} durable. All events must be committed. */
+  public void saveLost() {
+    if (isLostUnsaved) {
+      RowChange row = lost == null ? RowChange.delete(RowNames.LOST_KEYS) : lost.toRow();
+      rows.store().repair(id(), rows.mark(), List.of(row));
+      rows.store().flush();
+      isLostUnsaved = false;
+    }
+  }
+
+  private void stageLost(@Nullable LostKeys next) {
+    if (next != null && replaceLost(next)) {
+      rows.stage(next.toRow());
+    }
+  }
+
+  private boolean replaceLost(@Nullable LostKeys next) {
+    boolean differs = !Objects.equals(next, lost);
+    lost = next;
+    lostRows = differs && next != null ? next.rows() : lostRows;
+    return differs;
+  }
+
+  /** Returns whether a gap in the journal has swallowed an earlier round or one of the deletes. */
+  public boolean isBehindGap(TombstoneCollection round, long applied) {
+    return lost() != null
+        && (round.number() > applied + 1
+            || round.keys().stream()
+                .anyMatch(dead -> lacksDelete(load(dead.key()).siblings(), dead)));
+  }
+
+  /** Returns whether a key has versions but not the tombstones that are being collected. */
+  public static boolean lacksDelete(Siblings held, DeadKey dead) {
+    return !held.isEmpty() && !held.digest().includes(dead.digest());
+  }
+
+  /** Stages the index rows of keys that are stored but not indexed, and returns their size. */
+  public RangeStatistics index(Map<Key, StoredSiblings> keys) {
+    KeyMetadata absent = KeyMetadata.of(StoredSiblings.NONE);
+    List<KeyChange> changes = new ArrayList<>();
+    keys.forEach(
+        (key, stored) -> changes.add(new KeyChange(key, RowNames.of(key), absent, stored)));
+    return stageIndexes(changes);
+  }
+
+  /** Stages the deletion of each head row that cannot be decoded. Returns true if there is none. */
+  public boolean deleteMalformedHeadRows() {
+    boolean areIntact =
+        keepIfReadable(RowNames.LOST_KEYS, () -> LostKeys.ofRow(rows.get(RowNames.LOST_KEYS)));
+    areIntact &= keepIfReadable(RowNames.ACCEPTOR, this::acceptor);
+    areIntact &= keepIfReadable(RowNames.CAUGHT_UP_IN, this::completeness);
+    areIntact &= keepIfReadable(RowNames.COLLECTION, this::lastCollection);
+    areIntact &= keepIfReadable(RowNames.PLACES, this::places);
+    return keepIfReadable(RowNames.RECOVERY_SOURCES, () -> recoverySources("")) && areIntact;
+  }
+
+  private boolean keepIfReadable(byte[] row, Runnable read) {
+    try {
+      read.run();
+      return true;
+    } catch (MalformedException e) {
+      rows.stage(RowChange.delete(row));
+      return false;
+    }
   }
 
   // Reading
@@ -350,6 +402,10 @@ public final class ReplicaTable {
   /** Returns a kept round of tombstone garbage collection, or otherwise the last round. */
   public TombstoneCollection collectionOrLast(long number) {
     return TombstoneCollection.read(rows::get, number);
+  }
+
+  public TombstoneCollection lastCollection() {
+    return TombstoneCollection.decode(rows.get(RowNames.COLLECTION));
   }
 
   public TableId id() {

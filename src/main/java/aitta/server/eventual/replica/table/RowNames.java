@@ -36,7 +36,8 @@ import java.util.Arrays;
  *       number as the suffix, it holds that recent round.
  *   <li>{@code s} lists a key that has several siblings. The suffix is the key's row name.
  *   <li>{@code w} holds the {@link RecoverySources}.
- *   <li>{@code x} is present if a journal replay found damage and could not update the indexes.
+ *   <li>{@code x} holds the {@link LostKeys}. Release 1.1.0 takes any table with this row for
+ *       damaged.
  *   <li>{@code S} starts all rows of strong buckets; see {@link aitta.core.strong}.
  * </ul>
  */
@@ -46,7 +47,7 @@ public final class RowNames {
   public static final byte[] COLLECTION = TableMark.COLLECTION_ROW;
   public static final byte[] PLACES = {0, 'p'};
   public static final byte[] RECOVERY_SOURCES = {0, 'w'};
-  public static final byte[] STALE_INDEXES = {0, 'x'};
+  public static final byte[] LOST_KEYS = {0, 'x'};
   private static final byte[] DEAD = {0, 'd'};
   private static final byte[] KEYS = {0, 'k'};
   static final byte[] CHANGES = {0, 'n'};
@@ -129,7 +130,12 @@ public final class RowNames {
     return new Input(change, change.length - Long.BYTES, Long.BYTES).getLong();
   }
 
-  static byte[] collection(long number) {
+  /** Returns whether a row is derived from the keys. */
+  public static boolean isIndex(byte[] row) {
+    return row[0] == 0 && "bdkmns".indexOf(row[1]) >= 0;
+  }
+
+  public static byte[] collection(long number) {
     return joined(COLLECTION, new Output(Long.BYTES).putLong(number).toBytes());
   }
 

@@ -14,7 +14,7 @@ import aitta.core.version.SiblingsFormat;
 public record StoredSiblings(Siblings siblings, long change) {
   static final StoredSiblings NONE = new StoredSiblings(Siblings.EMPTY, 0);
 
-  byte[] encode() {
+  public byte[] encode() {
     Output out = new Output(256);
     SiblingsFormat.write(siblings, out);
     return out.putVarint(change).toBytes();

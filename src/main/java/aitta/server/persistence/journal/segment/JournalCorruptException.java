@@ -6,6 +6,8 @@ package aitta.server.persistence.journal.segment;
  * usable again after its events have been discarded.
  */
 public final class JournalCorruptException extends JournalException {
+  private final long lastMissing;
+
   /**
    * Creates the exception for a gap in the sequence numbers.
    *
@@ -18,5 +20,10 @@ public final class JournalCorruptException extends JournalException {
             "events %s to %s of %s are missing or damaged in the journal; this replica must be"
                 + " rebuilt from the other replicas",
             last + 1, next, persistenceId));
+    lastMissing = next;
+  }
+
+  public long lastMissing() {
+    return lastMissing;
   }
 }

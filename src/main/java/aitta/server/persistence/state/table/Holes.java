@@ -73,8 +73,9 @@ public record Holes(List<Span> spans) {
     return spans.isEmpty();
   }
 
+  /** Returns false for head rows, which the store restores from their copy. */
   public boolean contains(byte[] row) {
-    return !isEmpty() && overlaps(row, Span.of(row).to());
+    return !isEmpty() && !TableMark.isHeadRow(row) && overlaps(row, Span.of(row).to());
   }
 
   /** Returns whether a hole contains a key with {@code from <= key < to}. */
@@ -105,6 +106,15 @@ public record Holes(List<Span> spans) {
       }
     }
     return new Holes(all);
+  }
+
+  public Holes union(Holes other) {
+    return other.spans.stream().reduce(this, Holes::with, Holes::union);
+  }
+
+  public Holes intersection(Holes other) {
+    return new Holes(
+        other.spans.stream().flatMap(span -> within(span.from, span.to).spans.stream()).toList());
   }
 
   public Holes without(Span filled) {

@@ -39,4 +39,7 @@ public interface RowStore extends TableRows {
    * call this method.
    */
   void fill(TableId table, Holes.Span span, List<RowChange> changes);
+
+  /** Like {@link #apply}, but outside of any event, so the sequence number may stay the same. */
+  void repair(TableId table, TableMark mark, List<RowChange> changes);
 }

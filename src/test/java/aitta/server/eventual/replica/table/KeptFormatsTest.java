@@ -36,7 +36,13 @@ class KeptFormatsTest {
   void replicaStateFormatIsStable() {
     RangeReplica.State note =
         new RangeReplica.State(
-            new RangeStatistics(3, 300), -5, 17, 4, Map.of(A, new PeerPosition(11, 5, 1)), 0);
+            new RangeStatistics(3, 300),
+            -5,
+            17,
+            4,
+            Map.of(A, new PeerPosition(11, 5, 1)),
+            0,
+            KeyChecksum.UNKNOWN);
     byte[] kept =
         bytes("0103ac02", "fffffffffffffffb", "110401", "0161", "000000000000000b", "0501");
     assertThat(RangeReplicaSerializer.encodeState(note)).isEqualTo(kept);

@@ -32,7 +32,7 @@ import aitta.server.eventual.replica.Writes;
 import aitta.server.persistence.state.StoreDamage;
 import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.RowChange;
-import aitta.server.persistence.state.table.TableId;
+import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.testing.DirectRef;
 import java.io.IOException;
@@ -41,6 +41,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -54,7 +55,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests operations on a whole replica: anti-entropy, recovery, tombstone garbage collection, and
- * copying the readable keys of damaged tables.
+ * the repair of damaged tables.
  */
 @Execution(ExecutionMode.CONCURRENT)
 class WholeRangeTest extends ReplicaFixture {
@@ -370,28 +371,15 @@ class WholeRangeTest extends ReplicaFixture {
     get(replica.assign(Writes.put(KEY, "deleted")).stored());
     Siblings old = replica.fetch(KEY);
     loseAnEvent(
+        () -> {},
         () -> {
           get(replica.assign(Writes.delete(KEY)).stored());
           apply(1, awaitDead());
           get(replica.store(KEY, Writes.set(PEER, 20, "new")));
         });
-    assertThat(replica.replica().status().collections()).isZero();
-    assertThat(replica.fetch(KEY).join(old)).isEqualTo(replica.fetch(KEY));
+    assertThat(replica.replica().status().collections()).isOne();
+    requireRefused(storeSets(ELSEWHERE, new KeySiblings(KEY, old)), Reason.OTHER_COLLECTIONS);
     assertThat(Writes.values(replica.fetch(KEY))).contains("new").doesNotContain("deleted");
-  }
-
-  @Test
-  void allKeysAreRecoveredFromADamagedTableInSeveralBatches() throws IOException {
-
-    List<Key> keys =
-        Stream.iterate(0, i -> i + 1).map(i -> Key.of("bucket", "key-" + i)).limit(150).toList();
-    keys.forEach(key -> get(replica.store(key, Writes.set(PEER, 1, "whole"))));
-    loseAnEvent();
-    for (Key key : keys) {
-      await()
-          .pollDelay(Duration.ZERO)
-          .until(() -> Writes.values(replica.fetch(key)).equals(Set.of("whole")));
-    }
   }
 
   /**
@@ -399,11 +387,12 @@ class WholeRangeTest extends ReplicaFixture {
    * which then finds itself damaged.
    */
   private void loseAnEvent() throws IOException {
-    loseAnEvent(() -> {});
+    loseAnEvent(() -> {}, () -> {});
   }
 
-  private void loseAnEvent(Runnable behindGap) throws IOException {
+  private void loseAnEvent(Runnable inGap, Runnable behindGap) throws IOException {
     Path flushed = Files.move(system.store().checkpoint(), dir.resolve("flushed"));
+    inGap.run();
     get(replica.store(Key.of("bucket", "lost"), Writes.set(PEER, 9, "lost event")));
     get(replica.store(Key.of("bucket", "next"), Writes.set(PEER, 9, "next event")));
     behindGap.run();
@@ -420,7 +409,6 @@ class WholeRangeTest extends ReplicaFixture {
     system = TestSystem.real(dir);
     replica = ReplicaUnderTest.starting(system);
     replica.awaitReady();
-    replica.awaitSalvaged();
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
     requireRefused(
         get(replica.ask(new EventualMessage.Fetch(6, Key.of("bucket", "lost"), true))),
@@ -437,48 +425,6 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void intactRowsOfADamagedTableAreCopiedToANewTable() {
-    Key other = Key.of("bucket", "other");
-    get(replica.store(other, Writes.set(PEER, 1, "whole")));
-    long incarnation = replica.replica().status().incarnation();
-    TableMark mark = system.store().mark(TABLE).orElseThrow();
-    RowChange damage = new RowChange(RowNames.of(KEY), new byte[] {9, 9, 9});
-    system.store().apply(TABLE, mark.seqNr() + 1, List.of(damage), mark.note());
-    requireRefused(get(replica.ask(new EventualMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
-    awaitOtherIncarnation(incarnation);
-    await().until(() -> Writes.values(replica.fetch(other)).equals(Set.of("whole")));
-    replica.awaitSalvaged();
-    requireRefused(get(replica.ask(new EventualMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
-    replica.applyVerdict(RangeReplica.Verdict.LOSS_ACCEPTED);
-    replica.awaitCaughtUp();
-    await().until(() -> replica.discarded.equals(List.of(TABLE)));
-    assertThat(system.store().tables()).contains(TableId.range(RANGE, TABLE.taken() + 1));
-  }
-
-  @Test
-  void soleOwnerResumesCopyingKeysFromADamagedTableAfterARestart() {
-    get(replica.store(OTHER, Writes.set(PEER, 1, "whole")));
-    replica.diskFull.set(true); // A full disk pauses the copying of keys from the damaged table.
-    damage(TABLE);
-    restartAsSoleOwner();
-    await().until(() -> replica.discarded.equals(List.of(TABLE)));
-    assertThat(Writes.values(replica.fetch(OTHER))).containsExactly("whole");
-  }
-
-  @Test
-  void keysAreRecoveredFromADamagedTableEvenIfItsReplacementIsAlsoDamaged() {
-    get(replica.store(OTHER, Writes.set(PEER, 1, "whole")));
-    replica.diskFull.set(true);
-    damage(TABLE);
-    damage(TABLE.next());
-    replica.diskFull.set(false);
-    replica.awaitSalvaged();
-    replica.applyVerdict(RangeReplica.Verdict.LOSS_ACCEPTED);
-    await().until(() -> replica.discarded.equals(List.of(TABLE, TABLE.next())));
-    assertThat(Writes.values(replica.fetch(OTHER))).containsExactly("whole");
-  }
-
-  @Test
   void soleOwnerDiscardsATableThatMissedTombstoneGarbageCollection() {
     get(replica.store(KEY, Writes.set(PEER, 1, "deleted since")));
     long incarnation = replica.replica().status().incarnation();
@@ -487,20 +433,6 @@ class WholeRangeTest extends ReplicaFixture {
     restartAsSoleOwner();
     await().until(() -> replica.discarded.equals(List.of(TABLE)));
     assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
-  }
-
-  @Test
-  void replicaServesReadsButNeitherExchangesNorCatchesUpWhileKeysAreCopied() {
-    get(replica.store(OTHER, Writes.set(PEER, 1, "whole")));
-    replica.diskFull.set(true);
-    damage(TABLE);
-    assertThat(Writes.values(replica.fetch(OTHER))).containsExactly("whole");
-    requireRefused(
-        get(replica.ask(new RangeMessage.Compare(1, RANGE, ELSEWHERE, 0))), Reason.STARTING);
-    replica.applyVerdict(RangeReplica.Verdict.LOSS_ACCEPTED);
-    replica.diskFull.set(false);
-    replica.awaitSalvaged();
-    assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
   }
 
   @Test
@@ -517,11 +449,12 @@ class WholeRangeTest extends ReplicaFixture {
     get(replica.store(KEY, newest));
     gathered();
     replica.awaitCaughtUp();
-    await().until(() -> replica.discarded.equals(List.of(TABLE)));
+    restart();
+    assertThat(replica.statistics.repairing()).isEmpty();
   }
 
   @Test
-  void destroyedKeyWhoseHashIsLostTooNeedsAQuorumThatHasItIntact() {
+  void destroyedKeyThatDoesNotReturnUnchangedNeedsAQuorumThatHasItIntact() {
     get(replica.assign(Writes.put(KEY, "old")).stored());
     Siblings old = replica.fetch(KEY);
     get(replica.assign(Writes.put(KEY, "new")).stored());
@@ -533,13 +466,15 @@ class WholeRangeTest extends ReplicaFixture {
     gathered();
     assertThat(replica.statistics.unreadable(RANGE)).containsExactly("bucket/key");
     assertThat(full().caughtUp()).isFalse();
-    replica.actor.tell(new ReplicaGuardian.Gathered(replica.replica().incarnation(), KEY));
+    replica.actor.tell(
+        new RangeReplica.Gathered(
+            replica.replica().incarnation(), Holes.ALL.without(Holes.Span.of(RowNames.of(KEY)))));
     replica.awaitCaughtUp();
   }
 
   @Test
   void replicaThatLostItsVotesNeedsAQuorumOfCaughtUpOwners() {
-    destroy(Holes.Span.of(RowNames.ACCEPTOR));
+    garble(RowNames.ACCEPTOR);
     gathered();
     get(replica.store(KEY, Writes.set(PEER, 1, "durable after any verdict")));
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
@@ -564,7 +499,7 @@ class WholeRangeTest extends ReplicaFixture {
   @Test
   void replicaThatLosesItsVotesDuringARepairNeedsAQuorumOfCaughtUpOwners() {
     destroy(Holes.Span.of(RowNames.of(KEY)));
-    destroy(Holes.Span.of(RowNames.ACCEPTOR));
+    garble(RowNames.ACCEPTOR);
     gathered();
     get(replica.store(KEY, Writes.set(PEER, 1, "durable after any verdict")));
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
@@ -573,7 +508,7 @@ class WholeRangeTest extends ReplicaFixture {
   @Test
   void anyNumberOfDestroyedKeysIsRestoredWithoutACaughtUpOwner() {
     List<KeySiblings> sets =
-        IntStream.rangeClosed(1, 2 * Holes.MAX_SPANS + 1)
+        IntStream.rangeClosed(1, Holes.MAX_SPANS + 1)
             .mapToObj(i -> new KeySiblings(Key.of("bucket", "key-" + i), Writes.set(PEER, i, "v")))
             .toList();
     storeAll(sets);
@@ -585,7 +520,8 @@ class WholeRangeTest extends ReplicaFixture {
     }
     storeAll(sets.subList(1, sets.size()));
     gathered();
-    assertThat(replica.statistics.unreadable(RANGE)).containsExactly("bucket/key-1");
+    assertThat(replica.statistics.unreadable(RANGE))
+        .containsExactly("unknown keys of eventual buckets");
     storeAll(sets.subList(0, 1));
     gathered();
     replica.awaitCaughtUp();
@@ -600,25 +536,12 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void replacedTableHasValidKeysUntilItMissesTombstoneGarbageCollection() {
-    destroy(Holes.Span.of(RowNames.of(KEY)));
-    assertThat(RangeReplica.tablesWithValidKeys(system.store().marks()))
-        .containsExactly(TABLE, TABLE.next());
-    long incarnation = replica.replica().incarnation();
-    get(replica.ask(new RangeMessage.Compare(1, RANGE, statusWithCollections(2), 0)));
-    awaitOtherIncarnation(incarnation);
-    assertThat(RangeReplica.tablesWithValidKeys(system.store().marks()))
-        .containsExactly(TABLE.next().next());
-  }
-
-  @Test
   void soleOwnerFailsOnlyTheDestroyedKeyUntilItsLossIsAcceptedEvenAfterARestart() {
     get(replica.store(KEY, Writes.set(PEER, 1, "lost")));
     destroy(new Holes.Span(RowNames.FIRST_KEY, Holes.END));
     reopen();
     ReplicaSet alone = new ReplicaSet(RANGE, 2, List.of(ReplicaUnderTest.SELF));
     replica = ReplicaUnderTest.withReplicaSet(system, "directory-1", alone);
-    replica.awaitSalvaged();
     replica.applyVerdict(RangeReplica.Verdict.CAUGHT_UP);
     requireRefused(get(replica.ask(new EventualMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
     assertThat(get(replica.ask(new EventualMessage.Fetch(6, OTHER, true))))
@@ -633,8 +556,9 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void replicaThatCannotNameItsLostKeysNeedsAQuorumOfCaughtUpOwners() {
-    destroy(Holes.ALL.spans().get(0));
+  void replicaThatCannotNameItsLostKeysCatchesUpFromAQuorumOfCaughtUpOwners() {
+    get(replica.store(KEY, Writes.set(PEER, 1, "lost")));
+    destroyIndexesAndKeys();
     gathered();
     requireRefused(get(replica.ask(new EventualMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
     assertThat(replica.statistics.unreadable(RANGE))
@@ -644,7 +568,7 @@ class WholeRangeTest extends ReplicaFixture {
   }
 
   @Test
-  void replacementOfADamagedTableInheritsItsVotesAndLastCollection() {
+  void damagedTableKeepsItsVotesAndLastCollection() {
     get(replica.assign(Writes.delete(KEY)).stored());
     apply(1, awaitDead());
     get(
@@ -662,37 +586,133 @@ class WholeRangeTest extends ReplicaFixture {
         .hasSize(1);
   }
 
+  @Test
+  void collectionOfADeleteInAGapCostsNoOtherKey() throws IOException {
+    Key key = Key.of("bucket", "lost event"); // All events that name this key are destroyed.
+    get(replica.assign(Writes.put(key, "deleted")).stored());
+    List<DeadKey> dead = new ArrayList<>();
+    loseAnEvent(
+        () -> get(replica.assign(Writes.delete(key)).stored()), () -> dead.addAll(awaitDead()));
+    assertThat(Writes.values(replica.fetch(key))).containsExactly("deleted");
+
+    assertThat(apply(1, dead)).isInstanceOf(EventualMessage.Stored.class);
+    assertThat(system.store().get(TABLE, RowNames.of(key))).isNull();
+    assertThat(Writes.values(replica.fetch(Key.of("bucket", "next"))))
+        .containsExactly("next event");
+  }
+
+  @Test
+  void keysThatAreLostWithTheirIndexReturnWithoutAQuorumWhileClientsWrite() {
+    get(replica.assign(Writes.put(KEY, "old")).stored());
+    Siblings old = replica.fetch(KEY);
+    get(replica.assign(Writes.put(KEY, "new")).stored());
+    get(replica.assign(Writes.put(OTHER, "other")).stored());
+    Siblings newest = replica.fetch(KEY);
+    Siblings other = replica.fetch(OTHER);
+    destroyIndexesAndKeys();
+    get(replica.store(OTHER, other));
+    destroyIndexesAndKeys();
+
+    get(replica.assign(Writes.put(Key.of("bucket", "created"), "meanwhile")).stored());
+    get(replica.store(OTHER, other));
+    get(replica.assign(Writes.put(OTHER, "overwritten meanwhile")).stored());
+    get(replica.store(KEY, old));
+    restart();
+    gathered();
+    assertThat(full().caughtUp()).isFalse();
+    get(replica.store(KEY, newest));
+    gathered();
+    assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CAUGHT_UP);
+  }
+
+  @Test
+  void repairDerivesTheSameIndexesAlthoughItIsInterrupted() {
+    storeAll(
+        IntStream.rangeClosed(1, 1100)
+            .mapToObj(i -> new KeySiblings(Key.of("bucket", "key-" + i), Writes.set(PEER, i, "v")))
+            .toList());
+    get(replica.store(Key.of("bucket", "key-1"), Writes.set(PEER + 1, 1, "sibling")));
+    get(replica.assign(Writes.delete(KEY)).stored());
+    List<String> rows = rowsOutsideOfTheHead();
+    RangeStatistics size = replica.replica().statistics();
+    replica.rows.repairsUntilFailure.set(3);
+    destroy(new Holes.Span(RowNames.leaves(), RowNames.endOf(RowNames.leaves())));
+
+    assertThat(replica.rows.repairsUntilFailure).hasNegativeValue();
+    assertThat(rowsOutsideOfTheHead()).isEqualTo(rows);
+    assertThat(replica.replica().statistics()).isEqualTo(size);
+    gathered();
+    replica.awaitCaughtUp();
+  }
+
+  private List<String> rowsOutsideOfTheHead() {
+    List<String> rows = new ArrayList<>();
+    try (RowScan scan = system.store().scan(TABLE, new byte[0], null)) {
+      while (scan.next()) {
+        if (!TableMark.isHeadRow(scan.row())) {
+          rows.add(Arrays.toString(scan.row()) + Arrays.toString(scan.value()));
+        }
+      }
+    }
+    return rows;
+  }
+
+  @Test
+  void malformedRowLosesOnlyItsOwnKey() {
+    get(replica.store(KEY, Writes.set(PEER, 1, "lost")));
+    get(replica.store(OTHER, Writes.set(PEER, 1, "whole")));
+    garble(RowNames.of(KEY));
+    assertThat(replica.statistics.unreadable(RANGE)).containsExactly("bucket/key");
+    assertThat(Writes.values(replica.fetch(OTHER))).containsExactly("whole");
+  }
+
+  @Test
+  void journalRestoresADestroyedKeyThatItHasOverwritten() throws IOException {
+    get(replica.assign(Writes.put(KEY, "flushed")).stored());
+    Path flushed = Files.move(system.store().checkpoint(), dir.resolve("flushed"));
+    get(replica.assign(Writes.put(KEY, "journalled")).stored());
+    system.close();
+    TestSystem.loseUnflushedRows(dir);
+    Files.move(flushed, dir.resolve("state"));
+    system = TestSystem.real(dir);
+    StoreDamage.destroy(system.store(), TABLE, Holes.Span.of(RowNames.of(KEY)));
+    replica = ReplicaUnderTest.lost(system);
+    gathered();
+    assertThat(full().caughtUp()).isTrue();
+    assertThat(Writes.values(replica.fetch(KEY))).containsExactly("journalled");
+  }
+
+  private void destroyIndexesAndKeys() {
+    byte[] index = RowNames.leafIndexRow(0, new byte[0]);
+    StoreDamage.destroy(system.store(), TABLE, new Holes.Span(index, RowNames.ACCEPTOR));
+    destroy(new Holes.Span(RowNames.FIRST_KEY, Holes.END));
+  }
+
   private void destroy(Holes.Span span) {
     long incarnation = replica.replica().incarnation();
     StoreDamage.destroy(system.store(), replica.replica().table(), span);
     replica.actor.tell(ReplicaGuardian.CheckHoles.INSTANCE);
     awaitOtherIncarnation(incarnation);
-    replica.awaitSalvaged();
   }
 
+  /** Reports exchanges with owners that have nothing intact. */
   private void gathered() {
-    replica.actor.tell(new ReplicaGuardian.Gathered(replica.replica().incarnation(), null));
-    replica.awaitSalvaged();
+    replica.actor.tell(new RangeReplica.Gathered(replica.replica().incarnation(), Holes.ALL));
+    storeSets(statusWithCollections(replica.replica().status().collections()));
   }
 
-  /**
-   * Corrupts a row, reads it so that the replica detects the damage, and waits for the replacement
-   * table.
-   */
-  private void damage(TableId table) {
-    long incarnation = replica.replica().status().incarnation();
-    TableMark mark = system.store().mark(table).orElseThrow();
-    RowChange damage = new RowChange(RowNames.of(KEY), new byte[] {9, 9, 9});
-    system.store().apply(table, mark.seqNr() + 1, List.of(damage), mark.note());
-    requireRefused(get(replica.ask(new EventualMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
-    awaitOtherIncarnation(incarnation);
+  /** Makes a row malformed, and lets the replica notice that its table is damaged. */
+  private void garble(byte[] row) {
+    system
+        .store()
+        .fill(TABLE, Holes.Span.of(row), List.of(RowChange.put(row, new byte[] {9, 9, 9})));
+    destroy(Holes.Span.of(RowNames.CONFLICTS));
   }
 
   private void restartAsSoleOwner() {
     reopen();
     ReplicaSet alone = new ReplicaSet(RANGE, 2, List.of(ReplicaUnderTest.SELF));
     replica = ReplicaUnderTest.withReplicaSet(system, "directory-1", alone);
-    replica.awaitSalvaged();
     replica.applyVerdict(RangeReplica.Verdict.LOSS_ACCEPTED);
   }
 

@@ -11,7 +11,6 @@ import aitta.server.eventual.replica.TestJournal;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.eventual.replica.Writes;
 import aitta.server.persistence.state.CheckpointReader;
-import aitta.server.persistence.state.table.TableId;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -19,10 +18,9 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that a damaged hint table is replaced and its readable hints are kept. */
-class HintTableReplacementTest {
+/** Tests that a damaged hint table keeps its readable hints. */
+class HintTableRepairTest {
   private static final NodeId A = new NodeId("a");
-  private static final TableId NEXT = HintStore.TABLE.next();
   private static final Key EARLY = Key.of("bucket", "early");
   private static final Key LOST = Key.of("bucket", "lost");
   private static final Key LATE = Key.of("bucket", "late");
@@ -31,7 +29,7 @@ class HintTableReplacementTest {
   private final TestJournal journal = new TestJournal();
 
   @Test
-  void hintsMoveToNewTableIfTableMetadataIsCorrupt() {
+  void hintsSurviveIfTableMetadataIsCorrupt() {
     try (TestSystem system = TestSystem.with(journal, dir)) {
       HintsUnderTest hints = HintsUnderTest.ready(system, targets);
       store(hints, EARLY);
@@ -44,14 +42,13 @@ class HintTableReplacementTest {
       assertThat(hints.fetch(EARLY, A)).isEqualTo(set(EARLY));
       assertThat(hints.fetch(LATE, A)).isEqualTo(set(LATE));
       store(hints, LOST);
-      await().untilAsserted(() -> assertThat(HintsUnderTest.tables(system)).containsExactly(NEXT));
       assertThat(inACheckpointOf(system)).containsExactlyInAnyOrder(EARLY, LATE, LOST);
     }
     expectDelivered(EARLY, LATE, LOST);
   }
 
   @Test
-  void lossOfAJournalEventDoesNotLoseTheHintsStoredBeforeIt() {
+  void lossOfAJournalEventLosesNoOtherHint() {
     try (TestSystem system = TestSystem.with(journal, dir)) {
       HintsUnderTest hints = HintsUnderTest.ready(system, targets);
       store(hints, EARLY);
@@ -65,7 +62,7 @@ class HintTableReplacementTest {
       assertThat(hints.fetch(EARLY, A)).isEqualTo(set(EARLY));
       assertThat(hints.held(EARLY, LOST)).containsExactly(0);
     }
-    expectDelivered(EARLY);
+    expectDelivered(EARLY, LATE);
   }
 
   /**
@@ -73,7 +70,7 @@ class HintTableReplacementTest {
    * deleted since. Delivering it again would resurrect the key.
    */
   @Test
-  void hintsOlderThanTombstoneGracePeriodAreNotCopiedFromADamagedTable() {
+  void hintsOlderThanTombstoneGracePeriodAreDroppedFromADamagedTable() {
     long later;
     try (TestSystem system = TestSystem.with(journal, dir)) {
       HintsUnderTest hints = HintsUnderTest.ready(system, targets);
