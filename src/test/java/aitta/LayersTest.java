@@ -104,7 +104,12 @@ class LayersTest {
         .resideInAPackage("aitta.api..")
         .should()
         .onlyDependOnClassesThat()
-        .resideInAnyPackage("java..", "com.fasterxml.jackson..", "aitta.api..", "aitta.core..")
+        .resideInAnyPackage(
+            "java..",
+            "com.fasterxml.jackson..",
+            "org.jspecify.annotations",
+            "aitta.api..",
+            "aitta.core..")
         .check(tree);
   }
 
@@ -119,6 +124,7 @@ class LayersTest {
             "java..",
             "javax.net.ssl..",
             "com.fasterxml.jackson..",
+            "org.jspecify.annotations",
             "aitta.client..",
             "aitta.api..",
             "aitta.core.model..")

@@ -1,6 +1,7 @@
 package aitta.api;
 
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Validates backup names, which are used as directory names. */
 public final class BackupName {
@@ -10,7 +11,7 @@ public final class BackupName {
 
   private BackupName() {}
 
-  public static boolean isLegal(String name) {
+  public static boolean isLegal(@Nullable String name) {
     return name != null && LEGAL.matcher(name).matches();
   }
 }

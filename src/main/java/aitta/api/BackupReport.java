@@ -3,6 +3,7 @@ package aitta.api;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The progress of a backup, returned by {@code GET /v1/cluster/backup/{name}}.
@@ -12,7 +13,8 @@ import java.util.List;
  * @param bytes the total size on all nodes
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
-public record BackupReport(String name, State state, String started, long bytes, List<Node> nodes) {
+public record BackupReport(
+    String name, State state, @Nullable String started, long bytes, List<Node> nodes) {
 
   public BackupReport {
     nodes = List.copyOf(nodes);
@@ -54,14 +56,20 @@ public record BackupReport(String name, State state, String started, long bytes,
   public record Node(
       String node,
       State state,
-      String started,
+      @Nullable String started,
       long bytes,
-      String path,
-      String detail,
-      String saved,
-      Span restorable) {
+      @Nullable String path,
+      @Nullable String detail,
+      @Nullable String saved,
+      @Nullable Span restorable) {
     /** Creates the entry of a node for a one-time backup. */
-    public Node(String node, State state, String started, long bytes, String path, String detail) {
+    public Node(
+        String node,
+        State state,
+        @Nullable String started,
+        long bytes,
+        @Nullable String path,
+        @Nullable String detail) {
       this(node, state, started, bytes, path, detail, null, null);
     }
 

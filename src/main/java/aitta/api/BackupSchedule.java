@@ -3,6 +3,7 @@ package aitta.api;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The schedule of a continuous backup of all nodes. The cluster settings store it as text, such as
@@ -17,17 +18,17 @@ public record BackupSchedule(String name, Duration every, Duration keep) {
   private static final Duration MOST = Duration.ofDays(3650);
 
   /** Parses a backup interval of 1 s to 1 d, or returns null if the text is invalid. */
-  public static Duration every(String text) {
+  public static @Nullable Duration every(String text) {
     return DurationText.parse(text, Duration.ofSeconds(1), Duration.ofDays(1));
   }
 
   /** Parses a retention period of 1 s to 3650 d, or returns null if the text is invalid. */
-  public static Duration keep(String text) {
+  public static @Nullable Duration keep(String text) {
     return DurationText.parse(text, Duration.ofSeconds(1), MOST);
   }
 
   /** Parses the format of {@link #toString}, or returns null if the text is invalid. */
-  public static BackupSchedule parse(String text) {
+  public static @Nullable BackupSchedule parse(String text) {
     Matcher parts = FORM.matcher(text);
     if (!parts.matches() || !BackupName.isLegal(parts.group(1))) {
       return null;

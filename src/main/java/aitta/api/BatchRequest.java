@@ -2,6 +2,7 @@ package aitta.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Body of {@code POST /v1/batch}. */
 public record BatchRequest(List<Operation> operations) {
@@ -28,21 +29,21 @@ public record BatchRequest(List<Operation> operations) {
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Operation(
-      String op,
-      String bucket,
-      String key,
-      String map,
-      String set,
-      String ranking,
-      String list,
-      String stream,
-      byte[] value,
-      String contentType,
-      String contentEncoding,
-      String context,
-      String ttl,
-      String ifMatch,
-      String ifNoneMatch,
-      String number,
-      String idempotencyKey) {}
+      @Nullable String op,
+      @Nullable String bucket,
+      @Nullable String key,
+      @Nullable String map,
+      @Nullable String set,
+      @Nullable String ranking,
+      @Nullable String list,
+      @Nullable String stream,
+      byte @Nullable [] value,
+      @Nullable String contentType,
+      @Nullable String contentEncoding,
+      @Nullable String context,
+      @Nullable String ttl,
+      @Nullable String ifMatch,
+      @Nullable String ifNoneMatch,
+      @Nullable String number,
+      @Nullable String idempotencyKey) {}
 }

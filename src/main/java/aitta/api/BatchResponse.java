@@ -2,6 +2,7 @@ package aitta.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The response to {@code POST /v1/batch}: one result per operation, in request order. */
 public record BatchResponse(List<Result> results) {
@@ -24,21 +25,21 @@ public record BatchResponse(List<Result> results) {
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Result(
       int status,
-      byte[] value,
-      String contentType,
-      String contentEncoding,
-      String etag,
-      String lastModified,
-      String expires,
-      List<SiblingList.Sibling> siblings,
-      String kind,
-      List<FieldPage.Field> fields,
-      String next,
-      String context,
-      Problem problem) {
+      byte @Nullable [] value,
+      @Nullable String contentType,
+      @Nullable String contentEncoding,
+      @Nullable String etag,
+      @Nullable String lastModified,
+      @Nullable String expires,
+      @Nullable List<SiblingList.Sibling> siblings,
+      @Nullable String kind,
+      @Nullable List<FieldPage.Field> fields,
+      @Nullable String next,
+      @Nullable String context,
+      @Nullable Problem problem) {
 
     /** Creates a result without a value. */
-    public static Result of(int status, String etag, String context) {
+    public static Result of(int status, @Nullable String etag, @Nullable String context) {
       return new Result(
           status, null, null, null, etag, null, null, null, null, null, null, context, null);
     }
@@ -48,7 +49,7 @@ public record BatchResponse(List<Result> results) {
     }
 
     /** Creates the result of an operation whose condition did not hold. */
-    public static Result of(Problem problem, String etag, String context) {
+    public static Result of(Problem problem, @Nullable String etag, @Nullable String context) {
       return new Result(
           problem.status(),
           null,

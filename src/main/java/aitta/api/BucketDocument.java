@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The properties of a bucket, returned by {@code GET /v1/buckets/{bucket}}.
@@ -19,7 +20,7 @@ public record BucketDocument(@JsonValue Map<String, Object> properties) {
   }
 
   /** Returns the JSON value of a property, or null if the property is not set. */
-  public Object get(BucketProperty property) {
+  public @Nullable Object get(BucketProperty property) {
     return properties.get(property.label());
   }
 

@@ -2,6 +2,7 @@ package aitta.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One page of bucket names, returned by {@code GET /v1/buckets}.
@@ -9,7 +10,7 @@ import java.util.List;
  * @param next the {@code cursor} of the next page, or null on the last page
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
-public record BucketPage(List<String> buckets, String next) {
+public record BucketPage(List<String> buckets, @Nullable String next) {
   public BucketPage {
     buckets = List.copyOf(buckets);
   }

@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The properties of a bucket, in display order. This enum is the single definition of each
@@ -78,10 +79,10 @@ public enum BucketProperty {
     }
   }
 
-  private final Object defaultValue;
+  private final @Nullable Object defaultValue;
   private final Form form;
 
-  BucketProperty(Object initial, Form form) {
+  BucketProperty(@Nullable Object initial, Form form) {
     this.defaultValue = initial;
     this.form = form;
   }
@@ -100,7 +101,7 @@ public enum BucketProperty {
   }
 
   /** Returns the default value, which applies until the property is set. */
-  public Object defaultValue() {
+  public @Nullable Object defaultValue() {
     return defaultValue;
   }
 
@@ -123,12 +124,12 @@ public enum BucketProperty {
   }
 
   /** Formats a value for storage. The default value is stored as an empty string. */
-  public String text(Object value) {
+  public String text(@Nullable Object value) {
     return value == null || value.equals(defaultValue) ? "" : textOf(value);
   }
 
   /** Converts a value to its JSON representation. */
-  public Object json(Object value) {
+  public @Nullable Object json(@Nullable Object value) {
     if (value instanceof ConsistencyLevel one && one.number() > 1) {
       return one.number();
     }
@@ -143,12 +144,12 @@ public enum BucketProperty {
    * Returns whether a JSON value has a type that this property accepts. {@link #parse} validates
    * the value itself.
    */
-  public boolean acceptsJsonType(Object json) {
+  public boolean acceptsJsonType(@Nullable Object json) {
     return json == null ? defaultValue == null : form.json.contains(json.getClass());
   }
 
   /** Converts command-line input to a JSON value; {@code none} stands for null. */
-  public Object jsonOf(String typed) {
+  public @Nullable Object jsonOf(String typed) {
     if (defaultValue == null && typed.equals("none")) {
       return null;
     }

@@ -3,6 +3,7 @@ package aitta.api;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies a client in reports. All connections that agree in these components count as one
@@ -15,7 +16,8 @@ import java.nio.charset.StandardCharsets;
  *     KeyText#label}; null if the client has given none
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
-public record ClientName(String protocol, String host, String token, String name) {
+public record ClientName(
+    String protocol, String host, @Nullable String token, @Nullable String name) {
 
   /**
    * Describes the client of a connection.
@@ -23,7 +25,7 @@ public record ClientName(String protocol, String host, String token, String name
    * @param name the name that the client has chosen, of any length; may be null or empty
    */
   public static ClientName of(
-      String protocol, InetSocketAddress address, String token, String name) {
+      String protocol, InetSocketAddress address, @Nullable String token, @Nullable String name) {
     return new ClientName(
         protocol,
         address.getAddress().getHostAddress(),

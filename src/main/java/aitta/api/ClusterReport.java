@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The status of the cluster as one node sees it, returned by {@code GET /v1/cluster}.
@@ -30,9 +31,9 @@ public record ClusterReport(
     List<Transfer> transfers,
     List<HeldUpBy> heldUpBy,
     List<String> outsiders,
-    String plan,
+    @Nullable String plan,
     List<Alert> alerts,
-    Upgrade upgrade) {
+    @Nullable Upgrade upgrade) {
 
   public ClusterReport {
     nodes = List.copyOf(nodes);
@@ -98,13 +99,13 @@ public record ClusterReport(
    */
   public record Node(
       String id,
-      String address,
-      String http,
+      @Nullable String address,
+      @Nullable String http,
       String zone,
       double weight,
       Status status,
-      String version,
-      String commit,
+      @Nullable String version,
+      @Nullable String commit,
       int rangesOwned,
       long keys,
       long bytes,
@@ -113,11 +114,11 @@ public record ClusterReport(
       int catchingUp,
       boolean diskFull,
       int setAside,
-      String start,
-      Long usedBytes,
-      Long freeBytes,
-      String region,
-      String lastScrub) {
+      @Nullable String start,
+      @Nullable Long usedBytes,
+      @Nullable Long freeBytes,
+      @Nullable String region,
+      @Nullable String lastScrub) {
     public Node {
       hintsFor = Collections.unmodifiableMap(new TreeMap<>(hintsFor)); // Sort by node id.
     }
@@ -127,15 +128,14 @@ public record ClusterReport(
    * A range that is moving to another node.
    *
    * @param from the source node, or null if the range is copied from all remaining owners
-   * @param etaSeconds the estimated remaining time, or null if it is unknown
    */
   @JsonInclude(JsonInclude.Include.ALWAYS)
   public record Transfer(
       int range,
-      String from,
+      @Nullable String from,
       String to,
       long bytesDone,
       long bytesTotal,
       long bytesPerSecond,
-      Long etaSeconds) {}
+      @Nullable Long etaSeconds) {}
 }

@@ -3,6 +3,7 @@ package aitta.api;
 import aitta.core.model.Key;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One page of the keys that have siblings, returned by {@code GET /v1/conflicts}.
@@ -10,7 +11,7 @@ import java.util.List;
  * @param next the {@code cursor} of the next page, or null on the last page
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
-public record ConflictPage(List<Conflict> conflicts, String next) {
+public record ConflictPage(List<Conflict> conflicts, @Nullable String next) {
   public ConflictPage {
     conflicts = List.copyOf(conflicts);
   }

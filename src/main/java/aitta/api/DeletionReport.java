@@ -2,6 +2,7 @@ package aitta.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The progress of a bulk deletion, returned by {@code GET /v1/buckets/{bucket}/deletions/{id}}.
@@ -20,7 +21,7 @@ public record DeletionReport(
     State state,
     long deleted,
     String started,
-    String detail) {
+    @Nullable String detail) {
 
   public enum State {
     @JsonProperty("running")

@@ -3,8 +3,10 @@ package aitta.api;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parses and formats durations as the API and the settings write them: an integer and a unit, such
@@ -31,13 +33,13 @@ public final class DurationText {
    *
    * @return null if {@code text} is not a duration, or too long for a {@code long} of milliseconds
    */
-  public static Duration parse(String text) {
+  public static @Nullable Duration parse(String text) {
     Matcher matcher = FORM.matcher(text);
     if (!matcher.matches()) {
       return null;
     }
     long amount = Long.parseLong(matcher.group(1));
-    long unit = UNITS.get(matcher.group(2));
+    long unit = Objects.requireNonNull(UNITS.get(matcher.group(2)));
     return amount > Long.MAX_VALUE / unit ? null : Duration.ofMillis(amount * unit);
   }
 
@@ -46,7 +48,7 @@ public final class DurationText {
    *
    * @return null if {@code text} is not a duration, or out of bounds
    */
-  public static Duration parse(String text, Duration least, Duration most) {
+  public static @Nullable Duration parse(String text, Duration least, Duration most) {
     Duration duration = parse(text);
     boolean isWithin =
         duration != null && duration.compareTo(least) >= 0 && duration.compareTo(most) <= 0;

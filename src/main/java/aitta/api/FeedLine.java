@@ -2,6 +2,7 @@ package aitta.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One line of a change feed ({@code GET /v1/buckets/{bucket}/changes}): either the current state of
@@ -22,18 +23,18 @@ import java.util.List;
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record FeedLine(
-    String key,
-    String kind,
-    Boolean deleted,
-    String etag,
-    String lastModified,
-    Long size,
-    String expires,
-    String contentType,
-    String contentEncoding,
-    byte[] value,
-    List<SiblingList.Sibling> siblings,
-    String cursor) {
+    @Nullable String key,
+    @Nullable String kind,
+    @Nullable Boolean deleted,
+    @Nullable String etag,
+    @Nullable String lastModified,
+    @Nullable Long size,
+    @Nullable String expires,
+    @Nullable String contentType,
+    @Nullable String contentEncoding,
+    byte @Nullable [] value,
+    @Nullable List<SiblingList.Sibling> siblings,
+    @Nullable String cursor) {
 
   public static FeedLine ofCursor(String cursor) {
     return new FeedLine(null, null, null, null, null, null, null, null, null, null, null, cursor);

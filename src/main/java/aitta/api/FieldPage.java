@@ -2,6 +2,7 @@ package aitta.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One page of an object's fields, in the byte order of their names or, for a sorted set, in the
@@ -13,7 +14,8 @@ import java.util.List;
  * @param next the {@code cursor} of the next page, or null on the last page
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
-public record FieldPage(String kind, List<Field> fields, String expires, String next) {
+public record FieldPage(
+    String kind, List<Field> fields, @Nullable String expires, @Nullable String next) {
   public FieldPage {
     fields = List.copyOf(fields);
   }
@@ -28,9 +30,9 @@ public record FieldPage(String kind, List<Field> fields, String expires, String 
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Field(
       String field,
-      String number,
+      @Nullable String number,
       String etag,
-      String contentType,
-      String contentEncoding,
-      byte[] value) {}
+      @Nullable String contentType,
+      @Nullable String contentEncoding,
+      byte @Nullable [] value) {}
 }

@@ -2,6 +2,7 @@ package aitta.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One page of the keys of a bucket in byte order, returned by {@code GET
@@ -11,7 +12,7 @@ import java.util.List;
  * @param next the {@code cursor} of the next page, or null on the last page
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
-public record KeyPage(List<?> keys, String next) {
+public record KeyPage(List<?> keys, @Nullable String next) {
   public KeyPage {
     keys = List.copyOf(keys);
   }
@@ -33,22 +34,22 @@ public record KeyPage(List<?> keys, String next) {
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Entry(
       String key,
-      String kind,
-      String etag,
-      String contentType,
-      String contentEncoding,
-      String lastModified,
-      Long size,
-      String expires,
-      byte[] value,
-      List<SiblingList.Sibling> siblings) {
+      @Nullable String kind,
+      @Nullable String etag,
+      @Nullable String contentType,
+      @Nullable String contentEncoding,
+      @Nullable String lastModified,
+      @Nullable Long size,
+      @Nullable String expires,
+      byte @Nullable [] value,
+      @Nullable List<SiblingList.Sibling> siblings) {
 
     public static Entry of(String key) {
       return of(key, null, null);
     }
 
     /** Creates the entry of a key that holds a map, set or other object with fields. */
-    public static Entry of(String key, String kind, String expires) {
+    public static Entry of(String key, @Nullable String kind, @Nullable String expires) {
       return new Entry(key, kind, null, null, null, null, null, expires, null, null);
     }
   }

@@ -2,6 +2,7 @@ package aitta.api;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The Raft leaders and their followers, returned by {@code GET /v1/cluster/leaders}.
@@ -27,7 +28,7 @@ public record LeaderReport(
    * @param followers the owners other than the leader
    */
   public record Range(
-      int range, String leader, long term, long committed, List<Follower> followers) {
+      int range, @Nullable String leader, long term, long committed, List<Follower> followers) {
     public Range {
       followers = List.copyOf(followers);
     }
@@ -39,7 +40,7 @@ public record LeaderReport(
    * @param lag the number of committed entries that the follower has not acknowledged; null if it
    *     has acknowledged nothing to this leader
    */
-  public record Follower(String node, State state, Long lag) {}
+  public record Follower(String node, State state, @Nullable Long lag) {}
 
   /** The condition of a follower. */
   public enum State {
@@ -53,10 +54,6 @@ public record LeaderReport(
     UNKNOWN
   }
 
-  /**
-   * A numbered Redis database, all of whose keys are in one range.
-   *
-   * @param leader the leader of that range, or null
-   */
-  public record Database(int database, int range, String leader) {}
+  /** A numbered Redis database, all of whose keys are in one range. */
+  public record Database(int database, int range, @Nullable String leader) {}
 }

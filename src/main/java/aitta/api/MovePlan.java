@@ -2,6 +2,7 @@ package aitta.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The ranges that a membership change would move, returned by a request with {@code dry-run=true}.
@@ -17,5 +18,5 @@ public record MovePlan(List<Move> moves) {
    * @param from the source node, or null if the range would be copied from all remaining owners
    */
   @JsonInclude(JsonInclude.Include.ALWAYS)
-  public record Move(int range, String from, String to) {}
+  public record Move(int range, @Nullable String from, String to) {}
 }

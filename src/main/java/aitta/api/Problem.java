@@ -1,6 +1,7 @@
 package aitta.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The body of every error response (status 400 and above), sent as {@code
@@ -17,26 +18,26 @@ import com.fasterxml.jackson.annotation.JsonInclude;
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Problem(
-    String type,
-    String title,
+    @Nullable String type,
+    @Nullable String title,
     int status,
-    String detail,
-    Long limit,
-    Integer required,
-    Integer received,
-    String id,
-    Integer operation) {
+    @Nullable String detail,
+    @Nullable Long limit,
+    @Nullable Integer required,
+    @Nullable Integer received,
+    @Nullable String id,
+    @Nullable Integer operation) {
 
   /** Creates a problem that does not refer to an operation of an atomic batch. */
   public Problem(
-      String type,
-      String title,
+      @Nullable String type,
+      @Nullable String title,
       int status,
-      String detail,
-      Long limit,
-      Integer required,
-      Integer received,
-      String id) {
+      @Nullable String detail,
+      @Nullable Long limit,
+      @Nullable Integer required,
+      @Nullable Integer received,
+      @Nullable String id) {
     this(type, title, status, detail, limit, required, received, id, null);
   }
 

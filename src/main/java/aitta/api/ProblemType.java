@@ -1,6 +1,7 @@
 package aitta.api;
 
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Types of errors, each with its status code and its name in {@link Problem#type}. RFC 9457. */
 public enum ProblemType {
@@ -47,7 +48,7 @@ public enum ProblemType {
   }
 
   /** Finds the type with this {@link #uri}; empty if it is unknown or null. */
-  public static Optional<ProblemType> of(String uri) {
+  public static Optional<ProblemType> of(@Nullable String uri) {
     for (ProblemType type : values()) {
       if (type.uri.equals(uri)) {
         return Optional.of(type);

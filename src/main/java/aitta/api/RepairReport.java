@@ -2,6 +2,7 @@ package aitta.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The anti-entropy status of each range, returned by {@code GET /v1/cluster/repair}.
@@ -33,7 +34,7 @@ public record RepairReport(List<Range> ranges, List<HeldUpBy> heldUpBy) {
   @JsonInclude(JsonInclude.Include.ALWAYS)
   public record Range(
       int range,
-      String lastRun,
+      @Nullable String lastRun,
       long keysCompared,
       long keysRepaired,
       boolean inSync,

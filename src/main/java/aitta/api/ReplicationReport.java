@@ -1,6 +1,7 @@
 package aitta.api;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A replication plan and the work that remains until the ranges follow it, returned by {@code
@@ -53,7 +54,7 @@ public record ReplicationReport(
   public record Node(
       String id,
       String zone,
-      String region,
+      @Nullable String region,
       int rangesOwned,
       int rangesToReceive,
       int rangesToDrop,

@@ -1,6 +1,7 @@
 package aitta.api;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The owners of all ranges, returned by {@code GET /v1/cluster/ring}.
@@ -10,7 +11,8 @@ import java.util.List;
  *     owners
  * @param plan the replication plan, such as {@code eu=3,us=3}; null if the node runs release 1.0.0
  */
-public record RingReport(String id, long version, int replicas, List<Range> ranges, String plan) {
+public record RingReport(
+    String id, long version, int replicas, List<Range> ranges, @Nullable String plan) {
 
   public RingReport {
     ranges = List.copyOf(ranges);

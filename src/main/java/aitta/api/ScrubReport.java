@@ -1,6 +1,7 @@
 package aitta.api;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The state of each node's scrub, returned by {@code GET /v1/cluster/scrub}. */
 public record ScrubReport(List<Node> nodes, List<MissingNode> missing) {
@@ -16,7 +17,7 @@ public record ScrubReport(List<Node> nodes, List<MissingNode> missing) {
   public record Node(
       String id,
       boolean running,
-      String lastPass,
+      @Nullable String lastPass,
       long verifiedBytes,
       List<String> found,
       List<String> unreadable) {}

@@ -2,6 +2,7 @@ package aitta.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The concurrent versions of a key, sent as the body of a 300 (Multiple Choices) response. */
 public record SiblingList(List<Sibling> siblings) {
@@ -22,11 +23,11 @@ public record SiblingList(List<Sibling> siblings) {
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Sibling(
-      String etag,
-      String contentType,
-      String contentEncoding,
-      String lastModified,
-      String expires,
-      Boolean deleted,
-      byte[] value) {}
+      @Nullable String etag,
+      @Nullable String contentType,
+      @Nullable String contentEncoding,
+      @Nullable String lastModified,
+      @Nullable String expires,
+      @Nullable Boolean deleted,
+      byte @Nullable [] value) {}
 }

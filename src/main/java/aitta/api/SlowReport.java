@@ -2,6 +2,7 @@ package aitta.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The recent slow requests of all nodes, returned by {@code GET /v1/cluster/slow}.
@@ -22,7 +23,6 @@ public record SlowReport(List<Request> requests, List<MissingNode> missing) {
    * @param id a number that increases with each slow request of that node
    * @param time when the request ended, in RFC 3339 format
    * @param operation the Redis command, or the HTTP method and the kind of request
-   * @param bucket null if the request has no key
    * @param key the request's first key as a {@link KeyText#label}, or null
    * @param port the client's TCP port
    * @param waitingMicros the time spent in queues, in transit, and without a leader
@@ -37,8 +37,8 @@ public record SlowReport(List<Request> requests, List<MissingNode> missing) {
       long id,
       String time,
       String operation,
-      String bucket,
-      String key,
+      @Nullable String bucket,
+      @Nullable String key,
       ClientName client,
       int port,
       long waitingMicros,

@@ -2,6 +2,7 @@ package aitta.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The busiest keys, buckets, ranges and clients of the last ten seconds, returned by {@code GET
@@ -50,10 +51,10 @@ public record TopReport(
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Entry(
-      String bucket,
-      String key,
-      Integer range,
-      ClientName client,
+      @Nullable String bucket,
+      @Nullable String key,
+      @Nullable Integer range,
+      @Nullable ClientName client,
       double requestsPerSecond,
       double bytesPerSecond) {
 

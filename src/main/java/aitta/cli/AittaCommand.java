@@ -281,8 +281,7 @@ public final class AittaCommand implements Runnable, Subcommand.Root {
           + "' is not a known subcommand, option or argument"
           + NearestName.hint(word, known);
     }
-    return exception
-        .getMessage()
+    return String.valueOf(exception.getMessage())
         .replaceFirst(" is not an? (int|long|double)$", " is not a valid number");
   }
 
@@ -301,7 +300,9 @@ public final class AittaCommand implements Runnable, Subcommand.Root {
     if (exception instanceof TransferException failure) {
       command
           .getErr()
-          .println("aitta: " + FlagNames.in(failure.getMessage(), command.getCommandSpec()));
+          .println(
+              "aitta: "
+                  + FlagNames.in(String.valueOf(failure.getMessage()), command.getCommandSpec()));
       return ExitCodes.of(failure.reason());
     }
     if (exception instanceof AittaException failure) {
@@ -311,7 +312,7 @@ public final class AittaCommand implements Runnable, Subcommand.Root {
           .getErr()
           .println(
               "aitta: "
-                  + FlagNames.in(failure.getMessage(), command.getCommandSpec())
+                  + FlagNames.in(String.valueOf(failure.getMessage()), command.getCommandSpec())
                   + uncertainty);
       if (failure.getCause() instanceof ConnectException) {
         command

@@ -10,6 +10,7 @@ import aitta.core.ring.ReplicationPlan;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -27,13 +28,13 @@ final class ClusterCommand extends Subcommand {
       paramLabel = "N",
       description =
           "Number of nodes, 1 to 9 (default: as in the last run, or 3). Their ids are n1, n2, ...")
-  private Integer nodes;
+  private @Nullable Integer nodes;
 
   @Option(
       names = "--regions",
       paramLabel = "PLAN",
       description = "Set this replication plan, such as eu=3,us=3, and start one node per replica.")
-  private String regions;
+  private @Nullable String regions;
 
   @Option(
       names = "--heap",

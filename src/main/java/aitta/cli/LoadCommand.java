@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.HdrHistogram.HistogramLogWriter;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -136,7 +137,7 @@ final class LoadCommand extends Subcommand {
   private boolean noFill;
 
   @Option(names = "--bucket", paramLabel = "NAME", description = "Bucket to use (default: load).")
-  private String bucket;
+  private @Nullable String bucket;
 
   @Option(
       names = "--conflicts",
@@ -144,7 +145,7 @@ final class LoadCommand extends Subcommand {
       description =
           "Conflict policy to set on the bucket: latest, siblings, or keep to leave it"
               + " unchanged (default: keep with --bucket, otherwise latest).")
-  private String conflicts;
+  private @Nullable String conflicts;
 
   @Option(
       names = "--r",
@@ -178,14 +179,14 @@ final class LoadCommand extends Subcommand {
       names = "--json",
       paramLabel = "FILE",
       description = "Write the result to this file, as JSON.")
-  private Path json;
+  private @Nullable Path json;
 
   @Option(
       names = "--hdr",
       paramLabel = "FILE",
       description =
           "Write the latency histograms to this file as an HdrHistogram log, in nanoseconds.")
-  private Path hdr;
+  private @Nullable Path hdr;
 
   @Option(names = "--quiet", description = "Do not print progress every second.")
   private boolean quiet;

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -31,7 +32,7 @@ final class NodeCommand implements Callable<Integer> {
       names = "--config",
       paramLabel = "FILE",
       description = "Settings that differ from the defaults, in HOCON.")
-  private Path config;
+  private @Nullable Path config;
 
   // Makes the node exit when its parent process does. Only `aitta cluster` passes this flag.
   @Option(names = "--die-with-parent", hidden = true)

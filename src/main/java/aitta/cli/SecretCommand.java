@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -31,7 +32,7 @@ final class SecretCommand extends Subcommand {
       description =
           "Append the secret to FILE instead of printing it. A node accepts peers that use"
               + " any secret in the file, and uses the first one itself.")
-  private Path file;
+  private @Nullable Path file;
 
   @Override
   public Integer call() throws IOException {

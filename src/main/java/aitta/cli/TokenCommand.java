@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
@@ -64,7 +65,7 @@ final class TokenCommand extends Subcommand {
       names = "--file",
       paramLabel = "FILE",
       description = "Append the line to FILE, and print only the token.")
-  private Path file;
+  private @Nullable Path file;
 
   @Option(
       names = "--replace",
@@ -77,7 +78,7 @@ final class TokenCommand extends Subcommand {
       names = "--keep",
       paramLabel = "TIME",
       description = "With --replace, keep the old token valid for this long, such as 1h.")
-  private Duration keep;
+  private @Nullable Duration keep;
 
   static final class AsGrant implements ITypeConverter<Grant> {
     @Override

@@ -19,6 +19,7 @@ import java.util.concurrent.Flow;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A blocking client for an Aitta cluster. Each call returns its result by the client's deadline or
@@ -200,7 +201,7 @@ public final class AittaClient implements AutoCloseable {
    * @throws RefusedException of type {@code not-found} if the key does not exist
    * @throws StrongBucketRequiredException if the bucket is eventual
    */
-  public WriteResult touch(Key key, Duration ttl) {
+  public WriteResult touch(Key key, @Nullable Duration ttl) {
     return CompletionStages.await(async.touch(key, ttl));
   }
 
@@ -278,7 +279,7 @@ public final class AittaClient implements AutoCloseable {
    * @return the resulting state of the key, which has siblings only if concurrent writes continued
    *     through all attempts
    */
-  public ReadResult update(Key key, Function<List<Value>, Value> merge) {
+  public ReadResult update(Key key, Function<List<Value>, @Nullable Value> merge) {
     return CompletionStages.await(async.update(key, merge));
   }
 
@@ -289,7 +290,7 @@ public final class AittaClient implements AutoCloseable {
    *     each write uses the context of the preceding read.
    */
   public ReadResult update(
-      Key key, Function<List<Value>, Value> merge, ReadOptions read, WriteOptions write) {
+      Key key, Function<List<Value>, @Nullable Value> merge, ReadOptions read, WriteOptions write) {
     return CompletionStages.await(async.update(key, merge, read, write));
   }
 
@@ -305,7 +306,7 @@ public final class AittaClient implements AutoCloseable {
    * @throws QuorumNotMetException if too few replicas responded; the last write may have taken
    *     effect or may take effect later
    */
-  public WriteResult compareAndUpdate(Key key, Function<List<Value>, Value> change) {
+  public WriteResult compareAndUpdate(Key key, Function<List<Value>, @Nullable Value> change) {
     return CompletionStages.await(async.compareAndUpdate(key, change));
   }
 

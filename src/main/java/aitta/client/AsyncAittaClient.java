@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The non-blocking counterpart of {@link AittaClient} for operations on keys. Each method
@@ -80,7 +81,7 @@ public final class AsyncAittaClient {
   }
 
   /** Sets a new time to live in a strong bucket; see {@link AittaClient#touch}. */
-  public CompletionStage<WriteResult> touch(Key key, Duration ttl) {
+  public CompletionStage<WriteResult> touch(Key key, @Nullable Duration ttl) {
     return send(ObjectRequests.touch(key, ttl), ResultParser::toWritten);
   }
 
@@ -99,7 +100,7 @@ public final class AsyncAittaClient {
   }
 
   /** Reads, merges and writes until no siblings are left; see {@link AittaClient#update}. */
-  public CompletionStage<ReadResult> update(Key key, Function<List<Value>, Value> merge) {
+  public CompletionStage<ReadResult> update(Key key, Function<List<Value>, @Nullable Value> merge) {
     return update(key, merge, ReadOptions.DEFAULT, WriteOptions.DEFAULT);
   }
 
@@ -110,7 +111,7 @@ public final class AsyncAittaClient {
    *     each write uses the context of the preceding read.
    */
   public CompletionStage<ReadResult> update(
-      Key key, Function<List<Value>, Value> merge, ReadOptions read, WriteOptions write) {
+      Key key, Function<List<Value>, @Nullable Value> merge, ReadOptions read, WriteOptions write) {
     return new ReadMergeWrite(this, key, merge, read, write).run();
   }
 
@@ -118,7 +119,7 @@ public final class AsyncAittaClient {
    * Updates a key in a strong bucket by compare-and-set; see {@link AittaClient#compareAndUpdate}.
    */
   public CompletionStage<WriteResult> compareAndUpdate(
-      Key key, Function<List<Value>, Value> change) {
+      Key key, Function<List<Value>, @Nullable Value> change) {
     return new CompareAndSet(this, key, change).run();
   }
 

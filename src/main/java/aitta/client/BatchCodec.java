@@ -6,6 +6,7 @@ import aitta.api.FieldPage;
 import aitta.api.Problem;
 import aitta.api.ProblemType;
 import aitta.api.SiblingList;
+import aitta.client.error.BadAnswerException;
 import aitta.client.error.PreconditionFailedException;
 import aitta.client.error.RefusedException;
 import aitta.client.error.StrongBucketRequiredException;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes batch requests and decodes their responses. */
 final class BatchCodec {
@@ -34,7 +36,8 @@ final class BatchCodec {
    *
    * @param ids the idempotency key of each operation, or a null element if the operation has none
    */
-  static HttpCall call(List<BatchOperation> operations, List<String> ids, BatchOptions options) {
+  static HttpCall call(
+      List<BatchOperation> operations, List<@Nullable String> ids, BatchOptions options) {
     return call(operations, ids, options, null, repeat(operations));
   }
 
@@ -51,7 +54,7 @@ final class BatchCodec {
       List<BatchOperation> operations,
       List<String> ids,
       BatchOptions options,
-      Boolean isAtomic,
+      @Nullable Boolean isAtomic,
       RetrySafety repeat) {
     if (operations.size() > MAX_OPERATIONS) {
       throw new IllegalArgumentException(
@@ -126,11 +129,11 @@ final class BatchCodec {
   private static BatchRequest.Operation operation(
       String op,
       Key key,
-      Value value,
+      @Nullable Value value,
       WriteOptions options,
-      Duration ttl,
-      BigDecimal number,
-      String id) {
+      @Nullable Duration ttl,
+      @Nullable BigDecimal number,
+      @Nullable String id) {
     WriteOptions.Basis basis = options.basis();
     String context = null;
     if (basis instanceof WriteOptions.After after) {
@@ -158,7 +161,7 @@ final class BatchCodec {
         id);
   }
 
-  private static String field(Key key, PartKind kind) {
+  private static @Nullable String field(Key key, PartKind kind) {
     return key.kind() == kind ? key.encodedPart() : null;
   }
 
@@ -186,29 +189,38 @@ final class BatchCodec {
 
   private static BatchResult result(
       HttpCall call, BatchOperation operation, BatchResponse.Result result) {
-    String context = result.context();
     switch (result.status()) {
       case 200:
         if (result.fields() != null) {
           FieldPage page =
-              new FieldPage(result.kind(), result.fields(), result.expires(), result.next());
+              new FieldPage(
+                  String.valueOf(result.kind()), result.fields(), result.expires(), result.next());
           return new BatchResult.Read(ResultParser.fields(call, operation.key(), page));
         }
-        return new BatchResult.Read(new ReadResult.Found(version(call, result), context));
+        return new BatchResult.Read(
+            new ReadResult.Found(version(call, result), context(call, result)));
       case 204:
-        return new BatchResult.Done(new WriteResult(result.etag(), context));
+        return new BatchResult.Done(new WriteResult(result.etag(), context(call, result)));
       case 300:
         List<SiblingList.Sibling> found = result.siblings() == null ? List.of() : result.siblings();
         List<StoredVersion> versions =
             found.stream()
                 .map(sibling -> ResultParser.version(call, sibling))
                 .collect(Collectors.toList());
-        return new BatchResult.Read(new ReadResult.Siblings(versions, result.etag(), context));
+        return new BatchResult.Read(
+            new ReadResult.Siblings(versions, result.etag(), context(call, result)));
       default:
         return operation instanceof BatchOperation.Get && result.status() == 404
-            ? new BatchResult.Read(new ReadResult.Missing(context))
+            ? new BatchResult.Read(new ReadResult.Missing(result.context()))
             : failed(operation, result);
     }
+  }
+
+  private static String context(HttpCall call, BatchResponse.Result result) {
+    if (result.context() == null) {
+      throw new BadAnswerException(call.describe() + ": a result has no context", true, null);
+    }
+    return result.context();
   }
 
   private static StoredVersion version(HttpCall call, BatchResponse.Result result) {
@@ -244,7 +256,7 @@ final class BatchCodec {
   /**
    * Returns whether an operation that failed with this problem type may still have taken effect.
    */
-  private static boolean isIndeterminate(ProblemType type) {
+  private static boolean isIndeterminate(@Nullable ProblemType type) {
     return type == null || type == ProblemType.QUORUM_NOT_MET || type == ProblemType.INTERNAL_ERROR;
   }
 }

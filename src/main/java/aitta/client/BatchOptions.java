@@ -1,6 +1,7 @@
 package aitta.client;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Options that apply to all operations of a batch. A null component selects the default.
@@ -10,7 +11,8 @@ import java.time.Duration;
  * @param strict whether only owners of a key, and no fallback nodes, count towards a quorum
  * @param timeout how long the cluster may take for the whole batch
  */
-public record BatchOptions(String r, String w, Boolean strict, Duration timeout) {
+public record BatchOptions(
+    @Nullable String r, @Nullable String w, @Nullable Boolean strict, @Nullable Duration timeout) {
   public static final BatchOptions DEFAULT = new BatchOptions(null, null, null, null);
 
   public BatchOptions r(String level) {

@@ -5,12 +5,13 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable set of changes to bucket properties, for {@link Buckets#change}. Start with {@link
  * #nothing}. Properties that are not mentioned keep their values.
  */
-public record BucketChange(Map<String, Object> properties) {
+public record BucketChange(Map<String, @Nullable Object> properties) {
   public BucketChange {
     properties = Collections.unmodifiableMap(new LinkedHashMap<>(properties));
   }
@@ -53,12 +54,12 @@ public record BucketChange(Map<String, Object> properties) {
    *
    * @param time the time to live, or null if values should not expire by default
    */
-  public BucketChange ttl(Duration time) {
+  public BucketChange ttl(@Nullable Duration time) {
     return with("ttl", time == null ? null : DurationText.format(time));
   }
 
   /** Sets the property with the given name to a JSON value. */
-  public BucketChange with(String name, Object value) {
+  public BucketChange with(String name, @Nullable Object value) {
     Map<String, Object> more = new LinkedHashMap<>(properties);
     more.put(name, value);
     return new BucketChange(more);

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Operations that list buckets, configure them, and list or delete their keys. An eventual bucket
@@ -48,7 +49,7 @@ public final class Buckets {
    *
    * @param prefix the prefix that names must have, or null to list all buckets
    */
-  public Stream<String> list(String prefix) {
+  public Stream<String> list(@Nullable String prefix) {
     TargetBuilder target = TargetBuilder.at("/v1/buckets").with("prefix", prefix);
     return pages(target, BucketPage.class, BucketPage::buckets, BucketPage::next);
   }
@@ -58,7 +59,7 @@ public final class Buckets {
    *
    * @param prefix the prefix that bucket names must have, or null to list all buckets
    */
-  public Stream<BucketSizePage.BucketSize> sizes(String prefix) {
+  public Stream<BucketSizePage.BucketSize> sizes(@Nullable String prefix) {
     TargetBuilder target =
         TargetBuilder.at("/v1/buckets").with("prefix", prefix).with("include", "size");
     return pages(target, BucketSizePage.class, BucketSizePage::buckets, BucketSizePage::next);
@@ -70,7 +71,7 @@ public final class Buckets {
    *
    * @param bucket the bucket to search, or null to search all buckets
    */
-  public Stream<ConflictPage.Conflict> conflicts(String bucket) {
+  public Stream<ConflictPage.Conflict> conflicts(@Nullable String bucket) {
     TargetBuilder target = TargetBuilder.at("/v1/conflicts").with("bucket", bucket);
     return pages(target, ConflictPage.class, ConflictPage::conflicts, ConflictPage::next);
   }
@@ -190,7 +191,7 @@ public final class Buckets {
    * @return the path to pass to {@link #deletion} to follow the progress, or null if the response
    *     has no {@code Location} header
    */
-  public String deleteKeys(String bucket, byte[] prefix) {
+  public @Nullable String deleteKeys(String bucket, byte[] prefix) {
     if (prefix.length == 0) {
       throw new IllegalArgumentException(
           "the prefix must not be empty; use deleteAllKeys to delete all keys");
@@ -199,11 +200,11 @@ public final class Buckets {
   }
 
   /** Starts a background deletion of all keys in a bucket; see {@link #deleteKeys}. */
-  public String deleteAllKeys(String bucket) {
+  public @Nullable String deleteAllKeys(String bucket) {
     return delete(TargetBuilder.bucket(bucket).then("/keys").with("all", true));
   }
 
-  private String delete(TargetBuilder target) {
+  private @Nullable String delete(TargetBuilder target) {
     HttpCall call = HttpCall.change("DELETE", target.toString(), RetrySafety.HARMFUL);
     HttpReply reply = CompletionStages.await(dispatcher.send(call));
     ResultParser.expect(call, reply, 202);

@@ -4,10 +4,12 @@ import aitta.client.error.NoAnswerException;
 import aitta.client.transport.CompletionStages;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A blocking iterator over the change feed of a bucket; see {@link AittaClient#changes}. It waits
@@ -23,9 +25,10 @@ public final class Changes implements Iterator<FeedEvent>, AutoCloseable {
    */
   private final BlockingQueue<CompletableFuture<FeedEvent>> received = new LinkedBlockingQueue<>();
 
-  private Flow.Subscription subscription;
+  private Flow.@Nullable Subscription subscription;
   private boolean isRequested;
-  private CompletableFuture<FeedEvent> next; // A result of null marks the end of the feed.
+  private @Nullable CompletableFuture<FeedEvent>
+      next; // A result of null marks the end of the feed.
 
   Changes(Flow.Publisher<FeedEvent> publisher) {
     publisher.subscribe(
@@ -63,7 +66,7 @@ public final class Changes implements Iterator<FeedEvent>, AutoCloseable {
     if (next == null) {
       if (!isRequested) {
         isRequested = true;
-        subscription.request(1);
+        Objects.requireNonNull(subscription).request(1);
       }
       try {
         next = received.take();
@@ -80,7 +83,7 @@ public final class Changes implements Iterator<FeedEvent>, AutoCloseable {
     if (!hasNext()) {
       throw new NoSuchElementException("the change feed has ended");
     }
-    FeedEvent event = next.join();
+    FeedEvent event = Objects.requireNonNull(next).join();
     next = null;
     isRequested = false;
     return event;
@@ -88,7 +91,7 @@ public final class Changes implements Iterator<FeedEvent>, AutoCloseable {
 
   @Override
   public void close() {
-    subscription.cancel();
+    Objects.requireNonNull(subscription).cancel();
     received.add(CompletableFuture.completedFuture(null));
   }
 }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Configures and creates an {@link AittaClient}. The defaults suit most programs. */
 public final class ClientBuilder {
@@ -22,9 +23,9 @@ public final class ClientBuilder {
   private static final int MIN_ANSWER = 64 * 1024;
 
   private final List<URI> nodes = new ArrayList<>();
-  private String token = System.getenv("AITTA_TOKEN");
-  private Path authorities;
-  private String region;
+  private @Nullable String token = System.getenv("AITTA_TOKEN");
+  private @Nullable Path authorities;
+  private @Nullable String region;
   private boolean followsRing = true;
   private Duration ringInterval = Duration.ofSeconds(10);
   private Duration deadline = Duration.ofSeconds(10);
@@ -37,7 +38,7 @@ public final class ClientBuilder {
 
   ClientBuilder() {}
 
-  private static Path file(String name) {
+  private static @Nullable Path file(@Nullable String name) {
     return name == null || name.isBlank() ? null : Path.of(name.strip());
   }
 
@@ -52,7 +53,7 @@ public final class ClientBuilder {
   public ClientBuilder node(String url) {
     boolean http = url.toLowerCase(Locale.ROOT).matches("https?://[^\\s?#]+");
     URI uri = http ? URI.create(url) : null;
-    if (!http || uri.getHost() == null || uri.getPort() == 0 || uri.getPort() > 65535) {
+    if (uri == null || uri.getHost() == null || uri.getPort() == 0 || uri.getPort() > 65535) {
       throw new IllegalArgumentException(
           "'" + url + "' is not the address of a node, such as http://127.0.0.1:8080");
     }
@@ -69,7 +70,7 @@ public final class ClientBuilder {
    *
    * @param secret the token, or null or an empty string to send no token
    */
-  public ClientBuilder token(String secret) {
+  public ClientBuilder token(@Nullable String secret) {
     token = secret;
     return this;
   }
@@ -80,7 +81,7 @@ public final class ClientBuilder {
    *
    * @param pem a PEM file, which is read once when the client is built
    */
-  public ClientBuilder trust(Path pem) {
+  public ClientBuilder trust(@Nullable Path pem) {
     authorities = pem;
     return this;
   }

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Operations that inspect and administer the cluster. If access control is enabled, operations that
@@ -122,7 +123,7 @@ public final class Cluster {
    *
    * @param range the range to repair, or null to repair all ranges
    */
-  public void repair(Integer range) {
+  public void repair(@Nullable Integer range) {
     accepted(TargetBuilder.at("/v1/cluster/repair").with("range", range), RetrySafety.HARMLESS);
   }
 
@@ -132,7 +133,7 @@ public final class Cluster {
    *
    * @param range the range, or null to accept the loss for all {@link #lostRanges}
    */
-  public LossReport acceptLoss(Integer range) {
+  public LossReport acceptLoss(@Nullable Integer range) {
     TargetBuilder target =
         TargetBuilder.at("/v1/cluster/repair").with("range", range).with("accept-loss", true);
     HttpCall call =
@@ -185,7 +186,7 @@ public final class Cluster {
   }
 
   /** Returns the schedule of the continuous backup; null if there is none. */
-  public BackupSchedule backupSchedule() {
+  public @Nullable BackupSchedule backupSchedule() {
     JsonNode settings = report(TargetBuilder.at("/v1/cluster/settings"), JsonNode.class);
     return BackupSchedule.parse(settings.path("backup.schedule").asText());
   }

@@ -4,18 +4,21 @@ import aitta.client.error.PreconditionFailedException;
 import aitta.client.transport.CompletionStages;
 import aitta.core.model.Key;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The compare-and-set loop of {@link AittaClient#compareAndUpdate}: reads a key, computes a new
  * value, and writes it only if the key has not changed in between.
  */
-record CompareAndSet(AsyncAittaClient client, Key key, Function<List<Value>, Value> change) {
+record CompareAndSet(
+    AsyncAittaClient client, Key key, Function<List<Value>, @Nullable Value> change) {
   private static final int MAX_ROUNDS = 32;
   private static final long MAX_PAUSE_MILLIS = 100;
 
@@ -31,7 +34,7 @@ record CompareAndSet(AsyncAittaClient client, Key key, Function<List<Value>, Val
               Value next = change.apply(found.values());
               if (next == null) {
                 return CompletableFuture.completedFuture(
-                    new WriteResult(etag(found), found.context()));
+                    new WriteResult(etag(found), Objects.requireNonNull(found.context())));
               }
               return CompletionStages.composed(
                   client.put(key, next, condition(found)),
@@ -64,7 +67,7 @@ record CompareAndSet(AsyncAittaClient client, Key key, Function<List<Value>, Val
     return etag == null ? WriteOptions.DEFAULT.ifAbsent() : WriteOptions.DEFAULT.ifMatch(etag);
   }
 
-  private static String etag(ReadResult found) {
+  private static @Nullable String etag(ReadResult found) {
     return found instanceof ReadResult.Found one ? one.version().etag() : null;
   }
 }

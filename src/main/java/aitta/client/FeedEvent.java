@@ -7,6 +7,8 @@ import aitta.client.error.BadAnswerException;
 import aitta.core.model.Key;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An event in the change feed of a bucket: either a changed key or a cursor. See {@link
@@ -40,7 +42,7 @@ public sealed interface FeedEvent {
           : List.of(value(line.value(), line.contentType(), line.contentEncoding()));
     }
 
-    private static Value value(byte[] bytes, String type, String encoding) {
+    private static Value value(byte[] bytes, @Nullable String type, @Nullable String encoding) {
       return new Value(bytes, type == null ? Value.OCTET_STREAM : type, encoding);
     }
   }
@@ -58,7 +60,7 @@ public sealed interface FeedEvent {
       if (line.cursor() != null) {
         return new Mark(line.cursor());
       }
-      return new Change(new Key(bucket, KeyText.decode(line.key())), line);
+      return new Change(new Key(bucket, KeyText.decode(Objects.requireNonNull(line.key()))), line);
       // A missing or invalid key causes a RuntimeException.
     } catch (IOException | RuntimeException e) {
       throw new BadAnswerException(

@@ -6,6 +6,7 @@ import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import java.math.BigDecimal;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Options for reading a page of fields from an object in a strong bucket.
@@ -20,10 +21,10 @@ import java.util.Objects;
  */
 public record FieldOptions(
     PartKind kind,
-    String order,
-    BigDecimal min,
-    BigDecimal max,
-    String cursor,
+    @Nullable String order,
+    @Nullable BigDecimal min,
+    @Nullable BigDecimal max,
+    @Nullable String cursor,
     int limit,
     ReadOptions read) {
   private static final int PAGE = 1000;
@@ -51,7 +52,7 @@ public record FieldOptions(
    * Restricts a sorted set to the members whose score is within the bounds. Either bound may be
    * null.
    */
-  public FieldOptions between(BigDecimal lowest, BigDecimal highest) {
+  public FieldOptions between(@Nullable BigDecimal lowest, @Nullable BigDecimal highest) {
     return new FieldOptions(kind, order, lowest, highest, cursor, limit, read);
   }
 
@@ -67,7 +68,7 @@ public record FieldOptions(
             "this is the last page; check that page.next() is not null before requesting another"));
   }
 
-  FieldOptions after(String next) {
+  FieldOptions after(@Nullable String next) {
     return new FieldOptions(kind, order, min, max, next, limit, read);
   }
 
@@ -93,7 +94,7 @@ public record FieldOptions(
         .withExplicitTimeout(read.timeout());
   }
 
-  private static String text(BigDecimal number) {
+  private static @Nullable String text(@Nullable BigDecimal number) {
     return number == null ? null : number.toPlainString();
   }
 }

@@ -18,6 +18,7 @@ import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a key listing that the cluster streams line by line in a single response. Not thread-safe.
@@ -40,10 +41,10 @@ final class KeyStreamReader extends Spliterators.AbstractSpliterator<ListedKey> 
   private final Dispatcher dispatcher;
   private final String bucket;
   private final ListOptions options;
-  private byte[] last;
-  private LineBody lines;
+  private byte @Nullable [] last;
+  private @Nullable LineBody lines;
   // Null unless the reader has fallen back to pagination.
-  private Listing<ListingPage, ListedKey> pages;
+  private @Nullable Listing<ListingPage, ListedKey> pages;
   private int interruptions;
   private boolean finished;
 
@@ -88,7 +89,7 @@ final class KeyStreamReader extends Spliterators.AbstractSpliterator<ListedKey> 
    * Returns the next line, reconnecting if necessary. Returns null at the end of the listing, or
    * after falling back to {@link #pages}.
    */
-  private byte[] line() {
+  private byte @Nullable [] line() {
     while (true) {
       try {
         if (lines == null) {

@@ -3,6 +3,7 @@ package aitta.client;
 import aitta.client.transport.HttpCall;
 import aitta.client.transport.TargetBuilder;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Options for listing the keys of a bucket. Start from {@link #DEFAULT}.
@@ -15,7 +16,12 @@ import java.time.Duration;
  * @param strict see {@link #strictly}
  */
 public record ListOptions(
-    byte[] prefix, byte[] after, Include include, int pageSize, Duration timeout, boolean strict) {
+    byte @Nullable [] prefix,
+    byte @Nullable [] after,
+    Include include,
+    int pageSize,
+    @Nullable Duration timeout,
+    boolean strict) {
   /** Lists all keys, without metadata or values. */
   public static final ListOptions DEFAULT =
       new ListOptions(null, null, Include.KEYS, 1000, null, false);
@@ -28,9 +34,9 @@ public record ListOptions(
     /** Returns the metadata and the value with each key. */
     VALUES("value");
 
-    private final String word;
+    private final @Nullable String word;
 
-    Include(String word) {
+    Include(@Nullable String word) {
       this.word = word;
     }
   }
@@ -41,11 +47,11 @@ public record ListOptions(
     }
   }
 
-  public ListOptions prefix(byte[] bytes) {
+  public ListOptions prefix(byte @Nullable [] bytes) {
     return new ListOptions(bytes, after, include, pageSize, timeout, strict);
   }
 
-  public ListOptions after(byte[] key) {
+  public ListOptions after(byte @Nullable [] key) {
     return new ListOptions(prefix, key, include, pageSize, timeout, strict);
   }
 
@@ -70,7 +76,7 @@ public record ListOptions(
     return new ListOptions(prefix, after, include, pageSize, timeout, true);
   }
 
-  HttpCall call(String bucket, String cursor) {
+  HttpCall call(String bucket, @Nullable String cursor) {
     TargetBuilder target =
         TargetBuilder.bucket(bucket)
             .then("/keys")

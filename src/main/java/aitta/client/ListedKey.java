@@ -3,6 +3,7 @@ package aitta.client;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One entry in a listing of keys.
@@ -15,7 +16,12 @@ import java.util.List;
  *     it does not expire. For a plain value, the expiry time is in {@code versions}.
  * @param versions one version, or several siblings; empty unless metadata was requested
  */
-public record ListedKey(Key key, PartKind kind, Long size, String expires, List<Listed> versions) {
+public record ListedKey(
+    Key key,
+    @Nullable PartKind kind,
+    @Nullable Long size,
+    @Nullable String expires,
+    List<Listed> versions) {
   public ListedKey {
     versions = List.copyOf(versions);
   }
@@ -32,12 +38,12 @@ public record ListedKey(Key key, PartKind kind, Long size, String expires, List<
    *     modified.
    */
   public record Listed(
-      String etag,
-      String contentType,
-      String contentEncoding,
-      String lastModified,
-      Long size,
-      String expires,
-      Boolean deleted,
-      byte[] value) {}
+      @Nullable String etag,
+      @Nullable String contentType,
+      @Nullable String contentEncoding,
+      @Nullable String lastModified,
+      @Nullable Long size,
+      @Nullable String expires,
+      @Nullable Boolean deleted,
+      byte @Nullable [] value) {}
 }

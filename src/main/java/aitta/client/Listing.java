@@ -8,16 +8,17 @@ import java.util.Spliterators;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Iterates over the entries of a paginated listing. It prefetches the next page while the current
  * one is consumed, and never holds more than two pages in memory.
  */
 final class Listing<P, T> extends Spliterators.AbstractSpliterator<T> {
-  private final Function<String, CompletionStage<P>> fetch;
+  private final Function<@Nullable String, CompletionStage<P>> fetch;
   private final Function<P, Iterable<T>> entries;
   private final Function<P, String> next;
-  private CompletionStage<P> coming;
+  private @Nullable CompletionStage<P> coming;
   private Iterator<T> page = Collections.emptyIterator();
   private boolean started;
   private boolean closed;
@@ -28,7 +29,7 @@ final class Listing<P, T> extends Spliterators.AbstractSpliterator<T> {
    * @param fetch fetches the page at a cursor; the cursor of the first page is null
    */
   Listing(
-      Function<String, CompletionStage<P>> fetch,
+      Function<@Nullable String, CompletionStage<P>> fetch,
       Function<P, Iterable<T>> entries,
       Function<P, String> next) {
     super(Long.MAX_VALUE, Spliterator.ORDERED | Spliterator.NONNULL);

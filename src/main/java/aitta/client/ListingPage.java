@@ -13,13 +13,14 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One page of the keys of a bucket.
  *
  * @param next the cursor of the next page, or null on the last page
  */
-record ListingPage(List<ListedKey> keys, String next) {
+record ListingPage(List<ListedKey> keys, @Nullable String next) {
   public ListingPage {
     keys = List.copyOf(keys);
   }

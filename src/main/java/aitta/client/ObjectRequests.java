@@ -8,6 +8,7 @@ import aitta.core.model.Key;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Builds the HTTP requests for operations on a single key. */
 final class ObjectRequests {
@@ -65,7 +66,7 @@ final class ObjectRequests {
    * Builds a request that renews a time to live. The request prefers the key's first owner, which
    * is usually the Raft leader of the key's range.
    */
-  static HttpCall touch(Key key, Duration ttl) {
+  static HttpCall touch(Key key, @Nullable Duration ttl) {
     TargetBuilder target = TargetBuilder.key(key.object()).then("/touch").with("ttl", text(ttl));
     return HttpCall.change("POST", target.toString(), RetrySafety.HARMLESS).on(key, true);
   }
@@ -114,7 +115,7 @@ final class ObjectRequests {
         : match.etags().stream().map(tag -> '"' + tag + '"').collect(Collectors.joining(", "));
   }
 
-  static String text(Duration duration) {
+  static @Nullable String text(@Nullable Duration duration) {
     return duration == null ? null : DurationText.format(duration);
   }
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The read-merge-write loop of {@link AittaClient#update}. Dynamo, SOSP 2007, section 4.4.
@@ -19,7 +20,7 @@ import java.util.function.Function;
 record ReadMergeWrite(
     AsyncAittaClient client,
     Key key,
-    Function<List<Value>, Value> merge,
+    Function<List<Value>, @Nullable Value> merge,
     ReadOptions read,
     WriteOptions write) {
   /**

@@ -1,6 +1,7 @@
 package aitta.client;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Options for a read. Start from {@link #DEFAULT}; a null component selects the default.
@@ -9,7 +10,8 @@ import java.time.Duration;
  * @param strict whether only owners of the key, and no fallback nodes, count towards {@code r}
  * @param timeout how long the cluster may take, 1 ms to 60 s; null for the server's default of 2 s
  */
-public record ReadOptions(String r, Boolean strict, Duration timeout) {
+public record ReadOptions(
+    @Nullable String r, @Nullable Boolean strict, @Nullable Duration timeout) {
   /** Reads with the bucket's default settings. */
   public static final ReadOptions DEFAULT = new ReadOptions(null, null, null);
 

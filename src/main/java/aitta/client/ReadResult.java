@@ -3,7 +3,9 @@ package aitta.client;
 import aitta.core.model.PartKind;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a read: one version, several siblings, a page of fields, or a missing key.
@@ -14,9 +16,10 @@ import java.util.Optional;
 public sealed interface ReadResult {
   /**
    * Returns the opaque causal context of the versions that were read. A context never expires and
-   * is valid on any node. Returns null for a map or set, whose fields each have their own context.
+   * is valid on any node. Returns null for a map or set, whose fields each have their own context,
+   * and for a key of which a batch found no trace.
    */
-  String context();
+  @Nullable String context();
 
   /** Returns all live values in no particular order: none, one, or one for each live sibling. */
   List<Value> values();
@@ -33,7 +36,7 @@ public sealed interface ReadResult {
   /** The key has exactly one live version. */
   record Found(StoredVersion version, String context) implements ReadResult {
     public Value value() {
-      return version.value();
+      return Objects.requireNonNull(version.value());
     }
 
     @Override
@@ -53,7 +56,8 @@ public sealed interface ReadResult {
    * @param versions two or more versions, including tombstones
    * @param etag one ETag that identifies the whole set of siblings
    */
-  record Siblings(List<StoredVersion> versions, String etag, String context) implements ReadResult {
+  record Siblings(List<StoredVersion> versions, @Nullable String etag, String context)
+      implements ReadResult {
     public Siblings {
       versions = List.copyOf(versions);
     }
@@ -82,14 +86,14 @@ public sealed interface ReadResult {
    * @param expires the expiry time, or null if the object does not expire
    * @param next the cursor of the next page, or null on the last page
    */
-  record Fields(PartKind kind, List<Field> fields, Instant expires, String next)
+  record Fields(PartKind kind, List<Field> fields, @Nullable Instant expires, @Nullable String next)
       implements ReadResult {
     public Fields {
       fields = List.copyOf(fields);
     }
 
     @Override
-    public String context() {
+    public @Nullable String context() {
       return null;
     }
 
@@ -108,7 +112,7 @@ public sealed interface ReadResult {
   }
 
   /** The key has no live version: it was never written, was deleted, or has expired. */
-  record Missing(String context) implements ReadResult {
+  record Missing(@Nullable String context) implements ReadResult {
     @Override
     public List<Value> values() {
       return List.of();

@@ -19,6 +19,8 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Converts HTTP responses into the client's result types. */
 final class ResultParser {
@@ -49,7 +51,7 @@ final class ResultParser {
   }
 
   static ReadResult.Fields toFields(HttpCall call, HttpReply reply) {
-    return fields(call, call.key(), json(call, reply, FieldPage.class));
+    return fields(call, Objects.requireNonNull(call.key()), json(call, reply, FieldPage.class));
   }
 
   static ReadResult.Fields fields(HttpCall call, Key object, FieldPage page) {
@@ -121,7 +123,7 @@ final class ResultParser {
         date(call, reply, "Aitta-Expires"));
   }
 
-  private static Instant date(HttpCall call, HttpReply reply, String header) {
+  private static @Nullable Instant date(HttpCall call, HttpReply reply, String header) {
     String text = reply.header(header);
     try {
       return text == null ? null : Instant.from(DateTimeFormatter.RFC_1123_DATE_TIME.parse(text));
@@ -147,7 +149,7 @@ final class ResultParser {
     }
   }
 
-  static Instant instant(String rfc3339) {
+  static @Nullable Instant instant(@Nullable String rfc3339) {
     return rfc3339 == null ? null : Instant.parse(rfc3339);
   }
 

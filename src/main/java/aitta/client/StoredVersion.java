@@ -1,6 +1,7 @@
 package aitta.client;
 
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One version of a key.
@@ -11,7 +12,11 @@ import java.time.Instant;
  * @param lastModified the time of the write, by the clock of the node that coordinated it
  * @param expires the expiry time, or null if the version does not expire
  */
-public record StoredVersion(Value value, String etag, Instant lastModified, Instant expires) {
+public record StoredVersion(
+    @Nullable Value value,
+    @Nullable String etag,
+    @Nullable Instant lastModified,
+    @Nullable Instant expires) {
   public boolean isDeleted() {
     return value == null;
   }

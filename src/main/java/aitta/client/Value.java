@@ -3,6 +3,7 @@ package aitta.client;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A value with its media type. The store never interprets the bytes.
@@ -12,7 +13,7 @@ import java.util.Objects;
  * @param contentEncoding an encoding such as {@code gzip}, or null if the bytes are not encoded.
  *     The client does not decompress values.
  */
-public record Value(byte[] bytes, String contentType, String contentEncoding) {
+public record Value(byte[] bytes, String contentType, @Nullable String contentEncoding) {
   /** Default media type. */
   public static final String OCTET_STREAM = "application/octet-stream";
 
@@ -47,7 +48,7 @@ public record Value(byte[] bytes, String contentType, String contentEncoding) {
   }
 
   @Override
-  public boolean equals(Object other) {
+  public boolean equals(@Nullable Object other) {
     return other instanceof Value that
         && Arrays.equals(bytes, that.bytes)
         && contentType.equals(that.contentType)

@@ -10,6 +10,7 @@ import aitta.client.transport.LineBody;
 import aitta.client.transport.RetryPolicy;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -18,6 +19,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One subscriber's subscription to the change feed of a bucket. If the connection breaks, the feed
@@ -46,13 +48,13 @@ final class Watch implements Flow.Subscription {
   private final AtomicLong demand = new AtomicLong();
   // The number of drain() calls not yet processed.
   private final AtomicInteger pendingDrains = new AtomicInteger();
-  private volatile RuntimeException stopped; // The failure passed to stop(), if any.
+  private volatile @Nullable RuntimeException stopped; // The failure passed to stop(), if any.
   private volatile boolean cancelled;
 
   // The following fields are accessed only by the thread that is running the drain loop.
   private WatchOptions options; // Updated with each cursor received.
-  private CompletableFuture<HttpReply> opening;
-  private LineBody lines; // Null while connecting.
+  private CompletableFuture<HttpReply> opening = new CompletableFuture<>();
+  private @Nullable LineBody lines; // Null while connecting.
   private long lastReceivedNanos;
   private boolean hasBegun;
   // The number of recent disconnects, which determines the reconnect backoff.
@@ -207,7 +209,7 @@ final class Watch implements Flow.Subscription {
 
   private void emitEvents() throws IOException {
     while (demand.get() > 0 && !cancelled && stopped == null) {
-      byte[] line = lines.poll();
+      byte[] line = Objects.requireNonNull(lines).poll();
       if (line == null) {
         onNoLineAvailable();
         return;
@@ -225,7 +227,7 @@ final class Watch implements Flow.Subscription {
   }
 
   private void onNoLineAvailable() {
-    if (!lines.isFinished()) {
+    if (!Objects.requireNonNull(lines).isFinished()) {
       if (dispatcher.nanos() - lastReceivedNanos > idleTimeout.toNanos()) {
         reopen();
       }
@@ -262,7 +264,7 @@ final class Watch implements Flow.Subscription {
     end.complete(null);
   }
 
-  private static void close(LineBody body) {
+  private static void close(@Nullable LineBody body) {
     if (body != null) {
       body.close();
     }

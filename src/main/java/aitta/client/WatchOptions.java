@@ -2,6 +2,7 @@ package aitta.client;
 
 import aitta.client.transport.HttpCall;
 import aitta.client.transport.TargetBuilder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Options for watching the change feed of a bucket. Start from {@link #DEFAULT}.
@@ -16,7 +17,7 @@ import aitta.client.transport.TargetBuilder;
  * @param waits whether the feed stays open for new changes after it has caught up
  */
 public record WatchOptions(
-    byte[] prefix, String since, boolean values, String part, boolean waits) {
+    byte @Nullable [] prefix, String since, boolean values, @Nullable String part, boolean waits) {
   /** Watches all future changes, without values. */
   public static final WatchOptions DEFAULT = new WatchOptions(null, "now", false, null, true);
 

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Options for a write or delete. Start from {@link #DEFAULT}; a null component selects the default.
@@ -18,7 +19,12 @@ import java.util.UUID;
  *     string generates a new key for each call, and null sends no key.
  */
 public record WriteOptions(
-    Basis basis, String w, Boolean strict, Duration timeout, Duration ttl, String id) {
+    Basis basis,
+    @Nullable String w,
+    @Nullable Boolean strict,
+    @Nullable Duration timeout,
+    @Nullable Duration ttl,
+    @Nullable String id) {
   /** Overwrites the key unconditionally, with the bucket's default settings. */
   public static final WriteOptions DEFAULT =
       new WriteOptions(Overwrite.INSTANCE, null, null, null, null, null);
@@ -73,7 +79,8 @@ public record WriteOptions(
 
   /** Replaces exactly the versions that were read. */
   public WriteOptions after(ReadResult read) {
-    return after(read.context());
+    return after(
+        Objects.requireNonNull(read.context(), "context must not be null; this result has none"));
   }
 
   /** Replaces nothing: the new version becomes a sibling of the existing versions. */
@@ -114,7 +121,7 @@ public record WriteOptions(
     return new WriteOptions(basis, w, strict, limit, ttl, id);
   }
 
-  public WriteOptions ttl(Duration time) {
+  public WriteOptions ttl(@Nullable Duration time) {
     return new WriteOptions(basis, w, strict, timeout, time, id);
   }
 
@@ -133,7 +140,7 @@ public record WriteOptions(
    *
    * @param id 1 to 128 visible ASCII characters, different for each write to the same key
    */
-  public WriteOptions once(String id) {
+  public WriteOptions once(@Nullable String id) {
     return new WriteOptions(basis, w, strict, timeout, ttl, id);
   }
 
@@ -157,7 +164,7 @@ public record WriteOptions(
    * Returns the idempotency key to send with all attempts of one call, generating one if {@code id}
    * is empty. Returns null if the write has no idempotency key.
    */
-  String idOfCall() {
+  @Nullable String idOfCall() {
     return id != null && id.isEmpty() ? UUID.randomUUID().toString() : id;
   }
 }

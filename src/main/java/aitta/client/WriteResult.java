@@ -1,5 +1,7 @@
 package aitta.client;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The result of an acknowledged write.
  *
@@ -7,4 +9,4 @@ package aitta.client;
  * @param context the causal context that covers exactly the new version and the versions it
  *     superseded. Pass it to {@link WriteOptions#after} to write again without reading first.
  */
-public record WriteResult(String etag, String context) {}
+public record WriteResult(@Nullable String etag, String context) {}

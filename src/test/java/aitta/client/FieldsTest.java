@@ -166,7 +166,7 @@ class FieldsTest {
         ScriptedResponse.json(
             200,
             "{\"results\":[{\"status\":204,\"etag\":\"e\",\"context\":\"c\"},"
-                + "{\"status\":200,\"value\":\"Mw==\",\"contentType\":\"text/plain\"},"
+                + "{\"status\":200,\"value\":\"Mw==\",\"contentType\":\"text/plain\",\"context\":\"c\"},"
                 + "{\"status\":200,\"kind\":\"map\",\"fields\":[{\"field\":\"a\",\"number\":\"3\"}]}]}"));
     List<BatchResult> results =
         client.batch(

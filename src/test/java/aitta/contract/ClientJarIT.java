@@ -56,11 +56,15 @@ class ClientJarIT {
 
   /** Returns the class path of the three jars that jackson-databind brings. */
   private static String jackson() {
+    return jars("jackson-(core|databind|annotations)", 3);
+  }
+
+  private static String jars(String names, int count) {
     List<String> jars =
         Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
-            .filter(entry -> entry.matches(".*/jackson-(core|databind|annotations)-[0-9.]+\\.jar"))
+            .filter(entry -> entry.matches(".*/" + names + "-[0-9.]+\\.jar"))
             .toList();
-    assertThat(jars).hasSize(3);
+    assertThat(jars).hasSize(count);
     return String.join(File.pathSeparator, jars);
   }
 
@@ -68,13 +72,14 @@ class ClientJarIT {
    * A program loads only some of the classes, so this test checks the references of all of them.
    */
   @Test
-  void everyClassThatTheClientRefersToIsInItsJarOrInJackson() {
+  void everyClassThatTheClientRefersToIsInItsJarOrItsDependencies() {
     assertThat(jar).exists();
+    String declared = jackson() + File.pathSeparator + jars("jspecify", 1);
     StringWriter missing = new StringWriter();
     PrintWriter out = new PrintWriter(missing, true);
     ToolProvider.findFirst("jdeps")
         .orElseThrow()
-        .run(out, out, "--missing-deps", "--multi-release", "17", "-cp", jackson(), "" + jar);
+        .run(out, out, "--missing-deps", "--multi-release", "17", "-cp", declared, "" + jar);
     assertThat(missing.toString()).isBlank();
   }
 

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -39,7 +40,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class BackupCommand extends ClientSubcommand {
   @Parameters(arity = "0..1", paramLabel = "NAME", description = "Name of the backup.")
-  private String name;
+  private @Nullable String name;
 
   @Option(names = "--status", description = "Only show the progress of an existing backup.")
   private boolean statusOnly;
@@ -48,14 +49,14 @@ public final class BackupCommand extends ClientSubcommand {
       names = "--every",
       paramLabel = "TIME",
       description = "Write an incremental backup at this interval, such as 1m (minimum: 1s).")
-  private Duration every;
+  private @Nullable Duration every;
 
   @Option(
       names = "--keep",
       paramLabel = "TIME",
       description =
           "How far back a restore can go. A running backup keeps its value; a new one gets 7d.")
-  private Duration keep;
+  private @Nullable Duration keep;
 
   @Option(names = "--stop", description = "Stop a continuous backup that was started with --every.")
   private boolean stop;
@@ -84,7 +85,11 @@ public final class BackupCommand extends ClientSubcommand {
       statusOnly = true;
     }
     statusOnly |= stop;
-    BackupReport[] now = {begin(client)};
+    return backUp(client, name);
+  }
+
+  private int backUp(AittaClient client, String name) throws InterruptedException {
+    BackupReport[] now = {begin(client, name)};
     boolean finished = isOver(now[0]);
     if (!statusOnly && waiting.isWanted()) {
       ProgressBar bar = progress.bar(console(), "backup " + name, "nodes");
@@ -112,7 +117,7 @@ public final class BackupCommand extends ClientSubcommand {
     return unsavedNodes.isEmpty() && !now[0].nodes().isEmpty() ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
-  private BackupReport begin(AittaClient client) {
+  private BackupReport begin(AittaClient client, String name) {
     Cluster cluster = client.cluster();
     if (!stop && every == null && keep == null) {
       return statusOnly ? cluster.backupStatus(name) : cluster.backup(name);

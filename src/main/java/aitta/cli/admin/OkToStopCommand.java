@@ -11,6 +11,8 @@ import aitta.client.error.AittaException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -33,9 +35,9 @@ public final class OkToStopCommand extends ClientSubcommand {
       description = "Repeat the check until it succeeds, for at most this time, such as 10m.")
   private Duration limit = Duration.ZERO;
 
-  private StopReport report; // of the last check; null if that check failed
-  private AittaException failure;
-  private String lastNotice = "";
+  private @Nullable StopReport report; // of the last check; null if that check failed
+  private @Nullable AittaException failure;
+  private @Nullable String lastNotice = "";
 
   @Override
   protected int run(AittaClient client) throws InterruptedException {
@@ -67,8 +69,11 @@ public final class OkToStopCommand extends ClientSubcommand {
     }
     boolean isOk = report != null && report.ok();
     if (!isOk && !limit.isZero()) {
-      String why = report == null ? failure.getMessage() : report.obstacles().get(0).reason();
-      if (!why.equals(lastNotice)) {
+      String why =
+          report == null
+              ? Objects.requireNonNull(failure).getMessage()
+              : report.obstacles().get(0).reason();
+      if (!Objects.equals(why, lastNotice)) {
         lastNotice = why;
         printNotice("Waiting: " + why);
       }

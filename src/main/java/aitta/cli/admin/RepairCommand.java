@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -33,7 +34,7 @@ public final class RepairCommand extends ClientSubcommand {
       names = "--range",
       paramLabel = "N",
       description = "Repair only this range (default: all).")
-  private Integer range;
+  private @Nullable Integer range;
 
   @Option(names = "--status", description = "Only show the state of the ranges.")
   private boolean statusOnly;

@@ -11,6 +11,8 @@ import aitta.cli.output.ProgressBar;
 import aitta.cli.subcommand.ClientSubcommand;
 import aitta.client.AittaClient;
 import aitta.client.error.AittaException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -32,7 +34,7 @@ public final class ReplicasCommand extends ClientSubcommand {
       description =
           "A number of replicas such as 5, or a number per region such as eu=3,us=3. A region is a"
               + " prefix of zone names, and * matches all other zones.")
-  private String plan;
+  private @Nullable String plan;
 
   @Option(
       names = "--dry-run",
@@ -41,7 +43,7 @@ public final class ReplicasCommand extends ClientSubcommand {
 
   @Mixin private WaitOptions waiting;
   @Mixin private ProgressOptions progress;
-  private ReplicationReport latest;
+  private @Nullable ReplicationReport latest;
   // The most replicas that any report has shown as still to be copied or dropped.
   private int total;
 
@@ -59,7 +61,7 @@ public final class ReplicasCommand extends ClientSubcommand {
 
   private ReplicationReport send(AittaClient client) {
     if (dryRun) {
-      return client.cluster().planReplicas(plan);
+      return client.cluster().planReplicas(Objects.requireNonNull(plan));
     }
     ReplicationReport before = client.cluster().replicas();
     ReplicationReport after = plan == null ? before : client.cluster().setReplicas(plan);
@@ -68,25 +70,25 @@ public final class ReplicasCommand extends ClientSubcommand {
   }
 
   private int await(AittaClient client) throws InterruptedException {
-    String wanted = latest.plan();
+    String wanted = latest().plan();
     ProgressBar bar = progress.bar(console(), "replicas " + wanted, "replicas");
     total = remaining();
     boolean isOver =
         waiting.until(
             () -> {
               refresh(client);
-              bar.heldUpBy(latest.heldUpBy());
+              bar.heldUpBy(latest().heldUpBy());
               bar.update(total - remaining(), total - remaining(), total);
-              return latest.rangesChanging() == 0 || !latest.plan().equals(wanted);
+              return latest().rangesChanging() == 0 || !latest().plan().equals(wanted);
             });
-    if (!latest.plan().equals(wanted)) {
+    if (!latest().plan().equals(wanted)) {
       bar.endLine();
-      printNotice("Another request has replaced the plan with " + latest.plan() + ".");
+      printNotice("Another request has replaced the plan with " + latest().plan() + ".");
       return ExitCodes.FAILED;
     }
     bar.end(total - remaining(), isOver);
     if (!isOver) {
-      HeldUpBy.advice(latest.heldUpBy()).ifPresent(this::printNotice);
+      HeldUpBy.advice(latest().heldUpBy()).ifPresent(this::printNotice);
     }
     return isOver ? ExitCodes.OK : ExitCodes.UNAVAILABLE;
   }
@@ -95,7 +97,7 @@ public final class ReplicasCommand extends ClientSubcommand {
     try {
       ReplicationReport report = client.cluster().replicas();
       // After a failover, the report can come from a node that has not received the plan yet.
-      if (report.planVersion() >= latest.planVersion()) {
+      if (report.planVersion() >= latest().planVersion()) {
         latest = report;
         total = Math.max(total, remaining());
       }
@@ -106,25 +108,29 @@ public final class ReplicasCommand extends ClientSubcommand {
     }
   }
 
+  private ReplicationReport latest() {
+    return Objects.requireNonNull(latest);
+  }
+
   private int remaining() {
     return toCopy() + toDrop();
   }
 
   private int toCopy() {
-    return latest.nodes().stream().mapToInt(ReplicationReport.Node::rangesToReceive).sum();
+    return latest().nodes().stream().mapToInt(ReplicationReport.Node::rangesToReceive).sum();
   }
 
   private int toDrop() {
-    return latest.nodes().stream().mapToInt(ReplicationReport.Node::rangesToDrop).sum();
+    return latest().nodes().stream().mapToInt(ReplicationReport.Node::rangesToDrop).sum();
   }
 
   private void print() {
     boolean forPeople = isForPeople();
     if (forPeople) {
-      printf("%s %s: %s%n%n", dryRun ? "Proposed plan" : "Plan", latest.plan(), summary());
+      printf("%s %s: %s%n%n", dryRun ? "Proposed plan" : "Plan", latest().plan(), summary());
     }
     printTable(
-        new Columns<>(latest.nodes())
+        new Columns<>(latest().nodes())
             .add("NODE", node -> node.id())
             .add("ZONE", node -> node.zone())
             .add("REGION", node -> node.region())
@@ -136,21 +142,21 @@ public final class ReplicasCommand extends ClientSubcommand {
             .add("PLANNED-SIZE", node -> StatusCommand.size(node.bytesPlanned(), forPeople))
             .report(latest));
     if (forPeople) {
-      latest.heldUpBy().forEach(node -> printf("%n%s%n", node.describeMoves()));
+      latest().heldUpBy().forEach(node -> printf("%n%s%n", node.describeMoves()));
     }
   }
 
   private String summary() {
-    if (latest.rangesChanging() == 0) {
-      return "all " + latest.ranges() + " ranges have their planned owners.";
+    if (latest().rangesChanging() == 0) {
+      return "all " + latest().ranges() + " ranges have their planned owners.";
     }
     return String.format(
         "%d of %d ranges %s, with %d replicas to copy (about %s) and %d to drop.",
-        latest.rangesChanging(),
-        latest.ranges(),
+        latest().rangesChanging(),
+        latest().ranges(),
         dryRun ? "would change" : "are changing",
         toCopy(),
-        Amounts.bytes(latest.bytesToCopy()),
+        Amounts.bytes(latest().bytesToCopy()),
         toDrop());
   }
 }

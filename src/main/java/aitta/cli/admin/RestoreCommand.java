@@ -27,9 +27,11 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -69,7 +71,7 @@ public final class RestoreCommand extends ClientSubcommand {
               + " credentials as on the nodes.")
   private List<String> locations;
 
-  private List<BackupStorage> folders;
+  private List<BackupStorage> folders = List.of();
 
   @Option(
       names = "--merge",
@@ -92,7 +94,7 @@ public final class RestoreCommand extends ClientSubcommand {
       names = "--from-range",
       paramLabel = "N",
       description = "Resume a failed restore at this range. The target need not be empty.")
-  private Integer fromRange;
+  private @Nullable Integer fromRange;
 
   @Option(
       names = "--at",
@@ -100,22 +102,22 @@ public final class RestoreCommand extends ClientSubcommand {
       description =
           "Restore the state at this time, such as 2026-12-21T10:15:00Z (default: the"
               + " latest state). Requires a backup that was started with --every.")
-  private Instant at;
+  private @Nullable Instant at;
 
   @Option(names = "--bucket", paramLabel = "BUCKET", description = "Restore only this bucket.")
-  private String bucket;
+  private @Nullable String bucket;
 
   @Option(
       names = "--prefix",
       paramLabel = "KEY",
       description = "Restore only keys with this prefix; requires --bucket.")
-  private String prefix;
+  private @Nullable String prefix;
 
   @Option(
       names = "--as",
       paramLabel = "BUCKET",
       description = "Restore into a bucket with this name; requires --bucket.")
-  private String as;
+  private @Nullable String as;
 
   @Mixin private KeyNames keys;
 
@@ -148,7 +150,7 @@ public final class RestoreCommand extends ClientSubcommand {
       throw usageError("--verify-only and --no-verify contradict each other; give only one");
     }
     folders = locations.stream().map(this::storageAt).toList();
-    byte[] start = keys.parse(prefix, this);
+    byte[] start = keys.parseIfGiven(prefix, this);
     Selection selection =
         new Selection(
             bucket, start == null ? new byte[0] : start, as == null ? null : validBucket(as));
@@ -179,7 +181,8 @@ public final class RestoreCommand extends ClientSubcommand {
   }
 
   /** Returns why the backup cannot provide what was asked for, or null if it can. */
-  private String refusalOfBackup(SavedCluster backup, Selection selection) throws IOException {
+  private @Nullable String refusalOfBackup(SavedCluster backup, Selection selection)
+      throws IOException {
     if (!backup.missing().isEmpty() && !partial) {
       return "the files of "
           + String.join(", ", backup.missing())
@@ -196,7 +199,7 @@ public final class RestoreCommand extends ClientSubcommand {
           .formatted(fromRange, backup.ranges() - 1);
     }
     TimeSpan span = at == null ? null : backup.span();
-    if (span != null && at.isAfter(span.until().plus(TIME_TOLERANCE))) {
+    if (span != null && Objects.requireNonNull(at).isAfter(span.until().plus(TIME_TOLERANCE))) {
       return "the backup covers the period %s, which does not include %s; omit --at to restore its latest state"
           .formatted(span, at);
     }
@@ -219,7 +222,8 @@ public final class RestoreCommand extends ClientSubcommand {
    * @param wanted the keys to search for, or null to only count
    * @return null if a wanted live key was found; otherwise the number of live keys by bucket
    */
-  private Map<String, Long> contentsUnlessFound(Selection wanted) throws IOException {
+  private @Nullable Map<String, Long> contentsUnlessFound(@Nullable Selection wanted)
+      throws IOException {
     Map<String, Long> contents = new TreeMap<>();
     long now = System.currentTimeMillis();
     boolean[] isFound = {false};
@@ -257,7 +261,7 @@ public final class RestoreCommand extends ClientSubcommand {
   }
 
   /** Returns why the backup cannot be restored into the cluster, or null if it can. */
-  private String refusalOfCluster(AittaClient client, Selection selection) {
+  private @Nullable String refusalOfCluster(AittaClient client, Selection selection) {
     ClusterReport cluster = client.cluster().status();
     List<String> nodesNotUp =
         cluster.nodes().stream()
@@ -325,7 +329,8 @@ public final class RestoreCommand extends ClientSubcommand {
     document.put("savedUntil", backup.savedUntil());
     printTable(List.of("NODE", "FROM", "UNTIL"), rows, document);
     printNotice(
-        "Backup '%s' can be restored. It contains %s.".formatted(backup.name(), list(contents)));
+        "Backup '%s' can be restored. It contains %s."
+            .formatted(backup.name(), list(Objects.requireNonNull(contents))));
     return ExitCodes.OK;
   }
 

@@ -7,6 +7,7 @@ import aitta.cli.output.Columns;
 import aitta.cli.subcommand.ClientSubcommand;
 import aitta.client.AittaClient;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,7 +25,7 @@ public final class ScrubCommand extends ClientSubcommand {
   private boolean statusOnly;
 
   @Mixin private WaitOptions waiting;
-  private ScrubReport report;
+  private @Nullable ScrubReport report;
 
   @Override
   protected int run(AittaClient client) throws InterruptedException {
@@ -54,7 +55,7 @@ public final class ScrubCommand extends ClientSubcommand {
     return report.nodes().stream().filter(one -> !one.running()).map(ScrubReport.Node::id).toList();
   }
 
-  private static String names(List<String> all) {
+  private static @Nullable String names(List<String> all) {
     return all.isEmpty() ? null : String.join(", ", all);
   }
 }

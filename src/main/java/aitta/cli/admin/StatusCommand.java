@@ -11,6 +11,7 @@ import aitta.client.AittaClient;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
 /** {@code aitta status}: shows the nodes, the transfers between them, and the alerts. */
@@ -40,7 +41,7 @@ public final class StatusCommand extends ClientSubcommand {
     return report.plan() != null && report.plan().contains("=") ? " (" + report.plan() + ")" : "";
   }
 
-  private void printUpgrade(ClusterReport.Upgrade upgrade) {
+  private void printUpgrade(ClusterReport.@Nullable Upgrade upgrade) {
     if (upgrade != null && upgrade.level() < upgrade.newestLevel()) {
       printf(
           "%nThe upgrade from feature level %d to %d can still be rolled back.%n%s.%n",
@@ -66,7 +67,7 @@ public final class StatusCommand extends ClientSubcommand {
             .collect(Collectors.joining(", "));
   }
 
-  static Object size(Long bytes, boolean forPeople) {
+  static @Nullable Object size(@Nullable Long bytes, boolean forPeople) {
     return bytes != null && forPeople ? Amounts.bytes(bytes) : bytes;
   }
 

@@ -6,6 +6,7 @@ import aitta.client.AittaClient;
 import aitta.client.WriteOptions;
 import java.math.BigDecimal;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -35,7 +36,7 @@ public final class AddCommand extends DataSubcommand {
       paramLabel = "TIME",
       description =
           "Time to live of a counter that this command creates, or of all fields of the key.")
-  private Duration ttl;
+  private @Nullable Duration ttl;
 
   @Override
   protected int run(AittaClient client) {

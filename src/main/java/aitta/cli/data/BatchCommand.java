@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -76,7 +77,7 @@ public final class BatchCommand extends DataSubcommand {
       arity = "0..1",
       paramLabel = "FILE",
       description = "File of operations; omit it or use - for standard input.")
-  private Path file;
+  private @Nullable Path file;
 
   @Option(
       names = "--size",
@@ -89,7 +90,7 @@ public final class BatchCommand extends DataSubcommand {
       names = "--w",
       paramLabel = "N",
       description = "Replicas that must store a write, as for put.")
-  private String w;
+  private @Nullable String w;
 
   @Mixin private ReadFlags read;
 
@@ -205,7 +206,10 @@ public final class BatchCommand extends DataSubcommand {
   }
 
   private static Key key(BatchRequest.Operation read) {
-    Key key = new Key(read.bucket(), KeyText.decode(read.key()));
+    Key key =
+        new Key(
+            Objects.requireNonNull(read.bucket()),
+            KeyText.decode(Objects.requireNonNull(read.key())));
     Map<PartKind, String> parts = new EnumMap<>(PartKind.class);
     parts.put(PartKind.MAP, read.map());
     parts.put(PartKind.SET, read.set());
@@ -223,7 +227,7 @@ public final class BatchCommand extends DataSubcommand {
         .orElse(key);
   }
 
-  private static boolean isAny(Object... fields) {
+  private static boolean isAny(@Nullable Object... fields) {
     return Stream.of(fields).anyMatch(Objects::nonNull);
   }
 

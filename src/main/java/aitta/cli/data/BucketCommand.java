@@ -19,6 +19,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -88,7 +89,7 @@ public final class BucketCommand implements Runnable {
         names = "--prefix",
         paramLabel = "NAME",
         description = "List only buckets with this prefix.")
-    private String prefix;
+    private @Nullable String prefix;
 
     @Option(
         names = {"-l", "--long"},
@@ -215,7 +216,7 @@ public final class BucketCommand implements Runnable {
     return after;
   }
 
-  private static Object shown(Object value) {
+  private static Object shown(@Nullable Object value) {
     return value == null ? "none" : value;
   }
 

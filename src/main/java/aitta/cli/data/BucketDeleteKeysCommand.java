@@ -9,6 +9,7 @@ import aitta.cli.subcommand.ClientSubcommand;
 import aitta.cli.subcommand.KeyNames;
 import aitta.client.AittaClient;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -31,7 +32,7 @@ final class BucketDeleteKeysCommand extends ClientSubcommand {
       names = "--prefix",
       paramLabel = "KEY",
       description = "Delete only keys with this prefix.")
-  private String prefix;
+  private @Nullable String prefix;
 
   @Option(names = "--all", description = "Delete all keys of the bucket.")
   private boolean all;
@@ -46,11 +47,11 @@ final class BucketDeleteKeysCommand extends ClientSubcommand {
     if (all == (prefix != null)) {
       throw usageError("specify the keys to delete with either --prefix KEY or --all");
     }
-    if (!all && prefix.isEmpty()) {
+    if (prefix != null && prefix.isEmpty()) {
       throw usageError("--prefix must not be empty; use --all to delete all keys");
     }
     String statusUrl =
-        all
+        prefix == null
             ? client.buckets().deleteAllKeys(validBucket(bucket))
             : client.buckets().deleteKeys(validBucket(bucket), names.parse(prefix, this));
     if (statusUrl == null || !waiting.isWanted()) {

@@ -12,6 +12,7 @@ import aitta.client.AittaClient;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -28,7 +29,7 @@ public final class ConflictsCommand extends ClientSubcommand {
       arity = "0..1",
       paramLabel = "BUCKET",
       description = "Bucket to search (default: all buckets).")
-  private String bucket;
+  private @Nullable String bucket;
 
   @Mixin private KeyNames names;
 

@@ -23,6 +23,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -47,7 +48,7 @@ public final class ExportCommand extends ClientSubcommand {
       arity = "0..1",
       paramLabel = "FILE",
       description = "Output file; omit it or use - for standard output, which cannot be resumed.")
-  private Path file;
+  private @Nullable Path file;
 
   @Option(
       names = "--format",
@@ -55,13 +56,13 @@ public final class ExportCommand extends ClientSubcommand {
       description =
           "File format: ndjson or tar (default: from the extension of FILE, otherwise"
               + " ndjson).")
-  private Format format;
+  private @Nullable Format format;
 
   @Option(
       names = "--prefix",
       paramLabel = "KEY",
       description = "Export only keys with this prefix.")
-  private String prefix;
+  private @Nullable String prefix;
 
   @Option(names = "--verify", description = "Read the file back and compare it with the cluster.")
   private boolean verify;
@@ -73,7 +74,7 @@ public final class ExportCommand extends ClientSubcommand {
       names = "--checkpoint",
       paramLabel = "FILE",
       description = "File that records the progress (default: FILE.checkpoint).")
-  private Path checkpoint;
+  private @Nullable Path checkpoint;
 
   @Option(
       names = "--data-dir",
@@ -81,7 +82,7 @@ public final class ExportCommand extends ClientSubcommand {
       description =
           "Read the data directory of a stopped node instead of the cluster. The directory is not"
               + " changed. This needs a FILE, and cannot be resumed.")
-  private Path dataDir;
+  private @Nullable Path dataDir;
 
   @Mixin private KeyNames names;
   @Mixin private ProgressOptions progress;
@@ -98,57 +99,61 @@ public final class ExportCommand extends ClientSubcommand {
 
   @Override
   protected int run(AittaClient client) throws IOException, InterruptedException {
-    boolean standard = file == null || file.toString().equals("-");
-    byte[] begin = names.parse(prefix, this);
-    Format form = format != null ? format : Format.of(standard ? "" : file.toString());
+    Path target = file == null || file.toString().equals("-") ? null : file;
+    byte[] begin = names.parseIfGiven(prefix, this);
+    Format form = format != null ? format : Format.of(target == null ? "" : target.toString());
     if (form.isTable()) {
       throw usageError(
           "export supports only ndjson and tar, because csv and tsv cannot represent all"
               + " stored data");
     }
     ProgressBar bar = progress.bar(console(), "export", "keys");
-    if (!standard && file.toString().matches(".*[.]t?gz")) {
+    if (target != null && target.toString().matches(".*[.]t?gz")) {
       throw usageError(
           "export does not compress its output; omit FILE and use a pipe: | gzip > " + file);
     }
     if (dataDir != null) {
-      if (standard || checkpoint != null) {
+      if (target == null || checkpoint != null) {
         throw usageError("--data-dir needs a FILE, and cannot be combined with --checkpoint");
       }
       return exportDirectory(client, form, begin, bar);
     }
     Export export = new Export(client, validBucket(bucket), form, begin, bar);
-    if (standard) {
+    if (target == null) {
       if (verify) {
         throw usageError("--verify needs a FILE to read back");
       }
       export.to(console().strictOutput());
       return ExitCodes.OK;
     }
-    Path checkpointFile = checkpoint != null ? checkpoint : Transfers.checkpointPath(file);
-    String refusal = export.to(file, checkpointFile, restart);
+    Path checkpointFile = checkpoint != null ? checkpoint : Transfers.checkpointPath(target);
+    String refusal = export.to(target, checkpointFile, restart);
     if (refusal != null) {
       throw usageError(refusal);
     }
     return report(client, form, begin, export.items());
   }
 
-  private int exportDirectory(AittaClient client, Format form, byte[] begin, ProgressBar bar)
+  private int exportDirectory(
+      AittaClient client, Format form, byte @Nullable [] begin, ProgressBar bar)
       throws IOException, InterruptedException {
     if (Files.exists(file) && !(restart && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))) {
       throw usageError(file + " exists already; --restart overwrites a regular file");
     }
     Selection keys = new Selection(validBucket(bucket), begin == null ? new byte[0] : begin, null);
     List<String> damage = new ArrayList<>();
-    StoppedNode node = new StoppedNode(dataDir, key -> keys.target(key) != null, damage::add);
-    long items = new DirectoryExport(node, form, bar).to(file);
+    StoppedNode node =
+        new StoppedNode(
+            Objects.requireNonNull(dataDir), key -> keys.target(key) != null, damage::add);
+    long items = new DirectoryExport(node, form, bar).to(Objects.requireNonNull(file));
     damage.forEach(what -> printNotice("aitta: damaged data was skipped: " + what));
     int code = report(client, form, begin, items);
     return damage.isEmpty() ? code : ExitCodes.FAILED;
   }
 
   /** Verifies the file if that was requested, prints the result, and returns the exit code. */
-  private int report(AittaClient client, Format form, byte[] begin, long items) throws IOException {
+  private int report(AittaClient client, Format form, byte @Nullable [] begin, long items)
+      throws IOException {
     long different = verify ? countDifferences(client, form) : 0;
     record Document(
         String bucket, @Nullable String prefix, long keys, boolean verified, long different) {}

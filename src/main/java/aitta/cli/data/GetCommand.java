@@ -14,6 +14,7 @@ import aitta.core.model.PartKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -36,13 +37,13 @@ public final class GetCommand extends DataSubcommand {
       names = "--sibling",
       paramLabel = "ETAG",
       description = "Print the sibling with this ETag.")
-  private String sibling;
+  private @Nullable String sibling;
 
   @Option(
       names = "--order",
       paramLabel = "ORDER",
       description = "Order of a sorted set: highest, lowest or name (default: highest).")
-  private Order order;
+  private @Nullable Order order;
 
   @Option(
       names = "--limit",
@@ -54,7 +55,7 @@ public final class GetCommand extends DataSubcommand {
       names = {"-f", "--file"},
       paramLabel = "FILE",
       description = "Write the value to this file.")
-  private Path file;
+  private @Nullable Path file;
 
   private enum Order {
     HIGHEST,

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -50,7 +51,7 @@ public final class ImportCommand extends DataSubcommand {
       arity = "0..1",
       paramLabel = "FILE",
       description = "Input file; omit it or use - for standard input.")
-  private Path file;
+  private @Nullable Path file;
 
   @Option(
       names = "--format",
@@ -58,7 +59,7 @@ public final class ImportCommand extends DataSubcommand {
       description =
           "File format: ndjson, tar, csv or tsv (default: from the extension of FILE,"
               + " otherwise ndjson).")
-  private Format format;
+  private @Nullable Format format;
 
   @Option(
       names = "--verify",
@@ -74,7 +75,7 @@ public final class ImportCommand extends DataSubcommand {
       names = "--skip-bad",
       paramLabel = "FILE",
       description = "Skip lines that cannot be imported, and append them to FILE.")
-  private Path bad;
+  private @Nullable Path bad;
 
   @Option(names = "--restart", description = "Ignore the checkpoint and start from the beginning.")
   private boolean restart;
@@ -83,7 +84,7 @@ public final class ImportCommand extends DataSubcommand {
       names = "--checkpoint",
       paramLabel = "FILE",
       description = "File that records the progress (default: FILE.checkpoint; none for a pipe).")
-  private Path checkpoint;
+  private @Nullable Path checkpoint;
 
   @Mixin private ProgressOptions progress;
 
@@ -96,7 +97,7 @@ public final class ImportCommand extends DataSubcommand {
    * Returns the default path of the checkpoint file, or null if the input is not a regular file or
    * its directory is not writable.
    */
-  private static Path defaultCheckpoint(Path file) {
+  private static @Nullable Path defaultCheckpoint(Path file) {
     Path checkpointFile = Transfers.checkpointPath(file);
     Path folder = checkpointFile.toAbsolutePath().getParent();
     return Files.isRegularFile(file) && Files.isWritable(folder) ? checkpointFile : null;
@@ -104,10 +105,11 @@ public final class ImportCommand extends DataSubcommand {
 
   @Override
   protected int run(AittaClient client) throws IOException {
-    boolean standard = file == null || file.toString().equals("-");
-    Format form = format != null ? format : Format.of(standard ? "" : file.toString());
+    Path source = file == null || file.toString().equals("-") ? null : file;
+    Format form = format != null ? format : Format.of(source == null ? "" : source.toString());
     ProgressBar bar = progress.bar(console(), verifyOnly ? "compare" : "import", "keys");
-    Path checkpointFile = checkpoint != null || standard ? checkpoint : defaultCheckpoint(file);
+    Path checkpointFile =
+        checkpoint != null || source == null ? checkpoint : defaultCheckpoint(source);
     if (Transfers.isSameFile(bad, file)
         || Transfers.isSameFile(checkpointFile, file)
         || Transfers.isSameFile(checkpointFile, bad)) {
@@ -116,9 +118,9 @@ public final class ImportCommand extends DataSubcommand {
     SkippedRecords leftOut = new SkippedRecords(bad);
     Import work = new Import(client, validBucket(bucket), form, verify, leftOut, bar);
     if (verifyOnly) {
-      work.compare(standard ? null : file, console().in());
+      work.compare(source, console().in());
     } else {
-      String refusal = work.from(standard ? null : file, console().in(), checkpointFile, restart);
+      String refusal = work.from(source, console().in(), checkpointFile, restart);
       if (refusal != null) {
         throw usageError(refusal);
       }

@@ -16,6 +16,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -36,10 +37,10 @@ public final class ListCommand extends ClientSubcommand {
   private String bucket;
 
   @Option(names = "--prefix", paramLabel = "KEY", description = "List only keys with this prefix.")
-  private String prefix;
+  private @Nullable String prefix;
 
   @Option(names = "--after", paramLabel = "KEY", description = "List only keys after this one.")
-  private String after;
+  private @Nullable String after;
 
   @Option(
       names = "--limit",
@@ -61,8 +62,8 @@ public final class ListCommand extends ClientSubcommand {
     }
     ListOptions options =
         new ListOptions(
-            names.parse(prefix, this),
-            names.parse(after, this),
+            names.parseIfGiven(prefix, this),
+            names.parseIfGiven(after, this),
             isLong ? Include.META : Include.KEYS,
             (int) Math.max(1, Math.min(limit, PAGE)),
             null,

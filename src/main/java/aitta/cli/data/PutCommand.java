@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -43,13 +44,13 @@ public final class PutCommand extends DataSubcommand {
       arity = "0..1",
       paramLabel = "VALUE",
       description = "The value as text (default: standard input).")
-  private String text;
+  private @Nullable String text;
 
   @Option(
       names = {"-f", "--file"},
       paramLabel = "FILE",
       description = "Read the value from this file; - is standard input.")
-  private Path file;
+  private @Nullable Path file;
 
   @Option(
       names = {"-t", "--type"},
@@ -57,19 +58,19 @@ public final class PutCommand extends DataSubcommand {
       description =
           "Content type of the value (default: text/plain for an argument, otherwise"
               + " application/octet-stream).")
-  private String type;
+  private @Nullable String type;
 
   @Option(
       names = "--content-encoding",
       paramLabel = "CODING",
       description = "Encoding of the value, such as gzip; stored as a label only.")
-  private String encoding;
+  private @Nullable String encoding;
 
   @Option(
       names = "--ttl",
       paramLabel = "TIME",
       description = "Time to live, such as 30s, 12h or 7d (default: the bucket's).")
-  private Duration ttl;
+  private @Nullable Duration ttl;
 
   @Mixin private WriteFlags write;
 

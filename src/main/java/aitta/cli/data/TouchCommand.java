@@ -5,6 +5,7 @@ import aitta.cli.option.VersionReports;
 import aitta.cli.subcommand.KeyArgument;
 import aitta.client.AittaClient;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,7 +25,7 @@ public final class TouchCommand extends DataSubcommand {
       names = "--ttl",
       paramLabel = "TIME",
       description = "Time to live, such as 30s, 12h or 7d (default: the bucket's).")
-  private Duration ttl;
+  private @Nullable Duration ttl;
 
   @Override
   protected int run(AittaClient client) {

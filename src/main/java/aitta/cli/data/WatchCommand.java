@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -47,7 +48,7 @@ public final class WatchCommand extends ClientSubcommand {
   private String bucket;
 
   @Option(names = "--prefix", paramLabel = "KEY", description = "Watch only keys with this prefix.")
-  private String prefix;
+  private @Nullable String prefix;
 
   @Option(names = "--values", description = "Show the values, too.")
   private boolean values;
@@ -59,7 +60,7 @@ public final class WatchCommand extends ClientSubcommand {
           "Run this shell command for each change, in order, instead of printing the"
               + " change. The command receives the JSON line on standard input. If it fails,"
               + " watch exits with code 1.")
-  private String command;
+  private @Nullable String command;
 
   @Option(
       names = "--since",
@@ -67,7 +68,7 @@ public final class WatchCommand extends ClientSubcommand {
       description =
           "Save the feed cursor in this file as changes are processed, and resume from it"
               + " on the next run.")
-  private Path cursorFile;
+  private @Nullable Path cursorFile;
 
   @Option(
       names = "--all",
@@ -85,7 +86,7 @@ public final class WatchCommand extends ClientSubcommand {
       description =
           "Watch only part I of N parts of the bucket, such as 3/32. Each part needs its"
               + " own --since file.")
-  private String part;
+  private @Nullable String part;
 
   @Mixin private KeyNames names;
 
@@ -104,7 +105,7 @@ public final class WatchCommand extends ClientSubcommand {
   @Override
   protected int run(AittaClient client) throws IOException {
     WatchOptions options =
-        new WatchOptions(names.parse(prefix, this), since(), values, part, !once);
+        new WatchOptions(names.parseIfGiven(prefix, this), since(), values, part, !once);
     CountDownLatch isOver = new CountDownLatch(1);
     try (Changes changes = client.changes(validBucket(bucket), options);
         ChildProcesses children = new ChildProcesses(Duration.ofSeconds(SHUTDOWN_WAIT_SECONDS))) {
@@ -191,7 +192,7 @@ public final class WatchCommand extends ClientSubcommand {
     printer.entry(row, change.line());
   }
 
-  private static String shown(List<Value> values) {
+  private static @Nullable String shown(List<Value> values) {
     return switch (values.size()) {
       case 0 -> null;
       case 1 -> FieldReports.shown(values.get(0));

@@ -8,7 +8,9 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
+import java.util.Objects;
 import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /** A non-blocking connection with at most one request in flight. Not thread-safe. */
 final class LoadConnection {
@@ -19,24 +21,20 @@ final class LoadConnection {
   boolean busy;
 
   private final InetSocketAddress address;
-  private final SSLContext encryption;
+  private final @Nullable SSLContext encryption;
   private final RequestWriter writer;
   private final ByteBuffer out;
-  private SocketChannel channel;
-  private TlsChannel tls; // Null if the connection does not use TLS.
+  private @Nullable SocketChannel channel;
+  private @Nullable TlsChannel tls; // Null if the connection does not use TLS.
   private boolean ready;
   private boolean needsSetup; // Whether AUTH and SELECT must be sent before the next Redis request.
-  private SelectionKey key;
+  private @Nullable SelectionKey key;
   private long retryNanos;
 
-  /**
-   * Creates a connection that is not yet connected.
-   *
-   * @param encryption the TLS context, or null for a plaintext connection
-   */
+  /** Creates a connection that is not yet connected. */
   LoadConnection(
       InetSocketAddress address,
-      SSLContext encryption,
+      @Nullable SSLContext encryption,
       RequestWriter writer,
       ResponseParser parser,
       int valueBytes) {
@@ -80,7 +78,7 @@ final class LoadConnection {
    * @return whether the connection is established
    */
   boolean continueConnecting() throws IOException {
-    if (!channel.finishConnect()) {
+    if (!Objects.requireNonNull(channel).finishConnect()) {
       return false;
     }
     ready = tls == null || tls.handshake(channel);
@@ -101,16 +99,16 @@ final class LoadConnection {
 
   void flush() throws IOException {
     if (tls == null) {
-      channel.write(out);
+      Objects.requireNonNull(channel).write(out);
       listen(out.hasRemaining());
     } else {
-      listen(!tls.write(channel, out));
+      listen(!tls.write(Objects.requireNonNull(channel), out));
     }
   }
 
   private void listen(boolean forWriting) {
     int wanted = forWriting ? SelectionKey.OP_READ | SelectionKey.OP_WRITE : SelectionKey.OP_READ;
-    if (key.interestOps() != wanted) {
+    if (Objects.requireNonNull(key).interestOps() != wanted) {
       key.interestOps(wanted);
     }
   }
@@ -125,7 +123,10 @@ final class LoadConnection {
   boolean receive(ByteBuffer scratch) throws IOException {
     while (true) {
       scratch.clear();
-      int count = tls == null ? channel.read(scratch) : tls.read(channel, scratch);
+      int count =
+          tls == null
+              ? Objects.requireNonNull(channel).read(scratch)
+              : tls.read(Objects.requireNonNull(channel), scratch);
       if (count < 0) {
         throw new IOException("the server closed the connection");
       }

@@ -10,9 +10,11 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The event loop of the load generator. It drives all connections on the calling thread. */
 final class LoadDriver implements AutoCloseable {
@@ -34,10 +36,10 @@ final class LoadDriver implements AutoCloseable {
   private final Deque<LoadConnection> idle = new ArrayDeque<>();
   private final Set<LoadConnection> inFlight = new LinkedHashSet<>(); // in the order of sending
   private final ByteBuffer scratch = ByteBuffer.allocateDirect(SCRATCH_BYTES);
-  private OperationSource source;
-  private LoadStatistics statistics;
+  private @Nullable OperationSource source;
+  private LoadStatistics statistics = new LoadStatistics();
   private long aliveNanos; // The last time at which any connection was open.
-  private IOException lastConnectFailure; // The most recent failure to connect.
+  private @Nullable IOException lastConnectFailure; // The most recent failure to connect.
 
   LoadDriver(List<LoadConnection> connections) throws IOException {
     this.connections = List.copyOf(connections);
@@ -97,7 +99,7 @@ final class LoadDriver implements AutoCloseable {
 
   private boolean send(RequestSchedule schedule, long now) {
     LoadConnection connection = idle.peek();
-    if (!source.next(connection.operation)) {
+    if (!Objects.requireNonNull(source).next(connection.operation)) {
       return false;
     }
     idle.poll();
@@ -160,12 +162,13 @@ final class LoadDriver implements AutoCloseable {
     ResponseParser response = connection.parser;
     LoadOperation operation = connection.operation;
     OperationSource.Verdict verdict =
-        source.onResponse(
-            operation,
-            response.status(),
-            response.bytes(),
-            response.bodyOffset(),
-            response.bodyLength());
+        Objects.requireNonNull(source)
+            .onResponse(
+                operation,
+                response.status(),
+                response.bytes(),
+                response.bodyOffset(),
+                response.bodyLength());
     String failure =
         verdict == OperationSource.Verdict.FAILED ? "status " + response.status() : null;
     statistics.done(operation.read, verdict, failure, System.nanoTime() - connection.dueNanos);
@@ -190,7 +193,7 @@ final class LoadDriver implements AutoCloseable {
   }
 
   private void failed(LoadConnection connection, String failure) {
-    source.onResponse(connection.operation, 0, new byte[0], 0, 0);
+    Objects.requireNonNull(source).onResponse(connection.operation, 0, new byte[0], 0, 0);
     statistics.done(connection.operation.read, OperationSource.Verdict.FAILED, failure, 0);
     inFlight.remove(connection);
   }
@@ -245,7 +248,7 @@ final class LoadDriver implements AutoCloseable {
     LoadOperation drawn = new LoadOperation();
     for (long left = most; schedule.isOpen() && left > 0; left--) {
       long due = schedule.dueNanos(end);
-      if (end - due <= 0 || !source.next(drawn)) {
+      if (end - due <= 0 || !Objects.requireNonNull(source).next(drawn)) {
         return;
       }
       statistics.unsent(drawn.read, end - due);

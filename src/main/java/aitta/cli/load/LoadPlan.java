@@ -7,6 +7,7 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.List;
 import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parameters of a load test.
@@ -47,7 +48,7 @@ public record LoadPlan(
    * @param token the access token, or empty to send none
    * @param authorities the PEM file of trusted CA certificates, or null for the JDK's trust store
    */
-  public record Access(String token, Path authorities) {}
+  public record Access(String token, @Nullable Path authorities) {}
 
   /**
    * The minimum value size. A generated value starts with a header that holds a key index, a
@@ -108,7 +109,7 @@ public record LoadPlan(
    * @return the context, or null if no URL uses TLS
    * @throws IllegalArgumentException if the CA file cannot be read
    */
-  SSLContext encryption() {
+  @Nullable SSLContext encryption() {
     if (urls.stream().noneMatch(LoadPlan::isEncrypted)) {
       return null;
     }

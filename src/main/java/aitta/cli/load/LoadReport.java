@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a load test, which is printed as a table or written as JSON.
@@ -29,9 +30,9 @@ public record LoadReport(
     long missing,
     long stale,
     long unsent,
-    Latency reads,
-    Latency writes,
-    Servers servers,
+    @Nullable Latency reads,
+    @Nullable Latency writes,
+    @Nullable Servers servers,
     double clientCpuMicrosPerOperation,
     List<LoadStatistics.Interval> intervals) {
 
@@ -46,7 +47,7 @@ public record LoadReport(
       double p9999,
       double max) {
 
-    static Latency of(Histogram histogram) {
+    static @Nullable Latency of(Histogram histogram) {
       if (histogram.getTotalCount() == 0) {
         return null;
       }
@@ -81,7 +82,7 @@ public record LoadReport(
       double writtenBytesPerOperation,
       Map<Long, Double> cpuMicrosEach) {
 
-    static Servers of(
+    static @Nullable Servers of(
         Map<Long, ServerCpu.ResourceUsage> before,
         Map<Long, ServerCpu.ResourceUsage> after,
         long operations) {
@@ -180,7 +181,7 @@ public record LoadReport(
     return lines;
   }
 
-  private static void row(List<String> lines, String name, Latency latency) {
+  private static void row(List<String> lines, String name, @Nullable Latency latency) {
     if (latency != null) {
       lines.add(
           line(

@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one load test: sets the bucket's conflict policy, writes all keys, warms up, and measures.
@@ -47,7 +48,7 @@ public final class LoadRun {
   }
 
   private final LoadPlan plan;
-  private final SSLContext encryption;
+  private final @Nullable SSLContext encryption;
   private final Consumer<String> progressOutput;
 
   /**

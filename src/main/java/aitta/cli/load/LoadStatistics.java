@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramLogWriter;
+import org.jspecify.annotations.Nullable;
 
 /** Counts operations and records their latencies. This class is not thread-safe. */
 public final class LoadStatistics {
@@ -25,7 +26,7 @@ public final class LoadStatistics {
       long p50Micros,
       long p99Micros,
       long maxMicros,
-      String failure) {}
+      @Nullable String failure) {}
 
   private final Histogram reads = new Histogram(MAX_NANOS, 3);
   private final Histogram writes = new Histogram(MAX_NANOS, 3);
@@ -35,7 +36,7 @@ public final class LoadStatistics {
   private final List<Interval> intervals = new ArrayList<>();
   private long operations;
   private long failedAtInterval;
-  private String lastFailure;
+  private @Nullable String lastFailure;
   private long unsent;
   private long startNanos;
   private long endNanos;
@@ -50,7 +51,8 @@ public final class LoadStatistics {
   }
 
   /** Records a completed operation. A failure is counted by its kind and records no latency. */
-  void done(boolean read, OperationSource.Verdict verdict, String failure, long latencyNanos) {
+  void done(
+      boolean read, OperationSource.Verdict verdict, @Nullable String failure, long latencyNanos) {
     operations++;
     verdicts[verdict.ordinal()]++;
     if (verdict == OperationSource.Verdict.FAILED) {

@@ -12,12 +12,14 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes of a local cluster and their settings. Node n1 uses the first port of each kind, and
@@ -38,11 +40,11 @@ public record ClusterPlan(
     int firstPeerPort,
     int firstHttpPort,
     Path data,
-    Path authorities,
+    @Nullable Path authorities,
     boolean requiresTokens,
     int firstRedisPort,
     int firstRedisClusterPort,
-    ReplicationPlan regions) {
+    @Nullable ReplicationPlan regions) {
   public static final int MAX_NODES = 9;
 
   /** The standard Redis port, where the search for free Redis ports starts. */
@@ -160,7 +162,7 @@ public record ClusterPlan(
 
   /** Returns the name of a node's region, which is also its zone. */
   String regionOf(NodePlan node) {
-    return regions.regions().stream()
+    return Objects.requireNonNull(regions).regions().stream()
         .flatMap(region -> Collections.nCopies(region.replicas(), region.name()).stream())
         .toList()
         .get(list().indexOf(node));
@@ -186,7 +188,7 @@ public record ClusterPlan(
       environment.putAll(environment(node));
       settings = Settings.load(Optional.empty(), environment);
     }
-    SecuritySettings security = settings.security();
+    SecuritySettings security = Objects.requireNonNull(settings).security();
     return new ClusterPlan(
         nodes,
         firstPeerPort,

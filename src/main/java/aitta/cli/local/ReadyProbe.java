@@ -12,6 +12,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /** Queries the readiness endpoint of a node. */
 final class ReadyProbe {
@@ -33,11 +34,11 @@ final class ReadyProbe {
    * @param authorities the PEM file of trusted CA certificates, or null if the nodes use plain HTTP
    * @throws CannotStartException if the file cannot be read
    */
-  ReadyProbe(Path authorities) {
+  ReadyProbe(@Nullable Path authorities) {
     this(authorities, TIMEOUT);
   }
 
-  ReadyProbe(Path authorities, Duration timeout) {
+  ReadyProbe(@Nullable Path authorities, Duration timeout) {
     this.timeout = timeout;
     HttpClient.Builder builder =
         HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(timeout);
@@ -69,7 +70,7 @@ final class ReadyProbe {
     }
   }
 
-  private static String messageOf(SSLException failure) {
+  private static @Nullable String messageOf(SSLException failure) {
     Throwable cause = failure;
     while (cause.getCause() != null) {
       cause = cause.getCause();

@@ -2,6 +2,7 @@ package aitta.cli.local;
 
 import aitta.client.AittaClient;
 import aitta.client.error.AittaException;
+import java.util.Objects;
 
 /** Sets the replication plan of a local cluster whose nodes are ready. */
 final class RegionSetup {
@@ -13,7 +14,11 @@ final class RegionSetup {
     String command = "aitta replicas " + plan.regions();
     try (AittaClient client =
         AittaClient.builder().node(url).trust(plan.authorities()).followRing(false).build()) {
-      int changing = client.cluster().setReplicas(plan.regions().toString()).rangesChanging();
+      int changing =
+          client
+              .cluster()
+              .setReplicas(Objects.requireNonNull(plan.regions()).toString())
+              .rangesChanging();
       return "The replication plan is "
           + plan.regions()
           + (changing == 0 ? "." : ". To wait until the ranges have moved, run: " + command);

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import org.apache.commons.io.function.Uncheck;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request to restart a node, which the node's restart script sends to the running {@code aitta
@@ -44,7 +45,7 @@ public final class StartRequest {
    * @param authorities the PEM file of trusted CA certificates, or null without TLS
    * @return the exit code, or null if no cluster process is running
    */
-  public Integer sendToCluster(Path authorities, PrintStream out)
+  public @Nullable Integer sendToCluster(@Nullable Path authorities, PrintStream out)
       throws IOException, InterruptedException {
     Files.createDirectories(node.data());
     Files.write(made, new byte[0]);
@@ -62,7 +63,7 @@ public final class StartRequest {
   }
 
   /** Starts a background thread that prints a message once the node in this process is ready. */
-  public void printWhenReady(Path authorities, PrintStream out) {
+  public void printWhenReady(@Nullable Path authorities, PrintStream out) {
     ReadyProbe probe = new ReadyProbe(authorities);
     Thread watch =
         new Thread(

@@ -4,6 +4,7 @@ import aitta.client.AittaClient;
 import aitta.client.ClientBuilder;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -35,7 +36,7 @@ public final class ConnectionOptions {
       paramLabel = "TIME",
       hidden = true,
       description = "Time allowed to connect, and for a response beyond its request's timeout.")
-  private Duration networkAllowance;
+  private @Nullable Duration networkAllowance;
 
   /**
    * Creates a client for the configured nodes.

@@ -1,6 +1,7 @@
 package aitta.cli.option;
 
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Options for the access token and the trusted certificate authorities. */
@@ -11,7 +12,7 @@ public final class CredentialOptions {
       defaultValue = "${env:AITTA_TOKEN}",
       description =
           "Token for access control (default: AITTA_TOKEN, which does not show in process lists).")
-  private String token;
+  private @Nullable String token;
 
   @Option(
       names = "--ca",
@@ -20,10 +21,9 @@ public final class CredentialOptions {
       description =
           "PEM file of the CA certificates to trust for HTTPS (default: AITTA_TLS_CA, or"
               + " Java's trust store).")
-  private Path authorities;
+  private @Nullable Path authorities;
 
-  /** Returns the access token to send, or null if none was given. */
-  public String token() {
+  public @Nullable String token() {
     return token;
   }
 
@@ -31,7 +31,7 @@ public final class CredentialOptions {
    * Returns the PEM file of trusted CA certificates, or null to use the JDK's trust store. An empty
    * environment variable counts as unset.
    */
-  public Path authorities() {
+  public @Nullable Path authorities() {
     return authorities == null || authorities.toString().isEmpty() ? null : authorities;
   }
 }

@@ -62,7 +62,7 @@ public final class VersionReports {
   }
 
   private static List<String> shown(StoredVersion version) {
-    return version.isDeleted()
+    return version.value() == null
         ? row(version.etag(), "deleted", null, version.lastModified(), version.expires())
         : row(
             version.etag(),
@@ -74,7 +74,7 @@ public final class VersionReports {
 
   private static ObjectNode json(StoredVersion version) {
     ObjectNode json = Json.MAPPER.createObjectNode().put("etag", version.etag());
-    if (version.isDeleted()) {
+    if (version.value() == null) {
       json.put("deleted", true);
     } else {
       json.put("contentType", version.value().contentType());
@@ -88,6 +88,6 @@ public final class VersionReports {
     if (version.expires() != null) {
       json.put("expires", version.expires().toString());
     }
-    return version.isDeleted() ? json : json.put("value", version.value().bytes());
+    return version.value() == null ? json : json.put("value", version.value().bytes());
   }
 }

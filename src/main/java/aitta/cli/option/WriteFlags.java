@@ -3,6 +3,7 @@ package aitta.cli.option;
 import aitta.client.WriteOptions;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 
@@ -14,20 +15,20 @@ public final class WriteFlags {
       description =
           "Replicas that must store the write: a number, one, quorum or all (default: the"
               + " bucket's).")
-  private String w;
+  private @Nullable String w;
 
   @Option(
       names = "--strict",
       description = "Count only owners towards the quorum, not fallback nodes.")
-  private Boolean strict;
+  private @Nullable Boolean strict;
 
   @Option(
       names = "--timeout",
       paramLabel = "TIME",
       description = "Server-side timeout of a request, 1ms to 60s (default: 2s).")
-  private Duration timeout;
+  private @Nullable Duration timeout;
 
-  @ArgGroup private Basis basis;
+  @ArgGroup private @Nullable Basis basis;
 
   private static final class Basis {
     @Option(
@@ -35,7 +36,7 @@ public final class WriteFlags {
         paramLabel = "CONTEXT",
         description =
             "Overwrite only the versions covered by this causal context from an earlier read.")
-    private String context;
+    private @Nullable String context;
 
     @Option(
         names = "--beside",
@@ -52,10 +53,10 @@ public final class WriteFlags {
         paramLabel = "ETAG",
         description =
             "Write only if this is the current version (* for any). Needs a strong bucket.")
-    private List<String> etags;
+    private @Nullable List<String> etags;
   }
 
-  public WriteOptions options(Duration ttl) {
+  public WriteOptions options(@Nullable Duration ttl) {
     WriteOptions plain =
         new WriteOptions(WriteOptions.DEFAULT.basis(), w, strict, timeout, ttl, null);
     if (basis == null) {

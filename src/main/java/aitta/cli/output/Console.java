@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.commons.io.output.CloseShieldOutputStream;
 import org.apache.commons.io.output.ProxyOutputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The standard streams of the process. Text is always UTF-8, like keys and values, regardless of
@@ -51,7 +52,7 @@ public record Console(InputStream in, PrintStream out, PrintStream err, boolean 
   }
 
   /** Flushes standard output and returns the first write error, or null if there was none. */
-  public IOException failure() {
+  public @Nullable IOException failure() {
     if (!out.checkError()) {
       return null;
     }
@@ -97,13 +98,12 @@ public record Console(InputStream in, PrintStream out, PrintStream err, boolean 
       return new CheckedOutput(new FailureRecorder(out));
     }
 
-    /** Returns the first write error, or null if there was none. */
-    IOException failure() {
+    @Nullable IOException failure() {
       return recorder.failure;
     }
 
     private static final class FailureRecorder extends ProxyOutputStream {
-      private volatile IOException failure;
+      private volatile @Nullable IOException failure;
 
       FailureRecorder(OutputStream out) {
         super(out);

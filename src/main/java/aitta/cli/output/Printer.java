@@ -4,7 +4,9 @@ import aitta.api.Json;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import java.io.PrintStream;
 import java.util.List;
+import java.util.Objects;
 import org.apache.commons.io.function.Uncheck;
+import org.jspecify.annotations.Nullable;
 
 /** Prints reports and listings in the chosen format. */
 public final class Printer {
@@ -12,7 +14,7 @@ public final class Printer {
 
   private final OutputFormat format;
   private final PrintStream out;
-  private Table table;
+  private @Nullable Table table;
 
   public Printer(OutputFormat format, PrintStream out) {
     this.format = format;
@@ -46,10 +48,10 @@ public final class Printer {
    * @param row the cells for the table and raw formats
    * @param document the object to print on one line in the JSON format
    */
-  public void entry(List<String> row, Object document) {
+  public void entry(List<String> row, @Nullable Object document) {
     switch (format) {
-      case TABLE -> table.add(row);
-      case JSON -> out.println(Json.text(document));
+      case TABLE -> Objects.requireNonNull(table).add(row);
+      case JSON -> out.println(Json.text(Objects.requireNonNull(document)));
       default -> out.println(String.join("\t", row));
     }
   }

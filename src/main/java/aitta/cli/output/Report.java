@@ -3,6 +3,7 @@ package aitta.cli.output;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a subcommand, both as table rows and as a JSON document.
@@ -16,7 +17,7 @@ public record Report(List<String> heading, List<List<String>> rows, Object docum
   }
 
   /** Converts cells to a row of strings. A null cell becomes a dash. */
-  public static List<String> row(Object... cells) {
+  public static List<String> row(@Nullable Object... cells) {
     return Arrays.stream(cells).map(cell -> Objects.toString(cell, "-")).toList();
   }
 }

@@ -16,7 +16,7 @@ public final class Table {
   private final PrintStream out;
   private final List<String> heading;
   private final List<List<String>> held = new ArrayList<>();
-  private int[] widths;
+  private int[] widths = {}; // empty until the first rows are printed
 
   public Table(PrintStream out, List<String> heading) {
     this.out = out;
@@ -24,7 +24,7 @@ public final class Table {
   }
 
   public void add(List<String> row) {
-    if (widths != null) {
+    if (widths.length > 0) {
       print(row);
       return;
     }
@@ -36,7 +36,7 @@ public final class Table {
 
   /** Prints the buffered rows. The heading is printed even if the table is empty. */
   public void end() {
-    if (widths == null) {
+    if (widths.length == 0) {
       begin();
     }
   }

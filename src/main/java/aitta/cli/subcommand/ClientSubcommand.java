@@ -41,7 +41,7 @@ public abstract class ClientSubcommand extends Subcommand {
       names = {"-o", "--output"},
       paramLabel = "FORM",
       description = "Output format: table (for people), json, or raw (for shell scripts).")
-  private OutputFormat format;
+  private @Nullable OutputFormat format;
 
   /**
    * Runs the subcommand. The caller closes {@code client} afterwards.

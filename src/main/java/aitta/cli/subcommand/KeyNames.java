@@ -5,6 +5,7 @@ import aitta.core.model.Key;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
@@ -20,19 +21,18 @@ public final class KeyNames {
   /**
    * Converts a key, prefix or field name from the command line to bytes.
    *
-   * @param typed the argument, or null if it was not given
    * @param command the subcommand that reports invalid text as a usage error
-   * @return the bytes, or null if {@code typed} is null
    */
   public byte[] parse(String typed, ClientSubcommand command) {
-    if (typed == null) {
-      return null;
-    }
     try {
       return encoded ? KeyText.decode(typed) : Key.utf8(typed);
     } catch (IllegalArgumentException e) {
       throw command.usageError(e.getMessage());
     }
+  }
+
+  public byte @Nullable [] parseIfGiven(@Nullable String typed, ClientSubcommand command) {
+    return typed == null ? null : parse(typed, command);
   }
 
   /** Returns the key as text if it is printable, and percent-encoded otherwise. */
@@ -46,7 +46,7 @@ public final class KeyNames {
   }
 
   /** Decodes UTF-8, or returns null if the bytes are invalid or contain control characters. */
-  public static String printable(byte[] bytes) {
+  public static @Nullable String printable(byte[] bytes) {
     try {
       String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
       return text.codePoints().anyMatch(Character::isISOControl) ? null : text;

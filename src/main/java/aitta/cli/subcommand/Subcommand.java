@@ -2,6 +2,7 @@ package aitta.cli.subcommand;
 
 import aitta.cli.output.Console;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
@@ -20,7 +21,7 @@ public abstract class Subcommand implements Callable<Integer> {
   }
 
   /** Creates the exception for a usage error, which results in exit code 2. */
-  public final ParameterException usageError(String message) {
+  public final ParameterException usageError(@Nullable String message) {
     return new ParameterException(spec.commandLine(), message);
   }
 

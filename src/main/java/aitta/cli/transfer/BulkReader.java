@@ -56,7 +56,7 @@ final class BulkReader {
    * a URL.
    */
   static boolean needsBatch(Key key) {
-    return key.isPart() && (!key.kind().isField() || FieldNames.isLong(key.part()));
+    return key.isPart() && (!key.partKind().isField() || FieldNames.isLong(key.part()));
   }
 
   private static CompletionStage<ReadResult> one(AsyncAittaClient client, Key key) {

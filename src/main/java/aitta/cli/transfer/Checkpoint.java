@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The progress of an import or export, which is saved in a file so that an interrupted transfer can
@@ -21,21 +22,20 @@ import java.util.Objects;
  */
 public record Checkpoint(
     String verb,
-    String cluster,
+    @Nullable String cluster,
     String bucket,
     Format format,
-    String prefix,
+    @Nullable String prefix,
     long items,
     long position,
-    String last) {
+    @Nullable String last) {
 
   /**
    * Reads a checkpoint.
    *
-   * @return null if there is none
    * @throws IOException if the file is not a checkpoint
    */
-  public static Checkpoint read(Path file) throws IOException {
+  public static @Nullable Checkpoint read(Path file) throws IOException {
     if (!Files.exists(file)) {
       return null;
     }

@@ -21,12 +21,14 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.apache.commons.csv.CSVFormat;
 import org.apache.commons.csv.CSVParser;
 import org.apache.commons.csv.CSVRecord;
 import org.apache.commons.io.ByteOrderMark;
 import org.apache.commons.io.input.BOMInputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads CSV files as spreadsheets write them. The first line names the columns, one of which must
@@ -162,7 +164,7 @@ final class CsvReader implements ItemReader {
   }
 
   @Override
-  public Item read() throws IOException {
+  public @Nullable Item read() throws IOException {
     while (items.isEmpty()) {
       CSVRecord row = next();
       if (row == null) {
@@ -185,14 +187,13 @@ final class CsvReader implements ItemReader {
     return items.poll();
   }
 
-  /** Returns the next row, or null at the end of the input. */
-  private CSVRecord next() throws IOException {
+  private @Nullable CSVRecord next() throws IOException {
     line = parser.getCurrentLineNumber() + 1;
     rows.begin();
     try {
       return records.hasNext() ? records.next() : null;
     } catch (UncheckedIOException e) {
-      String problem = String.valueOf(e.getCause().getMessage());
+      String problem = String.valueOf(Objects.requireNonNull(e.getCause()).getMessage());
       String why =
           problem.contains("EOF reached")
               ? "a quoted cell is never closed; add the closing quote"
@@ -245,7 +246,7 @@ final class CsvReader implements ItemReader {
     }
   }
 
-  private static Item item(String key, PartKind kind, String field, Value value) {
+  private static Item item(String key, @Nullable PartKind kind, String field, Value value) {
     return new Item(
         key.getBytes(StandardCharsets.UTF_8),
         kind,

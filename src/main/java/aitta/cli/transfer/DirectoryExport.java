@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * One run of {@code aitta export --data-dir}: writes the live values of a stopped node to a file.
@@ -42,7 +43,7 @@ public final class DirectoryExport {
    * @return the number of items written
    */
   public long to(Path file) throws IOException, InterruptedException {
-    Path folder = file.toAbsolutePath().getParent();
+    Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent());
     Path scratch = Files.createTempDirectory(folder, "aitta-export-");
     try {
       Path unfinished = scratch.resolve("output");

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One run of {@code aitta export}: writes a bucket to a stream, or to a file with a checkpoint from
@@ -27,10 +28,10 @@ public final class Export {
   private final AittaClient client;
   private final String bucket;
   private final Format format;
-  private final byte[] prefix;
+  private final byte @Nullable [] prefix;
   private final ProgressBar bar;
-  private String cluster;
-  private Checkpoint done;
+  private @Nullable String cluster;
+  private @Nullable Checkpoint done;
   private long expected; // The estimated number of keys, or 0 if unknown.
   private long before; // The number of items that earlier runs exported.
   private long items;
@@ -39,12 +40,9 @@ public final class Export {
       // immediately.
       System.nanoTime() - CHECKPOINT_INTERVAL_NANOS;
 
-  /**
-   * Creates an export.
-   *
-   * @param prefix the prefix of the keys to export, or null to export all keys
-   */
-  public Export(AittaClient client, String bucket, Format format, byte[] prefix, ProgressBar bar) {
+  /** Creates an export. */
+  public Export(
+      AittaClient client, String bucket, Format format, byte @Nullable [] prefix, ProgressBar bar) {
     this.client = client;
     this.bucket = bucket;
     this.format = format;
@@ -71,7 +69,7 @@ public final class Export {
    * @param restart whether to ignore an existing checkpoint and overwrite the file
    * @return null on success, or the reason why the export did not start
    */
-  public String to(Path file, Path checkpointFile, boolean restart) throws IOException {
+  public @Nullable String to(Path file, Path checkpointFile, boolean restart) throws IOException {
     Path folder = file.toAbsolutePath().getParent();
     if (folder != null && !Files.isDirectory(folder)) {
       return "there is no folder " + folder + "; create it first";
@@ -144,7 +142,8 @@ public final class Export {
     }
   }
 
-  private void run(Exporter exporter, byte[] after, ItemWriter writer) throws IOException {
+  private void run(Exporter exporter, byte @Nullable [] after, ItemWriter writer)
+      throws IOException {
     expected = expected();
     try {
       exporter.run(prefix, after, writer);
@@ -168,7 +167,7 @@ public final class Export {
     }
   }
 
-  private Checkpoint checkpoint(long count, long length, String last) {
+  private Checkpoint checkpoint(long count, long length, @Nullable String last) {
     String begin = prefix == null ? null : KeyText.encode(prefix);
     return new Checkpoint("export", cluster, bucket, format, begin, count, length, last);
   }

@@ -15,6 +15,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the keys of a bucket in byte order and passes them to an {@link ItemWriter}, with all their
@@ -71,10 +72,10 @@ public final class Exporter {
   /**
    * Exports the keys in byte order.
    *
-   * @param prefix the prefix of the keys to export, or null to export all keys
    * @param after the key after which to start, or null to start at the first key
    */
-  public void run(byte[] prefix, byte[] after, ItemWriter writer) throws IOException {
+  public void run(byte @Nullable [] prefix, byte @Nullable [] after, ItemWriter writer)
+      throws IOException {
     ListOptions options = ListOptions.DEFAULT.prefix(prefix).after(after).include(Include.META);
     OrderedPipeline<Fetched> inFlight =
         new OrderedPipeline<>(MAX_BATCHES_IN_FLIGHT, fetched -> write(fetched, writer));
@@ -123,7 +124,8 @@ public final class Exporter {
   }
 
   /** Writes all fields of a map or set, holding one page of fields in memory at a time. */
-  private void write(Key object, ReadResult.Fields first, ItemWriter writer) throws IOException {
+  private void write(Key object, ReadResult.@Nullable Fields first, ItemWriter writer)
+      throws IOException {
     for (ReadResult.Fields page = first; page != null; page = next(object, page)) {
       for (Field field : page.fields()) {
         writer.write(Item.of(field, page.expires()));
@@ -132,7 +134,7 @@ public final class Exporter {
     }
   }
 
-  private ReadResult.Fields next(Key object, ReadResult.Fields page) {
+  private ReadResult.@Nullable Fields next(Key object, ReadResult.Fields page) {
     return page.next() == null
         ? null
         : client.page(object, FieldOptions.of(page.kind()).after(page));

@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.zip.CRC32;
 import java.util.zip.Checksum;
 import org.apache.commons.compress.compressors.gzip.GzipCompressorInputStream;
 import org.apache.commons.io.input.BoundedInputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One run of {@code aitta import}: reads a file or a stream into a bucket, with a checkpoint from
@@ -38,7 +40,7 @@ public final class Import {
   private final ProgressBar bar;
   private final long checkpointIntervalNanos;
   private final Checksum sum = new CRC32();
-  private String cluster;
+  private @Nullable String cluster;
   private long items;
   private long expired;
   private long shortened;
@@ -100,7 +102,7 @@ public final class Import {
   }
 
   /** Compares a file with the cluster without writing. */
-  public void compare(Path file, InputStream stdin) throws IOException {
+  public void compare(@Nullable Path file, InputStream stdin) throws IOException {
     processInput(
         file,
         stdin,
@@ -118,14 +120,16 @@ public final class Import {
    * @param restart whether to ignore an existing checkpoint
    * @return null on success, or the reason why the import did not start
    */
-  public String from(Path file, InputStream stdin, Path checkpointFile, boolean restart)
+  public @Nullable String from(
+      @Nullable Path file, InputStream stdin, @Nullable Path checkpointFile, boolean restart)
       throws IOException {
     cluster = checkpointFile == null ? null : client.cluster().ring().id();
     Checkpoint found = restart || checkpointFile == null ? null : Checkpoint.read(checkpointFile);
     if (found != null && !found.isSameTransfer(checkpoint(null))) {
       return checkpointFile + " belongs to another import; --restart starts over";
     }
-    Checkpoint earlier = found == null || isMissing(found.last()) ? null : found;
+    Checkpoint earlier =
+        found == null || isMissing(Objects.requireNonNull(found.last())) ? null : found;
     String refusal =
         processInput(
             file,
@@ -197,10 +201,11 @@ public final class Import {
 
   private interface Work {
     /** Processes all items. Returns null on success, or the reason why processing did not start. */
-    String run(ItemReader reader, Importer.ProgressListener watcher) throws IOException;
+    @Nullable String run(ItemReader reader, Importer.ProgressListener watcher) throws IOException;
   }
 
-  private String processInput(Path file, InputStream stdin, Work work) throws IOException {
+  private @Nullable String processInput(@Nullable Path file, InputStream stdin, Work work)
+      throws IOException {
     long total = file == null ? 0 : Files.size(file);
     try (BoundedInputStream in =
         BoundedInputStream.builder()
@@ -239,7 +244,7 @@ public final class Import {
         : bytes;
   }
 
-  private void write(Path checkpointFile, List<Item> finished) throws IOException {
+  private void write(@Nullable Path checkpointFile, List<Item> finished) throws IOException {
     if (checkpointFile != null
         && System.nanoTime() - lastCheckpointNanos >= checkpointIntervalNanos) {
       checkpoint(KeyText.encode(finished.get(finished.size() - 1).key())).write(checkpointFile);
@@ -247,7 +252,7 @@ public final class Import {
     }
   }
 
-  private Checkpoint checkpoint(String last) {
+  private Checkpoint checkpoint(@Nullable String last) {
     return new Checkpoint("import", cluster, bucket, format, null, items, sum.getValue(), last);
   }
 }

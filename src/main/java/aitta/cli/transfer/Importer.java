@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes items into a bucket in batches. A plain value overwrites all versions of its key. For a
@@ -57,7 +58,7 @@ public final class Importer {
 
   private final AittaClient client;
   private final String bucket;
-  private final Comparison comparison;
+  private final @Nullable Comparison comparison;
   private final SkippedRecords skipped;
   private final OrderedPipeline<List<Item>> inFlight;
   private final SeenObjects begun;
@@ -79,7 +80,7 @@ public final class Importer {
       AittaClient client,
       String bucket,
       Format format,
-      Comparison comparison,
+      @Nullable Comparison comparison,
       SkippedRecords skipped,
       ProgressListener watcher) {
     this.begun = new SeenObjects(MAX_TRACKED_OBJECTS, format.isTable());
@@ -348,7 +349,7 @@ public final class Importer {
         .anyMatch(version -> version.expires() != null && version.expires().isAfter(latest));
   }
 
-  private static Duration left(Item.Version version, Instant now) {
+  private static @Nullable Duration left(Item.Version version, Instant now) {
     if (version.expires() == null) {
       return null;
     }

@@ -12,7 +12,9 @@ import aitta.core.model.PartKind;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.zip.Checksum;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The unit of import and export: either a key with a plain value, or one field of an object such as
@@ -22,7 +24,7 @@ import java.util.zip.Checksum;
  * @param field the name of the field; empty for a plain value
  * @param versions one version, or the siblings (concurrent versions) of a plain value
  */
-public record Item(byte[] key, PartKind kind, byte[] field, List<Version> versions) {
+public record Item(byte[] key, @Nullable PartKind kind, byte[] field, List<Version> versions) {
   public Item {
     if (key.length < 1 || key.length > Key.MAX_NAME_BYTES) {
       throw new IllegalArgumentException(
@@ -48,12 +50,8 @@ public record Item(byte[] key, PartKind kind, byte[] field, List<Version> versio
     this(key, null, new byte[0], versions);
   }
 
-  /**
-   * One version of an item.
-   *
-   * @param expires the expiry time, or null if the version does not expire
-   */
-  public record Version(Value value, Instant expires) {
+  /** One version of an item. */
+  public record Version(Value value, @Nullable Instant expires) {
     /** The media type that the API uses for counters and scores. */
     static final String NUMBER = "text/plain";
 
@@ -62,7 +60,7 @@ public record Item(byte[] key, PartKind kind, byte[] field, List<Version> versio
      *
      * @throws IllegalArgumentException if its content type or encoding cannot be sent in a header
      */
-    static Version fromFile(Value value, Instant expires) {
+    static Version fromFile(Value value, @Nullable Instant expires) {
       String headers = value.contentType() + value.contentEncoding();
       if (!headers.chars().allMatch(c -> c == '\t' || c >= ' ' && c <= '~')) {
         throw new IllegalArgumentException(
@@ -86,7 +84,7 @@ public record Item(byte[] key, PartKind kind, byte[] field, List<Version> versio
    * Creates an item from a read result, omitting tombstones. Returns null if the key has no live
    * version.
    */
-  static Item of(byte[] key, ReadResult found) {
+  static @Nullable Item of(byte[] key, ReadResult found) {
     if (found instanceof ReadResult.Found one) {
       return new Item(key, List.of(version(one.version())));
     }
@@ -106,14 +104,14 @@ public record Item(byte[] key, PartKind kind, byte[] field, List<Version> versio
    *
    * @param expires the expiry time of the field's object, or null if it does not expire
    */
-  public static Item of(Field field, Instant expires) {
+  public static Item of(Field field, @Nullable Instant expires) {
     Key key = field.key();
     return new Item(
         key.name(), key.kind(), key.part(), List.of(new Version(field.value(), expires)));
   }
 
   private static Version version(StoredVersion version) {
-    return new Version(version.value(), version.expires());
+    return new Version(Objects.requireNonNull(version.value()), version.expires());
   }
 
   /** Returns the key of this item in the given bucket. */

@@ -1,6 +1,7 @@
 package aitta.cli.transfer;
 
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /** Reads items from a stream, which the caller closes. */
 @FunctionalInterface
@@ -12,5 +13,5 @@ interface ItemReader {
    * @throws IOException if reading fails or an item is malformed; the message identifies the item
    *     and the reason
    */
-  Item read() throws IOException;
+  @Nullable Item read() throws IOException;
 }

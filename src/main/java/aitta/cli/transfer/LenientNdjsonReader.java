@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import org.jspecify.annotations.Nullable;
 
 /** Reads NDJSON one line at a time, so that an import can skip a malformed line and continue. */
 final class LenientNdjsonReader implements ItemReader {
@@ -20,7 +21,7 @@ final class LenientNdjsonReader implements ItemReader {
   }
 
   @Override
-  public Item read() throws IOException {
+  public @Nullable Item read() throws IOException {
     while (items.isEmpty()) {
       byte[] line = line();
       if (line == null) {
@@ -40,7 +41,7 @@ final class LenientNdjsonReader implements ItemReader {
   }
 
   /** Returns the next line, always terminated by a newline, or null at the end of the input. */
-  private byte[] line() throws IOException {
+  private byte @Nullable [] line() throws IOException {
     int b = in.read();
     if (b < 0) {
       return null;

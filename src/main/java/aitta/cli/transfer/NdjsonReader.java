@@ -25,6 +25,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads JSON objects with a key and a value, as written by {@link NdjsonWriter} and by listings. It
@@ -61,7 +62,7 @@ final class NdjsonReader implements ItemReader {
   }
 
   @Override
-  public Item read() throws IOException {
+  public @Nullable Item read() throws IOException {
     try {
       JsonToken token = parser.nextToken();
       while (token == JsonToken.START_ARRAY || token == JsonToken.END_ARRAY) {
@@ -113,7 +114,7 @@ final class NdjsonReader implements ItemReader {
     return new Item(key, kind, field, versions);
   }
 
-  private static void refuseUnknown(JsonNode json, PartKind kind) {
+  private static void refuseUnknown(JsonNode json, @Nullable PartKind kind) {
     for (Iterator<String> names = json.fieldNames(); names.hasNext(); ) {
       String name = names.next();
       boolean isField = kind != null && kind.label().equals(name);
@@ -131,13 +132,13 @@ final class NdjsonReader implements ItemReader {
     }
   }
 
-  private static Item.Version version(JsonNode json, PartKind kind) throws IOException {
+  private static Item.Version version(JsonNode json, @Nullable PartKind kind) throws IOException {
     return Item.Version.fromFile(
         value(json, kind),
         expires(json.path("expires").asText(null), json.path("ttl").asText(null)));
   }
 
-  private static Value value(JsonNode json, PartKind kind) throws IOException {
+  private static Value value(JsonNode json, @Nullable PartKind kind) throws IOException {
     if (json.has("number")) {
       String number = json.path("number").asText();
       if (json.has("value") || !Item.Version.isNumber(number)) {
@@ -155,7 +156,7 @@ final class NdjsonReader implements ItemReader {
         json.path("contentEncoding").asText(null));
   }
 
-  private static Instant expires(String at, String ttl) {
+  private static @Nullable Instant expires(@Nullable String at, @Nullable String ttl) {
     if (ttl == null) {
       return at == null ? null : Instant.parse(at);
     }

@@ -6,6 +6,7 @@ import aitta.core.model.PartKind;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.OutputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes one line of JSON per item, with the same field names as batch operations in the API.
@@ -35,7 +36,7 @@ public record NdjsonWriter(OutputStream out) implements ItemWriter {
     return line;
   }
 
-  private static void add(ObjectNode json, PartKind kind, Item.Version version) {
+  private static void add(ObjectNode json, @Nullable PartKind kind, Item.Version version) {
     boolean isNumber = kind != null && version.isNumber();
     if (kind != PartKind.SET && !isNumber) {
       json.put("contentType", version.value().contentType());

@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Restores a backup by sending it to a cluster range by range. Not thread-safe. */
 public final class Restorer {
@@ -57,7 +58,8 @@ public final class Restorer {
   private final Consumer<String> warnings;
   private List<RestoreBatch.Entry> group = new ArrayList<>();
   private long groupBytes;
-  private Key lastReplaced; // The fields of an object are consecutive, but can span batches.
+  private @Nullable Key
+      lastReplaced; // The fields of an object are consecutive, but can span batches.
   private final long nowMillis = System.currentTimeMillis();
   private final Set<String> buckets = new HashSet<>();
 

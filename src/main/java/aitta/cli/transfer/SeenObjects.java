@@ -4,6 +4,7 @@ import aitta.core.model.Key;
 import java.io.IOException;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers the objects (maps, sets and so on) whose fields an import has already read, in order to
@@ -16,7 +17,8 @@ final class SeenObjects {
   private final int capacity;
   private final boolean grouped;
   private final NavigableSet<Key> objects = new TreeSet<>();
-  private Key forgotten; // The greatest forgotten key, or null if none has been forgotten.
+  private @Nullable Key
+      forgotten; // The greatest forgotten key, or null if none has been forgotten.
 
   /**
    * Creates an empty tracker.

@@ -2,6 +2,8 @@ package aitta.cli.transfer;
 
 import aitta.core.model.Key;
 import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Selects the keys of a backup that are restored, and the bucket that they are restored into.
@@ -10,7 +12,7 @@ import java.util.Arrays;
  * @param prefix the prefix of the keys to restore; empty for all keys
  * @param as the name of the target bucket, or null to keep the original name
  */
-public record Selection(String bucket, byte[] prefix, String as) {
+public record Selection(@Nullable String bucket, byte[] prefix, @Nullable String as) {
   boolean hasBucket(String name) {
     return bucket == null || bucket.equals(name);
   }
@@ -21,7 +23,7 @@ public record Selection(String bucket, byte[] prefix, String as) {
   }
 
   /** Returns the key under which an object or field is restored, or null if it is not selected. */
-  public Key target(Key key) {
+  public @Nullable Key target(Key key) {
     byte[] name = key.name();
     boolean isIn =
         hasBucket(key.bucket())
@@ -30,7 +32,7 @@ public record Selection(String bucket, byte[] prefix, String as) {
     if (!isIn || target(key.bucket()).equals(key.bucket())) {
       return isIn ? key : null;
     }
-    Key object = new Key(as, name);
-    return key.isPart() ? object.part(key.kind(), key.part()) : object;
+    Key object = new Key(Objects.requireNonNull(as), name);
+    return key.isPart() ? object.part(key.partKind(), key.part()) : object;
   }
 }

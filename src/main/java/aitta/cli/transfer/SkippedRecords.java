@@ -5,12 +5,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the records that an import skips, and saves them to a file if {@code --skip-bad} is given.
  */
 public final class SkippedRecords {
-  private final Path file;
+  private final @Nullable Path file;
   private long count;
 
   /**
@@ -19,7 +20,7 @@ public final class SkippedRecords {
    * @param file the file to which records that cannot be imported are appended, or null to abort
    *     the import at such a record
    */
-  public SkippedRecords(Path file) {
+  public SkippedRecords(@Nullable Path file) {
     this.file = file;
   }
 

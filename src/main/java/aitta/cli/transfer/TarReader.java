@@ -23,6 +23,7 @@ import java.util.Objects;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads items from a tar archive. If the archive lacks the headers that {@link TarWriter} adds,
@@ -52,7 +53,7 @@ final class TarReader implements ItemReader {
   }
 
   @Override
-  public Item read() throws IOException {
+  public @Nullable Item read() throws IOException {
     TarArchiveEntry entry = next();
     if (entry == null) {
       return null;
@@ -88,7 +89,7 @@ final class TarReader implements ItemReader {
   }
 
   /** Returns the next regular file or hard link, or null at the end of the archive. */
-  private TarArchiveEntry next() throws IOException {
+  private @Nullable TarArchiveEntry next() throws IOException {
     TarArchiveEntry entry = nextHeader();
     while (entry != null && (entry.isDirectory() || !hasContent(entry))) {
       if (!entry.isDirectory()) {
@@ -102,7 +103,7 @@ final class TarReader implements ItemReader {
     return entry;
   }
 
-  private TarArchiveEntry nextHeader() throws IOException {
+  private @Nullable TarArchiveEntry nextHeader() throws IOException {
     try {
       return in.getNextEntry();
     } catch (RuntimeException e) {

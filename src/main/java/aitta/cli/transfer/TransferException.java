@@ -1,6 +1,7 @@
 package aitta.cli.transfer;
 
 import aitta.client.error.AittaException;
+import java.util.Objects;
 
 /** Thrown if a transfer fails at a specific key. The message names the key. */
 public final class TransferException extends RuntimeException {
@@ -19,6 +20,6 @@ public final class TransferException extends RuntimeException {
 
   /** Returns the client exception that caused the failure. */
   public AittaException reason() {
-    return (AittaException) getCause();
+    return Objects.requireNonNull((AittaException) getCause());
   }
 }

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
 
 /** File helpers for the subcommands that can resume from a checkpoint. */
 public final class Transfers {
@@ -20,7 +21,7 @@ public final class Transfers {
   }
 
   /** Returns whether two paths name the same file, which need not exist. Null names no file. */
-  public static boolean isSameFile(Path one, Path other) throws IOException {
+  public static boolean isSameFile(@Nullable Path one, @Nullable Path other) throws IOException {
     if (one == null || other == null) {
       return false;
     }

@@ -1,11 +1,13 @@
 package aitta.client.error;
 
+import org.jspecify.annotations.Nullable;
+
 /** The base class of the exceptions that a client call can fail with. */
 public abstract class AittaException extends RuntimeException {
   private static final long serialVersionUID = 1L;
   private final boolean effective;
 
-  AittaException(String message, boolean mayHaveTakenEffect, Throwable cause) {
+  AittaException(String message, boolean mayHaveTakenEffect, @Nullable Throwable cause) {
     super(message, cause);
     this.effective = mayHaveTakenEffect;
   }

@@ -6,10 +6,12 @@ import java.net.http.HttpResponse.BodySubscribers;
 import java.net.http.HttpResponse.ResponseInfo;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a response body into memory, up to a size limit. If the body exceeds the limit, the
@@ -21,7 +23,7 @@ final class BoundedBody implements BodySubscriber<byte[]> {
   private final long announced;
   private final int limit;
   private final Supplier<? extends RuntimeException> refusal;
-  private Flow.Subscription subscription;
+  private Flow.@Nullable Subscription subscription;
   private long taken;
 
   /**
@@ -80,7 +82,7 @@ final class BoundedBody implements BodySubscriber<byte[]> {
   }
 
   private void refuse() {
-    subscription.cancel();
+    Objects.requireNonNull(subscription).cancel();
     whole.completeExceptionally(refusal.get());
   }
 

@@ -5,6 +5,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of a client, created by {@link ClientBuilder}.
@@ -23,7 +24,7 @@ public record ClientSettings(
     Duration ringInterval,
     Duration deadline,
     Duration networkAllowance,
-    String region,
+    @Nullable String region,
     LongSupplier nanos) {
   public ClientSettings {
     nodes = List.copyOf(nodes);

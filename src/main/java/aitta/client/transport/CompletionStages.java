@@ -1,6 +1,7 @@
 package aitta.client.transport;
 
 import aitta.client.error.NoAnswerException;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
@@ -39,7 +40,7 @@ public final class CompletionStages {
       Thread.currentThread().interrupt();
       throw new NoAnswerException("interrupted while waiting for a response", true, e);
     } catch (ExecutionException e) {
-      Throwable failure = HttpTransport.unwrapped(e.getCause());
+      Throwable failure = HttpTransport.unwrapped(Objects.requireNonNull(e.getCause()));
       if (failure instanceof RuntimeException known) {
         // The exception was created on another thread; add the stack trace of the caller.
         known.addSuppressed(new CalledFrom());

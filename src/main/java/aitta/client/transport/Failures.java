@@ -12,6 +12,7 @@ import aitta.client.error.RefusedException;
 import aitta.client.error.StrongBucketRequiredException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /** Converts error responses into exceptions. */
 public final class Failures {
@@ -23,12 +24,12 @@ public final class Failures {
    * Returns the problem type of a response, or null if the response is not a problem document or
    * the type is unknown.
    */
-  static ProblemType problemType(HttpReply reply) {
+  static @Nullable ProblemType problemType(HttpReply reply) {
     Problem problem = problem(reply);
     return problem == null ? null : ProblemType.of(problem.type()).orElse(null);
   }
 
-  private static Problem problem(HttpReply reply) {
+  private static @Nullable Problem problem(HttpReply reply) {
     if (!reply.isProblem()) {
       return null;
     }
@@ -70,7 +71,7 @@ public final class Failures {
   }
 
   public static BadAnswerException bad(
-      HttpCall call, HttpReply reply, String what, Exception cause) {
+      HttpCall call, HttpReply reply, String what, @Nullable Exception cause) {
     String start =
         new String(reply.body(), 0, Math.min(SHOWN, reply.body().length), StandardCharsets.UTF_8);
     return new BadAnswerException(

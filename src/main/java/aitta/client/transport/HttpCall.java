@@ -5,12 +5,12 @@ import aitta.core.model.Key;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An HTTP request that can be sent to any node, with the information needed to route and retry it.
  *
  * @param target the path and query of the request
- * @param body the request body, or null if there is none
  * @param key the key whose owners are tried first, or null if no node is preferred
  * @param firstOwner whether to try the first owner before the other owners
  * @param repeat whether the request may be retried when the outcome of an attempt is unknown
@@ -22,8 +22,8 @@ public record HttpCall(
     String method,
     String target,
     Map<String, String> headers,
-    byte[] body,
-    Key key,
+    byte @Nullable [] body,
+    @Nullable Key key,
     boolean firstOwner,
     RetrySafety repeat,
     Duration timeout,
@@ -82,7 +82,7 @@ public record HttpCall(
    *
    * @param limit the timeout, or null to keep the default
    */
-  public HttpCall withExplicitTimeout(Duration limit) {
+  public HttpCall withExplicitTimeout(@Nullable Duration limit) {
     return limit == null
         ? this
         : new HttpCall(method, target, headers, body, key, firstOwner, repeat, limit, true);

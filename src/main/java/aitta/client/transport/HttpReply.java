@@ -2,6 +2,7 @@ package aitta.client.transport;
 
 import java.net.http.HttpHeaders;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An HTTP response from a node.
@@ -11,8 +12,8 @@ import java.util.Optional;
  * @param isRepeated whether an earlier attempt at the same call may have taken effect
  */
 public record HttpReply(
-    int status, HttpHeaders headers, byte[] body, LineBody lines, boolean isRepeated) {
-  public HttpReply(int status, HttpHeaders headers, byte[] body, LineBody lines) {
+    int status, HttpHeaders headers, byte[] body, @Nullable LineBody lines, boolean isRepeated) {
+  public HttpReply(int status, HttpHeaders headers, byte[] body, @Nullable LineBody lines) {
     this(status, headers, body, lines, false);
   }
 
@@ -24,13 +25,12 @@ public record HttpReply(
     return new HttpReply(status, headers, body, lines, true);
   }
 
-  /** Returns the value of a header, or null if the header is absent. */
-  public String header(String name) {
+  public @Nullable String header(String name) {
     return headers.firstValue(name).orElse(null);
   }
 
   /** Returns the ETag without quotes, or null if the response has none. */
-  public String etag() {
+  public @Nullable String etag() {
     return Optional.ofNullable(header("ETag")).map(HttpReply::unquoted).orElse(null);
   }
 

@@ -10,28 +10,29 @@ import java.net.http.HttpResponse.BodySubscriber;
 import java.net.http.HttpResponse.BodySubscribers;
 import java.net.http.HttpResponse.ResponseInfo;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Sends one HTTP request to one node, without retries. Connections are reused. */
 public final class HttpTransport {
   private static final byte[] NOTHING = {};
 
   private final HttpClient http;
-  private final String token;
+  private final @Nullable String token;
   private final int maxBytes;
   private final AtomicReference<String> cluster = new AtomicReference<>();
 
   /**
    * Creates a transport.
    *
-   * @param token the bearer token, or null to send none
    * @param maxBytes the maximum size of a response body
    */
-  public HttpTransport(HttpClient http, String token, int maxBytes) {
+  public HttpTransport(HttpClient http, @Nullable String token, int maxBytes) {
     this.http = http;
     this.token = token;
     this.maxBytes = maxBytes;
@@ -42,7 +43,7 @@ public final class HttpTransport {
    *
    * @return false if the transport is already bound to another cluster, and remains so
    */
-  boolean bindTo(String id) {
+  boolean bindTo(@Nullable String id) {
     return id != null && (cluster.compareAndSet(null, id) || id.equals(cluster.get()));
   }
 
@@ -63,7 +64,8 @@ public final class HttpTransport {
           } else if (!reply.completeExceptionally(unwrapped(failure))) {
             // The reply is already being streamed. Pass the failure to its line reader, because the
             // JDK may not do so.
-            reply.thenAccept(begun -> begun.lines().onError(unwrapped(failure)));
+            reply.thenAccept(
+                begun -> Objects.requireNonNull(begun.lines()).onError(unwrapped(failure)));
           }
         });
     reply.orTimeout(Math.max(1, limit.toMillis()), TimeUnit.MILLISECONDS);

@@ -6,6 +6,7 @@ import java.net.http.HttpResponse.BodySubscriber;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +15,7 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A response body that is read line by line with backpressure. The HTTP client fills it, and one
@@ -35,7 +37,7 @@ public final class LineBody implements BodySubscriber<LineBody> {
   private final Supplier<? extends RuntimeException> refusal;
   private List<ByteBuffer> buffers = List.of();
   private volatile Runnable reader = () -> {};
-  private volatile Flow.Subscription subscription;
+  private volatile Flow.@Nullable Subscription subscription;
   private volatile boolean closed;
 
   /**
@@ -110,7 +112,7 @@ public final class LineBody implements BodySubscriber<LineBody> {
    * @return the line, or null at the end of a complete response
    * @throws IOException if the response was interrupted or the timeout expired
    */
-  public byte[] next(Duration idleTimeout) throws IOException, InterruptedException {
+  public byte @Nullable [] next(Duration idleTimeout) throws IOException, InterruptedException {
     byte[] whole = taken();
     while (whole == null) {
       Object next = arrived.poll(idleTimeout.toMillis(), TimeUnit.MILLISECONDS);
@@ -132,7 +134,7 @@ public final class LineBody implements BodySubscriber<LineBody> {
    *     #isFinished} distinguishes the two cases
    * @throws IOException if the response was interrupted
    */
-  public byte[] poll() throws IOException {
+  public byte @Nullable [] poll() throws IOException {
     byte[] whole = taken();
     while (whole == null) {
       Object next = arrived.poll();
@@ -149,7 +151,7 @@ public final class LineBody implements BodySubscriber<LineBody> {
     return arrived.peek() == END;
   }
 
-  private byte[] taken() {
+  private byte @Nullable [] taken() {
     for (ByteBuffer buffer : buffers) {
       if (takeLine(buffer)) {
         byte[] whole = line.toByteArray();
@@ -190,7 +192,7 @@ public final class LineBody implements BodySubscriber<LineBody> {
     @SuppressWarnings("unchecked")
     List<ByteBuffer> taken = (List<ByteBuffer>) next;
     buffers = taken;
-    subscription.request(1);
+    Objects.requireNonNull(subscription).request(1);
     return true;
   }
 

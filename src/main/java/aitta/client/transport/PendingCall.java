@@ -12,10 +12,12 @@ import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A call in progress. It makes attempts until one returns a final response or the deadline passes.
@@ -57,11 +59,11 @@ final class PendingCall {
   private boolean mayHaveTakenEffect;
   private boolean onlyConnectionErrors =
       true; // Whether every attempt so far has failed with a network error other than a timeout.
-  private Attempt last;
-  private Attempt best; // The most informative attempt so far, for the error message.
+  private @Nullable Attempt last;
+  private @Nullable Attempt best; // The most informative attempt so far, for the error message.
 
   /** The outcome of one attempt: either a response or a failure. */
-  private record Attempt(URI node, HttpReply reply, Throwable failure) {
+  private record Attempt(URI node, @Nullable HttpReply reply, @Nullable Throwable failure) {
     /**
      * Ranks the attempt by how informative it is: a response ranks above a connection failure,
      * which ranks above a timeout.
@@ -134,7 +136,7 @@ final class PendingCall {
         .whenComplete((reply, failure) -> onEnd(node, reply, failure));
   }
 
-  private void onEnd(URI node, HttpReply reply, Throwable wrapped) {
+  private void onEnd(URI node, HttpReply reply, @Nullable Throwable wrapped) {
     Throwable failure = wrapped == null ? null : HttpTransport.unwrapped(wrapped);
     Verdict verdict = failure == null ? RetryPolicy.classify(reply) : RetryPolicy.classify(failure);
     dispatcher.recordOutcome(node, verdict);
@@ -167,7 +169,8 @@ final class PendingCall {
       next();
       return;
     }
-    String retryAfter = last.reply() == null ? null : last.reply().header("Retry-After");
+    HttpReply reply = Objects.requireNonNull(last).reply();
+    String retryAfter = reply == null ? null : reply.header("Retry-After");
     Duration pause =
         RetryPolicy.backoff(rounds, all ? retryAfter : null, ThreadLocalRandom.current());
     rounds += all ? 1 : 0;
@@ -210,7 +213,10 @@ final class PendingCall {
     if (best == last) {
       none = new NoAnswerException(text.toString(), mayHaveTakenEffect, last.failure());
     } else {
-      text.append("; before that ").append(best.node()).append(": ").append(describe(best));
+      text.append("; before that ")
+          .append(Objects.requireNonNull(best).node())
+          .append(": ")
+          .append(describe(best));
       none = new NoAnswerException(text.toString(), mayHaveTakenEffect, last.failure());
       none.addSuppressed(
           best.reply() == null
@@ -228,7 +234,7 @@ final class PendingCall {
             + Failures.failure(call, attempt.reply(), mayHaveTakenEffect).getMessage();
   }
 
-  private static String describe(Throwable failure, URI node) {
+  private static String describe(@Nullable Throwable failure, URI node) {
     if (failure instanceof TimeoutException) {
       return "no answer in time";
     }
@@ -247,7 +253,7 @@ final class PendingCall {
     if (failure instanceof ConnectException && failure.getMessage() == null) {
       return "no connection";
     }
-    String name = failure.getClass().getSimpleName();
+    String name = Objects.requireNonNull(failure).getClass().getSimpleName();
     String text = failure.getMessage() == null ? name : name + ": " + failure.getMessage();
     boolean isNoHttp = failure instanceof IOException && node.getScheme().equals("http");
     return isNoHttp ? text + "; does it speak https?" : text;

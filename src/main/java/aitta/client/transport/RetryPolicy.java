@@ -10,6 +10,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
 
 /** Classifies the outcome of each attempt, and decides whether and when a request is retried. */
 public final class RetryPolicy {
@@ -86,7 +87,7 @@ public final class RetryPolicy {
    *
    * @param failure the unwrapped exception from the HTTP client
    */
-  static Verdict classify(Throwable failure) {
+  static Verdict classify(@Nullable Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof ConnectException
           || cause instanceof HttpConnectTimeoutException
@@ -101,7 +102,7 @@ public final class RetryPolicy {
   }
 
   /** Returns whether the failure shows that a node responded to an https request in plain text. */
-  static boolean isWithoutTls(Throwable failure) {
+  static boolean isWithoutTls(@Nullable Throwable failure) {
     return failure instanceof SSLException
         && String.valueOf(failure.getMessage()).contains("recognized SSL message");
   }
@@ -116,16 +117,15 @@ public final class RetryPolicy {
    * that failed together do not retry together.
    *
    * @param round how many times the call has already tried all nodes
-   * @param retryAfter the response's {@code Retry-After} header in seconds, or null if it had none
    */
-  public static Duration backoff(int round, String retryAfter, RandomGenerator random) {
+  public static Duration backoff(int round, @Nullable String retryAfter, RandomGenerator random) {
     long bound = FIRST_PAUSE_MILLIS << Math.min(round, DOUBLINGS);
     long least = retryAfterMillis(retryAfter);
     long millis = Math.min(MAX_PAUSE_MILLIS, bound / 2 + random.nextLong(bound / 2 + 1));
     return Duration.ofMillis(Math.max(least, millis));
   }
 
-  private static long retryAfterMillis(String retryAfter) {
+  private static long retryAfterMillis(@Nullable String retryAfter) {
     if (retryAfter == null || !retryAfter.matches("[0-9]{1,6}")) {
       // The header is missing or is not a number of seconds, so the normal backoff applies.
       return 0;

@@ -3,6 +3,7 @@ package aitta.client.transport;
 import aitta.api.KeyText;
 import aitta.core.model.Key;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /** Builds the target of an HTTP request: a path followed by query parameters. */
 public final class TargetBuilder {
@@ -34,7 +35,7 @@ public final class TargetBuilder {
   public static TargetBuilder key(Key key) {
     TargetBuilder object = bucket(key.bucket()).then("/keys/" + segment(key.encodedName()));
     return key.isPart()
-        ? object.then("/" + key.kind().label() + "/" + segment(key.encodedPart()))
+        ? object.then("/" + key.partKind().label() + "/" + segment(key.encodedPart()))
         : object;
   }
 
@@ -49,12 +50,12 @@ public final class TargetBuilder {
   }
 
   /** Adds a query parameter, unless the value is null. */
-  public TargetBuilder with(String name, Object value) {
+  public TargetBuilder with(String name, @Nullable Object value) {
     return value == null ? this : with(name, value.toString().getBytes(StandardCharsets.UTF_8));
   }
 
   /** Adds a query parameter with a percent-encoded binary value, unless the value is null. */
-  public TargetBuilder with(String name, byte[] bytes) {
+  public TargetBuilder with(String name, byte @Nullable [] bytes) {
     if (bytes != null) {
       text.append(hasQuery ? '&' : '?').append(name).append('=').append(KeyText.encode(bytes));
       hasQuery = true;

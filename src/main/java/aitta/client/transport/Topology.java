@@ -11,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The client's view of the cluster's nodes and ring.
@@ -27,10 +28,10 @@ record Topology(
     Map<String, URI> nodes,
     Set<String> unreachable,
     List<List<String>> owners,
-    String home,
+    @Nullable String home,
     Set<URI> local) {
   /** Returns the topology of a client that has not contacted the cluster yet. */
-  static Topology unknown(String home) {
+  static Topology unknown(@Nullable String home) {
     return new Topology(0, Map.of(), Set.of(), List.of(), home, Set.of());
   }
 
@@ -64,7 +65,7 @@ record Topology(
         : new Topology(version, found, unreachableIds, owners, zone, inRegion);
   }
 
-  private static String zoneOfReporter(ClusterReport report) {
+  private static @Nullable String zoneOfReporter(ClusterReport report) {
     return report.nodes().stream()
         .filter(node -> node.id().equals(report.node()))
         .findFirst()
@@ -100,8 +101,7 @@ record Topology(
     return new Topology(ring.version(), nodes, unreachable, List.copyOf(byRange), home, local);
   }
 
-  /** Parses a node address, or returns null if it is invalid. */
-  private static URI address(String scheme, String hostAndPort) {
+  private static @Nullable URI address(String scheme, @Nullable String hostAndPort) {
     try {
       URI uri = URI.create(scheme + "://" + hostAndPort);
       return uri.getHost() == null || uri.getPort() < 0 ? null : uri;

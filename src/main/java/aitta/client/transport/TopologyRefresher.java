@@ -9,6 +9,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -61,7 +62,11 @@ public final class TopologyRefresher {
   private List<URI> order(HttpCall call, int start) {
     long now = System.nanoTime();
     return NodeOrder.order(
-            call, known.get(), settings.nodes(), start, node -> health.isHealthy(node, now))
+            call,
+            Objects.requireNonNull(known.get()),
+            settings.nodes(),
+            start,
+            node -> health.isHealthy(node, now))
         .stream()
         .filter(node -> verified.getOrDefault(node, false) || settings.nodes().contains(node))
         .toList();
@@ -82,7 +87,7 @@ public final class TopologyRefresher {
     started = true;
     suspected = false;
     refresh()
-        .whenComplete((done, failure) -> verifyAddresses(known.get()))
+        .whenComplete((done, failure) -> verifyAddresses(Objects.requireNonNull(known.get())))
         .whenComplete((done, failure) -> running.set(false));
   }
 
@@ -108,7 +113,7 @@ public final class TopologyRefresher {
   private CompletableFuture<Void> refresh() {
     HttpCall call = HttpCall.read("/v1/cluster");
     // The first node that responds determines the client's region, so try the seeds in order.
-    int start = known.get().home() == null ? nextSeed.get() : salt;
+    int start = Objects.requireNonNull(known.get()).home() == null ? nextSeed.get() : salt;
     URI node = order(call, start).get(0);
     return transport
         .send(node, call, limit)
@@ -122,7 +127,8 @@ public final class TopologyRefresher {
               known.updateAndGet(topology -> topology.with(report, node.getScheme()));
               Topology topology = known.get();
               boolean old =
-                  topology.owners().isEmpty() || report.ringVersion() > topology.version();
+                  Objects.requireNonNull(topology).owners().isEmpty()
+                      || report.ringVersion() > topology.version();
               return old ? fetchRing(node) : CompletableFuture.completedFuture(null);
             })
         .whenComplete(

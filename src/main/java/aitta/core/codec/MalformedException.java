@@ -1,9 +1,11 @@
 package aitta.core.codec;
 
+import org.jspecify.annotations.Nullable;
+
 /** Thrown when encoded bytes are truncated, corrupt, or of an unknown format version. */
 public final class MalformedException extends RuntimeException {
 
-  public MalformedException(String message) {
+  public MalformedException(@Nullable String message) {
     super(message);
   }
 }

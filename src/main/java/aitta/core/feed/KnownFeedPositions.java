@@ -7,7 +7,9 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state with which an owner of a range resumes a client's change feed after a failover or
@@ -130,7 +132,7 @@ public record KnownFeedPositions(
     long other = floor;
     if (all.size() > MAX_FLOORS) {
       String lowest = Collections.min(all.entrySet(), Map.Entry.comparingByValue()).getKey();
-      other = Math.max(floor, all.remove(lowest));
+      other = Math.max(floor, Objects.requireNonNull(all.remove(lowest)));
     }
     return new KnownFeedPositions(starts, matches, all, other);
   }
@@ -172,7 +174,7 @@ public record KnownFeedPositions(
    * @return the position from which to resume, or null if the client may have missed a delete whose
    *     tombstone has been garbage-collected
    */
-  public FeedPosition resumePosition(String bucket, FeedPosition given, long next) {
+  public @Nullable FeedPosition resumePosition(String bucket, FeedPosition given, long next) {
     long start = starts.get(starts.size() - 1).id();
     if (given.start() == 0) {
       return new FeedPosition(start, 0, next).movedTo(Math.min(given.number(), next));
@@ -270,7 +272,7 @@ public record KnownFeedPositions(
    *
    * @param row the stored bytes, or null if nothing is stored, which decodes to {@link #NONE}
    */
-  public static KnownFeedPositions decode(byte[] row) {
+  public static KnownFeedPositions decode(byte @Nullable [] row) {
     if (row == null) {
       return NONE;
     }

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.util.Locale;
+import java.util.Objects;
 
 /**
  * Marks an exception whose message can be shown to users as it is, because it says what went wrong
@@ -25,20 +26,23 @@ public interface ExplainedFailure {
       return "cannot use " + file.getFile() + ": " + reason;
     }
     // The message of a plain IOException is complete; others need the exception's name too.
-    return failure.getClass() == IOException.class
-            || failure instanceof ExplainedFailure
-            || failure instanceof FileSystemException
-        ? failure.getMessage()
-        : failure.getClass().getSimpleName().replace("Exception", "") + ": " + failure.getMessage();
+    return String.valueOf(
+        failure.getClass() == IOException.class
+                || failure instanceof ExplainedFailure
+                || failure instanceof FileSystemException
+            ? failure.getMessage()
+            : failure.getClass().getSimpleName().replace("Exception", "")
+                + ": "
+                + failure.getMessage());
   }
 
   /** Describes any failure for users. The description of a bug includes its exception's name. */
   static String explain(Throwable failure) {
     if (failure instanceof ExplainedFailure) {
-      return failure.getMessage();
+      return String.valueOf(failure.getMessage());
     }
     if (failure instanceof UncheckedIOException unchecked) {
-      return explain(unchecked.getCause());
+      return explain(Objects.requireNonNull(unchecked.getCause()));
     }
     return failure instanceof IOException io ? describe(io) : failure.toString();
   }

@@ -1,5 +1,7 @@
 package aitta.core.model;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Checks conditions that only a bug in Aitta can violate. No input from a client or a peer, and no
  * crash, partition or lost disk, may make a check fail.
@@ -32,7 +34,8 @@ public final class Invariant {
   }
 
   /** See {@link #check(boolean, String, Object)}. */
-  public static void check(boolean condition, String format, Object first, Object second) {
+  public static void check(
+      boolean condition, String format, Object first, @Nullable Object second) {
     if (!condition) {
       throw new Violation(format.formatted(first, second));
     }

@@ -8,6 +8,8 @@ import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies an object or one of its <em>parts</em>. A part is a map field, a set member, a list
@@ -37,9 +39,9 @@ public final class Key implements Comparable<Key> {
 
   private final String bucket;
   private final byte[] name;
-  private final PartKind kind; // Null if this key names a whole object.
+  private final @Nullable PartKind kind; // Null if this key names a whole object.
   private final byte[] part;
-  private Token token;
+  private @Nullable Token token;
 
   /**
    * Creates the key of an object. The array is not copied.
@@ -67,7 +69,7 @@ public final class Key implements Comparable<Key> {
     this.part = NO_PART;
   }
 
-  private Key(Key object, PartKind kind, byte[] part) {
+  private Key(Key object, @Nullable PartKind kind, byte[] part) {
     this.bucket = object.bucket;
     this.name = object.name;
     this.token = object.token;
@@ -128,7 +130,7 @@ public final class Key implements Comparable<Key> {
     return false;
   }
 
-  public static boolean isLegalBucket(String bucket) {
+  public static boolean isLegalBucket(@Nullable String bucket) {
     return bucket != null
         && LegalNames.areLegal(bucket, MAX_BUCKET_LENGTH)
         && bucket.charAt(0) != '.';
@@ -179,8 +181,13 @@ public final class Key implements Comparable<Key> {
    * Returns the type of collection whose element this key names, or null if this key names a whole
    * object.
    */
-  public PartKind kind() {
+  public @Nullable PartKind kind() {
     return kind;
+  }
+
+  /** Returns {@link #kind} for a key that {@linkplain #isPart names an element}. */
+  public PartKind partKind() {
+    return Objects.requireNonNull(kind, "the key names a whole object");
   }
 
   /**
@@ -274,12 +281,12 @@ public final class Key implements Comparable<Key> {
     return order != 0 ? order : Arrays.compareUnsigned(part, other.part);
   }
 
-  private static int codeOf(PartKind kind) {
+  private static int codeOf(@Nullable PartKind kind) {
     return kind == null ? 0 : kind.code();
   }
 
   @Override
-  public boolean equals(Object other) {
+  public boolean equals(@Nullable Object other) {
     return other instanceof Key that
         && kind == that.kind
         && bucket.equals(that.bucket)

@@ -1,5 +1,7 @@
 package aitta.core.model;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The stable name of a node. A node that restarts on another address keeps its id and therefore its
  * data.
@@ -17,7 +19,7 @@ public record NodeId(String value) implements Comparable<NodeId> {
   }
 
   /** Returns whether {@code value} is a valid node id. Zone names follow the same rule. */
-  public static boolean isLegal(String value) {
+  public static boolean isLegal(@Nullable String value) {
     return value != null && LegalNames.areLegal(value, MAX_LENGTH);
   }
 

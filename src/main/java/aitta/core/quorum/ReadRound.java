@@ -287,7 +287,7 @@ public final class ReadRound {
       before = merged;
       for (Slot slot : slots.values()) {
         if (slot.full == null && isHeard(slot, all)) {
-          merged = merged.informedBy(slot.digest);
+          merged = merged.informedBy(Objects.requireNonNull(slot.digest));
         }
       }
     } while (!merged.equals(before));

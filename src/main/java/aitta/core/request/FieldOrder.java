@@ -23,7 +23,10 @@ public enum FieldOrder {
   /** Returns the byte string by which a field sorts in {@link #NAME} order. */
   public static byte[] ofName(Key field) {
     byte[] sortKey = FieldNames.sortKey(field.part());
-    return ByteBuffer.allocate(1 + sortKey.length).put(field.kind().code()).put(sortKey).array();
+    return ByteBuffer.allocate(1 + sortKey.length)
+        .put(field.partKind().code())
+        .put(sortKey)
+        .array();
   }
 
   /**

@@ -30,7 +30,6 @@ public sealed interface Request {
    *
    * @param content the value; null for a delete
    * @param supersedes the versions that the write replaces
-   * @param precondition null for an unconditional write
    * @param w number of replicas that must store the write durably
    * @param strict whether only owners count towards w; otherwise fallback nodes count too
    * @param latest whether the bucket's conflict policy is {@code latest} (last write wins)
@@ -52,9 +51,9 @@ public sealed interface Request {
 
     public Write(
         Key key,
-        Content content,
+        @Nullable Content content,
         Supersedes supersedes,
-        Precondition precondition,
+        @Nullable Precondition precondition,
         ConsistencyLevel w,
         boolean strict,
         boolean latest,

@@ -4,6 +4,7 @@ import aitta.core.codec.Input;
 import aitta.core.codec.Output;
 import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Transaction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the last reply to each client that uses blocking commands such as BLPOP. Such a client has
@@ -29,9 +30,8 @@ public final class BlockingReplies {
    *
    * @param client the client's id
    * @param number the client's sequence number for the request
-   * @return null if no reply is stored
    */
-  public byte[] find(long client, long number) {
+  public byte @Nullable [] find(long client, long number) {
     byte[] row = rows.get(Layout.numbered(Layout.WAITERS, client));
     if (row == null) {
       return null;

@@ -4,7 +4,9 @@ import aitta.core.model.Key;
 import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Rows;
 import aitta.core.strong.row.Scan;
+import java.util.Objects;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** A view of the objects that one strong bucket has in one range. */
 public final class Bucket {
@@ -43,7 +45,7 @@ public final class Bucket {
    * @param from the inclusive lower bound
    * @param to the exclusive upper bound, or null for no bound
    */
-  public Iterable<StoredObject> objects(byte[] from, byte[] to) {
+  public Iterable<StoredObject> objects(byte[] from, byte @Nullable [] to) {
     byte[] all = Layout.objects(name);
     byte[] end = to == null ? Layout.prefixEnd(all) : Layout.joined(all, to);
     return new Scan<>(
@@ -51,14 +53,16 @@ public final class Bucket {
         Layout.joined(all, from),
         end,
         false,
-        row -> store.live(Layout.keyOf(row.name()), row.value()));
+        row -> store.live(Layout.keyOf(row.name()), row.stored()));
   }
 
   /** Returns an object chosen approximately uniformly at random, or null if the bucket is empty. */
-  public StoredObject randomObject(RandomGenerator random) {
+  public @Nullable StoredObject randomObject(RandomGenerator random) {
     while (size().keys() > 0) {
-      Rows.Row row = RandomRow.from(store.rows(), Layout.objects(name), size().keys(), random);
-      StoredObject drawn = store.live(Layout.keyOf(row.name()), row.value());
+      Rows.Row row =
+          Objects.requireNonNull(
+              RandomRow.from(store.rows(), Layout.objects(name), size().keys(), random));
+      StoredObject drawn = store.live(Layout.keyOf(row.name()), row.stored());
       if (drawn != null) {
         return drawn;
       }
@@ -84,7 +88,7 @@ public final class Bucket {
       if (left-- == 0 || max < Integer.MAX_VALUE && isLarge) {
         return true;
       }
-      readBytes += row.value().length;
+      readBytes += row.stored().length;
       Key key = Layout.keyOf(row.name());
       store.delete(key);
     }

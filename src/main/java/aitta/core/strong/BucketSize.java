@@ -2,6 +2,7 @@ package aitta.core.strong;
 
 import aitta.core.codec.Input;
 import aitta.core.codec.Output;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The number and total size of a bucket's objects in one range.
@@ -13,7 +14,7 @@ public record BucketSize(long keys, long bytes, long expiring) {
   static final BucketSize NONE = new BucketSize(0, 0, 0);
 
   /** Decodes a bucket's size row. A null row stands for an empty bucket. */
-  public static BucketSize decode(byte[] row) {
+  public static BucketSize decode(byte @Nullable [] row) {
     if (row == null) {
       return NONE;
     }

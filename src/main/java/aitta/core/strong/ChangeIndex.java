@@ -16,6 +16,7 @@ import aitta.core.strong.row.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Indexes each object by its last change, for change feeds and incremental backups. An object with
@@ -46,7 +47,7 @@ public final class ChangeIndex {
    * @param number the id of the object's last change
    * @param entry null if the object was deleted
    */
-  public record Changed(long number, Key key, ListEntry entry) {}
+  public record Changed(long number, Key key, @Nullable ListEntry entry) {}
 
   /**
    * How long the index keeps a deletion.
@@ -72,7 +73,8 @@ public final class ChangeIndex {
    * @param before the old state, or null if the object is new
    * @param after the new state, or null if the object was deleted
    */
-  static void note(Transaction rows, Key key, StoredObject before, StoredObject after) {
+  static void note(
+      Transaction rows, Key key, @Nullable StoredObject before, @Nullable StoredObject after) {
     if (before != null) {
       rows.put(Layout.change(key.bucket(), before.change()), null);
     } else {
@@ -128,7 +130,7 @@ public final class ChangeIndex {
     long count = deleted(rows);
     int left = max;
     for (Row row : count == 0 ? List.<Row>of() : Scan.of(rows, Layout.DELETED_LAST)) {
-      Input in = new Input(row.value());
+      Input in = new Input(row.stored());
       boolean isOld = in.getVarint() + keep.millisOfOldest(count) <= rows.millis();
       if (left == 0 || rows.isHalfFull() || !isOld) {
         break;
@@ -154,7 +156,7 @@ public final class ChangeIndex {
   public static long nextCleanupMillis(Rows rows, Keep keep) {
     Row first = rows.first(Layout.DELETED_LAST);
     return first != null
-        ? new Input(first.value()).getVarint() + keep.millisOfOldest(deleted(rows))
+        ? new Input(first.stored()).getVarint() + keep.millisOfOldest(deleted(rows))
         : ObjectStore.NEVER;
   }
 
@@ -244,14 +246,14 @@ public final class ChangeIndex {
       if (Layout.changeOf(row.name()) < from) {
         row = rows.first(Layout.change(bucket, from), end);
       } else {
-        keys.accept(new Key(bucket, row.value()));
+        keys.accept(new Key(bucket, row.stored()));
         row = rows.first(Layout.next(row.name()), end);
       }
     }
   }
 
   private static Changed changed(Rows rows, String bucket, Row row, Show show, LogTime time) {
-    Key key = new Key(bucket, row.value());
+    Key key = new Key(bucket, row.stored());
     byte[] object = rows.get(Layout.object(key));
     ListEntry entry =
         object == null ? null : RangeListing.entry(RangeListing.nameOf(key), object, show, time);

@@ -10,8 +10,10 @@ import aitta.core.strong.row.Rows.Row;
 import aitta.core.strong.row.Scan;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A consumer group: it delivers each entry of a stream to one consumer, and keeps the entry pending
@@ -40,7 +42,7 @@ public final class ConsumerGroup {
   }
 
   public Group state() {
-    return (Group) rows.get(Layout.joined(Group.prefix(), name));
+    return Objects.requireNonNull((Group) rows.get(Layout.joined(Group.prefix(), name)));
   }
 
   /**
@@ -120,8 +122,7 @@ public final class ConsumerGroup {
     return head.added() - stream.count() + (toFirst == 0 ? 1 : 0);
   }
 
-  /** Returns the named consumer, or null if it does not exist. */
-  public Consumer consumer(byte[] consumer) {
+  public @Nullable Consumer consumer(byte[] consumer) {
     return (Consumer) rows.get(Layout.joined(Consumer.prefix(name), consumer));
   }
 
@@ -166,11 +167,10 @@ public final class ConsumerGroup {
     }
     store.meter().discardingEach(consumers()).forEach(rows::delete);
     rows.delete(state());
-    store.wake(stream.object().key());
+    store.wake(stream.existing().key());
   }
 
-  /** Returns the pending entry with this id, or null if the entry is not pending. */
-  public Pending pending(StreamId id) {
+  public @Nullable Pending pending(StreamId id) {
     return (Pending) rows.get(Pending.fieldName(name, id));
   }
 
@@ -222,8 +222,8 @@ public final class ConsumerGroup {
     } else {
       takeFromConsumer(before);
     }
-    store.rows().put(after.indexRow(stream.object().generation()), NOTHING);
-    Consumer owner = consumer(consumer);
+    store.rows().put(after.indexRow(stream.existing().generation()), NOTHING);
+    Consumer owner = Objects.requireNonNull(consumer(consumer));
     rows.put(owner.with(owner.pending().plus(id)));
   }
 
@@ -246,12 +246,12 @@ public final class ConsumerGroup {
 
   private void takeFromConsumer(Pending entry) {
     unindex(entry);
-    Consumer owner = consumer(entry.consumer());
+    Consumer owner = Objects.requireNonNull(consumer(entry.consumer()));
     rows.put(owner.with(minus(owner.pending(), entry.id(), byConsumer(owner))));
   }
 
   private void unindex(Pending entry) {
-    store.rows().put(entry.indexRow(stream.object().generation()), null);
+    store.rows().put(entry.indexRow(stream.existing().generation()), null);
   }
 
   /**

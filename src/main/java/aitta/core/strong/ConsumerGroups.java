@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The consumer groups of one stream, and the storage of their {@link GroupRecord rows}. */
 public final class ConsumerGroups {
@@ -51,8 +52,7 @@ public final class ConsumerGroups {
     return object == null ? 0 : Totals.of(object).groups();
   }
 
-  /** Finds a group. Returns null if the group or the stream does not exist. */
-  public ConsumerGroup find(byte[] name) {
+  public @Nullable ConsumerGroup find(byte[] name) {
     return stream.find(Layout.joined(Group.prefix(), name)) == null ? null : open(name);
   }
 
@@ -103,7 +103,7 @@ public final class ConsumerGroups {
     }
   }
 
-  GroupRecord get(byte[] fieldName) {
+  @Nullable GroupRecord get(byte[] fieldName) {
     StoredValue found = stream.find(fieldName);
     return found == null ? null : GroupRecord.decode(fieldName, found.bytes());
   }
@@ -117,27 +117,27 @@ public final class ConsumerGroups {
   }
 
   /** Stores a row, or deletes it if {@code after} is null. */
-  private void write(GroupRecord row, StoredValue after) {
+  private void write(GroupRecord row, @Nullable StoredValue after) {
     byte[] name = row.fieldName();
     StoredValue before = stream.find(name);
     store.rows().put(rowName(Layout.FIELDS, name), after == null ? null : after.encode());
     int added = (after == null ? 0 : 1) - (before == null ? 0 : 1);
-    Totals totals = Totals.of(stream.object());
+    Totals totals = Totals.of(stream.existing());
     stream.changeGroups(
         new Totals(totals.groups() + (row instanceof Group ? added : 0), totals.rows() + added),
         size(name, after) - size(name, before));
   }
 
-  private static long size(byte[] name, StoredValue value) {
+  private static long size(byte[] name, @Nullable StoredValue value) {
     return value == null ? 0 : name.length + value.bytes().length;
   }
 
   byte[] rowName(byte[] table, byte[] name) {
-    return Layout.numbered(table, stream.object().generation(), name);
+    return Layout.numbered(table, stream.existing().generation(), name);
   }
 
   static GroupRecord decode(Row row) {
-    return GroupRecord.decode(Layout.restOf(row.name()), StoredValue.decode(row.value()).bytes());
+    return GroupRecord.decode(Layout.restOf(row.name()), StoredValue.decode(row.stored()).bytes());
   }
 
   /**

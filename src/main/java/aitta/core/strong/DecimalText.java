@@ -2,6 +2,7 @@ package aitta.core.strong;
 
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parses and formats the decimal numbers of counters and sorted sets, which are stored as ASCII
@@ -24,7 +25,7 @@ public final class DecimalText {
    *
    * @return null if the value has any other form
    */
-  public static BigDecimal parse(byte[] value) {
+  public static @Nullable BigDecimal parse(byte[] value) {
     boolean digit = false;
     boolean point = false;
     for (int i = 0; i < value.length; i++) {

@@ -8,7 +8,9 @@ import aitta.core.strong.row.Rows.Row;
 import aitta.core.strong.row.Scan;
 import aitta.core.version.Version;
 import java.util.List;
+import java.util.Objects;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The fields of a map, or the members of a set or {@link StoredSortedSet}, in the order of their
@@ -27,7 +29,7 @@ public class Fields {
   /** A field with its value, which is empty in a set. */
   public record Field(byte[] name, StoredValue value) {
     static Field of(Row row) {
-      Input in = new Input(row.value());
+      Input in = new Input(row.stored());
       StoredValue value = StoredValue.readFrom(in);
       return new Field(
           FieldNames.name(Layout.restOf(row.name()), in.getRaw(in.remaining())), value);
@@ -45,7 +47,7 @@ public class Fields {
   }
 
   /** Returns the current state of the object, or null if it has no fields. */
-  public StoredObject object() {
+  public @Nullable StoredObject object() {
     return store.find(key, kind);
   }
 
@@ -54,19 +56,17 @@ public class Fields {
     return object == null ? 0 : object.count();
   }
 
-  /** Returns the value of a field, or null if the field does not exist. */
-  public StoredValue find(byte[] name) {
+  public @Nullable StoredValue find(byte[] name) {
     StoredObject object = object();
     return object == null ? null : find(object, name);
   }
 
-  private StoredValue find(StoredObject object, byte[] name) {
+  private @Nullable StoredValue find(StoredObject object, byte[] name) {
     byte[] row = store.rows().get(rowName(object, name));
     return row == null ? null : StoredValue.decode(row);
   }
 
-  /** Returns the field with the given sort key, or null if there is none. */
-  public Field withSortKey(byte[] sortKey) {
+  public @Nullable Field withSortKey(byte[] sortKey) {
     StoredObject object = object();
     if (object == null) {
       return null;
@@ -85,8 +85,7 @@ public class Fields {
     return FieldNames.isLong(name) ? Layout.joined(encoded, FieldNames.suffix(name)) : encoded;
   }
 
-  /** Returns the bytes of a field's value, or null if the field does not exist. */
-  public byte[] get(byte[] name) {
+  public byte @Nullable [] get(byte[] name) {
     StoredValue found = find(name);
     return found == null ? null : found.bytes();
   }
@@ -123,7 +122,7 @@ public class Fields {
     long mark = store.meter().mark();
     StoredObject object = object();
     StoredValue before = object == null ? null : find(object, name);
-    if (before != null) {
+    if (object != null && before != null) {
       change(object, object, name, before, null);
     }
     store.meter().discardSince(mark);
@@ -131,7 +130,11 @@ public class Fields {
   }
 
   private void change(
-      StoredObject object, StoredObject owner, byte[] name, StoredValue before, StoredValue after) {
+      @Nullable StoredObject object,
+      StoredObject owner,
+      byte[] name,
+      @Nullable StoredValue before,
+      @Nullable StoredValue after) {
     long generation = owner.generation();
     store.rows().put(rowName(owner, name), after == null ? null : rowValue(name, after));
     long count = owner.count() + (after == null ? 0 : 1) - (before == null ? 0 : 1);
@@ -144,7 +147,7 @@ public class Fields {
         new StoredObject(key, kind, last, owner.expiresAtMillis(), generation, count, bytes));
   }
 
-  private static long size(byte[] name, StoredValue value) {
+  private static long size(byte[] name, @Nullable StoredValue value) {
     return value == null ? 0 : name.length + value.bytes().length;
   }
 
@@ -154,7 +157,12 @@ public class Fields {
    *
    * @param count the number of fields after the change
    */
-  void index(long generation, byte[] name, StoredValue before, StoredValue after, long count) {}
+  void index(
+      long generation,
+      byte[] name,
+      @Nullable StoredValue before,
+      @Nullable StoredValue after,
+      long count) {}
 
   /** Returns all fields, ordered by sort key. Fields may be modified during the iteration. */
   public Iterable<Field> all() {
@@ -168,7 +176,7 @@ public class Fields {
    * @param to the exclusive upper bound, or null for no bound
    * @param reversed whether to iterate in descending order
    */
-  public Iterable<Field> range(byte[] from, byte[] to, boolean reversed) {
+  public Iterable<Field> range(byte[] from, byte @Nullable [] to, boolean reversed) {
     StoredObject object = object();
     if (object == null) {
       return List.of();
@@ -182,14 +190,17 @@ public class Fields {
   public static final int ROWS_PER_RANDOM_FIELD = RandomRow.WINDOW_ROWS / 2;
 
   /** Returns a field chosen approximately uniformly at random, or null if there are no fields. */
-  public Field randomField(RandomGenerator random) {
+  public @Nullable Field randomField(RandomGenerator random) {
     StoredObject object = object();
     if (object == null) {
       return null;
     }
     byte[] all = Layout.numbered(Layout.FIELDS, object.generation());
     return Field.of(
-        store.meter().discarding(() -> RandomRow.from(store.rows(), all, object.count(), random)));
+        Objects.requireNonNull(
+            store
+                .meter()
+                .discarding(() -> RandomRow.from(store.rows(), all, object.count(), random))));
   }
 
   /**

@@ -5,7 +5,9 @@ import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Rows.Row;
 import aitta.core.strong.row.Transaction;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the rows of a range consistent after an operator has accepted the loss of some of them. It
@@ -25,9 +27,9 @@ public final class IndexRebuild {
 
   private final Consumer<Key> lost;
   private int type; // an index into TYPES
-  private Row visited; // the last visited row of that type, or null
-  private StoredObject object; // the object whose fields are being visited, or null
-  private Row field; // its last visited field, or null
+  private @Nullable Row visited; // the last visited row of that type, or null
+  private @Nullable StoredObject object; // the object whose fields are being visited, or null
+  private @Nullable Row field; // its last visited field, or null
   private long fields; // the number of its visited fields
   private boolean isVerified; // Fields are visited twice: to verify them, and to index them.
 
@@ -38,7 +40,7 @@ public final class IndexRebuild {
 
   /** Returns the id of the last change of the object that an object row holds. */
   public static long changeOf(Row row) {
-    return StoredObject.decode(Layout.keyOf(row.name()), row.value()).change();
+    return StoredObject.decode(Layout.keyOf(row.name()), row.stored()).change();
   }
 
   /**
@@ -55,7 +57,7 @@ public final class IndexRebuild {
         return false;
       }
       Row read = object == null ? visitRow(entry) : visitField(store);
-      bytes += read == null ? 0 : read.value().length;
+      bytes += read == null ? 0 : read.stored().length;
     }
 
     // Feeds cannot report the lost objects as deleted, so all earlier cursors expire.
@@ -66,11 +68,11 @@ public final class IndexRebuild {
     return true;
   }
 
-  private static Row after(Row last, byte[] prefix, Transaction rows) {
+  private static @Nullable Row after(@Nullable Row last, byte[] prefix, Transaction rows) {
     return rows.first(last == null ? prefix : Layout.next(last.name()), Layout.prefixEnd(prefix));
   }
 
-  private Row visitRow(Transaction rows) {
+  private @Nullable Row visitRow(Transaction rows) {
     Row row = after(visited, new byte[] {0, 'S', (byte) TYPES.charAt(type)}, rows);
     if (row != null && row.startsWith(Layout.ORPHANED)) {
       Row garbage = rows.first(Layout.numbered(Layout.FIELDS, Layout.numberOf(row.name())));
@@ -81,12 +83,12 @@ public final class IndexRebuild {
     if (row == null) {
       type++;
     } else if (row.startsWith(Layout.OBJECTS)) {
-      begin(StoredObject.decode(Layout.keyOf(row.name()), row.value()), false);
+      begin(StoredObject.decode(Layout.keyOf(row.name()), row.stored()), false);
     } else if (row.startsWith(Layout.FIELDS)) {
       rows.put(Layout.numbered(Layout.ORPHANED, Layout.numberOf(row.name())), NOTHING);
     } else if (row.startsWith(Layout.CHANGES)) {
       rows.put(row.name(), null);
-      Key key = new Key(Layout.bucketOf(row.name()), row.value());
+      Key key = new Key(Layout.bucketOf(row.name()), row.stored());
       byte[] stored = rows.get(Layout.object(key));
       if (stored != null) {
         return new Row(row.name(), stored);
@@ -107,9 +109,9 @@ public final class IndexRebuild {
     fields = 0;
   }
 
-  private Row visitField(ObjectStore store) {
+  private @Nullable Row visitField(ObjectStore store) {
     Transaction rows = store.rows();
-    byte[] garbage = Layout.numbered(Layout.ORPHANED, object.generation());
+    byte[] garbage = Layout.numbered(Layout.ORPHANED, Objects.requireNonNull(object).generation());
     field = after(field, Layout.numbered(Layout.FIELDS, object.generation()), rows);
     // Rows from another replica may be newer than this log, which will use their change ids again.
     if (object.change() > rows.beforeFirst() || !isVerified && !isExpected(rows, garbage)) {
@@ -137,19 +139,20 @@ public final class IndexRebuild {
    */
   private boolean isExpected(Transaction rows, byte[] garbage) {
     if (field == null) {
-      return fields == object.rows() && (fields == 0 || rows.get(garbage) != null);
+      return fields == Objects.requireNonNull(object).rows()
+          && (fields == 0 || rows.get(garbage) != null);
     }
-    return object.kind() != ObjectType.LIST
+    return Objects.requireNonNull(object).kind() != ObjectType.LIST
         || Arrays.equals(field.name(), StoredList.row(object, fields));
   }
 
   private void indexField(ObjectStore store) {
-    if (object.kind() == ObjectType.SORTED_SET) {
-      Fields.Field member = Fields.Field.of(field);
+    if (Objects.requireNonNull(object).kind() == ObjectType.SORTED_SET) {
+      Fields.Field member = Fields.Field.of(Objects.requireNonNull(field));
       new StoredSortedSet(store, object.key())
           .index(object.generation(), member.name(), null, member.value(), fields);
     } else if (object.kind() == ObjectType.STREAM
-        && GroupRecord.isNamedBy(Layout.restOf(field.name()))
+        && GroupRecord.isNamedBy(Layout.restOf(Objects.requireNonNull(field).name()))
         && ConsumerGroups.decode(field) instanceof GroupRecord.Pending entry) {
       store.rows().put(entry.indexRow(object.generation()), NOTHING);
     }

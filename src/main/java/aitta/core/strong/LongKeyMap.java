@@ -11,6 +11,8 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A sorted map whose keys may have any length, stored in database rows whose names have a bounded
@@ -71,7 +73,12 @@ final class LongKeyMap {
           rows.put(link, Layout.joined(LEAF, value));
           rows.put(node, rest);
         } else {
-          split(link, otherRest, valueOfLeaf(stored), rest, value);
+          split(
+              link,
+              Objects.requireNonNull(otherRest),
+              valueOfLeaf(Objects.requireNonNull(stored)),
+              rest,
+              value);
         }
         return;
       }
@@ -104,7 +111,7 @@ final class LongKeyMap {
     Deque<byte[]> branches = new ArrayDeque<>();
     byte[] name = rowName(root, key, 0);
     int offset = 0;
-    while (isLong(key, offset) && isBranch(rows.get(name))) {
+    while (isLong(key, offset) && isBranch(Objects.requireNonNull(rows.get(name)))) {
       branches.push(name);
       offset += CHUNK_BYTES;
       name = rowName(child(name), key, offset);
@@ -125,10 +132,8 @@ final class LongKeyMap {
   /**
    * Returns the entries with {@code from <= key < to}. The current entry may be removed during the
    * iteration.
-   *
-   * @param to null for no upper bound
    */
-  Iterable<Entry> range(byte[] from, byte[] to, boolean reversed) {
+  Iterable<Entry> range(byte[] from, byte @Nullable [] to, boolean reversed) {
     return () -> new Walk(from, to, reversed);
   }
 
@@ -174,12 +179,12 @@ final class LongKeyMap {
    * of which represents one key.
    */
   final class Entry {
-    private final Entry parent; // The branch that leads to this node; null in the root.
+    private final @Nullable Entry parent; // The branch that leads to this node; null in the root.
     private final Row row;
     private final int nodeLength;
     private final int offset; // The offset of this row's chunk within the key.
 
-    private Entry(Entry parent, Row row, int nodeLength) {
+    private Entry(@Nullable Entry parent, Row row, int nodeLength) {
       this.parent = parent;
       this.row = row;
       this.nodeLength = nodeLength;
@@ -190,7 +195,8 @@ final class LongKeyMap {
     byte[] key() {
       byte[] rest = isLink() ? rows.get(child(row.name())) : EMPTY;
       int end = offset + chunkLength();
-      ByteBuffer key = ByteBuffer.allocate(end + rest.length).put(end, rest);
+      ByteBuffer key =
+          ByteBuffer.allocate(end + Objects.requireNonNull(rest).length).put(end, rest);
       for (Entry entry = this; entry != null; entry = entry.parent) {
         key.put(entry.offset, entry.row.name(), entry.nodeLength, entry.chunkLength());
       }
@@ -198,7 +204,7 @@ final class LongKeyMap {
     }
 
     byte[] value() {
-      return isLink() ? valueOfLeaf(row.value()) : row.value();
+      return isLink() ? valueOfLeaf(row.stored()) : row.stored();
     }
 
     /** Replaces the value. The map must not have changed since this entry was read. */
@@ -222,32 +228,40 @@ final class LongKeyMap {
    * @param toRow the row of the upper bound, or null if that bound is outside this node
    */
   private record Level(
-      Entry branch, byte[] node, byte[] fromRow, byte[] toRow, Iterator<Row> rows) {}
+      @Nullable Entry branch,
+      byte[] node,
+      byte @Nullable [] fromRow,
+      byte @Nullable [] toRow,
+      Iterator<Row> rows) {}
 
   /** A depth-first walk. It has its own stack, because a trie can be thousands of levels deep. */
   private final class Walk implements Iterator<Entry> {
     private final byte[] from;
-    private final byte[] to;
+    private final byte @Nullable [] to;
     private final boolean reversed;
     private final Deque<Level> levels = new ArrayDeque<>();
-    private Entry next;
+    private @Nullable Entry next;
 
-    Walk(byte[] from, byte[] to, boolean reversed) {
+    Walk(byte[] from, byte @Nullable [] to, boolean reversed) {
       this.from = from;
       this.to = to;
       this.reversed = reversed;
       enter(null, root, true, to != null);
     }
 
-    private void enter(Entry branch, byte[] node, boolean containsFrom, boolean containsTo) {
+    private void enter(
+        @Nullable Entry branch, byte[] node, boolean containsFrom, boolean containsTo) {
       int offset = branch == null ? 0 : branch.offset + CHUNK_BYTES;
       byte[] fromRow = containsFrom ? rowName(node, from, offset) : null;
-      byte[] toRow = containsTo ? rowName(node, to, offset) : null;
+      byte[] toRow = containsTo && to != null ? rowName(node, to, offset) : null;
       // An upper bound that is longer than this chunk shares its row with smaller keys, so the scan
       // must include that row.
       byte[] end =
-          !containsTo ? Layout.prefixEnd(node) : isLong(to, offset) ? Layout.next(toRow) : toRow;
-      Scan<Row> scan = new Scan<>(rows, containsFrom ? fromRow : node, end, reversed, row -> row);
+          to == null || toRow == null
+              ? Layout.prefixEnd(node)
+              : isLong(to, offset) ? Layout.next(toRow) : toRow;
+      Scan<Row> scan =
+          new Scan<>(rows, fromRow != null ? fromRow : node, end, reversed, row -> row);
       levels.push(new Level(branch, node, fromRow, toRow, scan.iterator()));
     }
 
@@ -268,7 +282,7 @@ final class LongKeyMap {
       Entry entry = new Entry(level.branch, row, level.node.length);
       boolean atFrom = Arrays.equals(row.name(), level.fromRow);
       boolean atTo = Arrays.equals(row.name(), level.toRow);
-      if (entry.isLink() && isBranch(row.value())) {
+      if (entry.isLink() && isBranch(row.stored())) {
         enter(entry, child(row.name()), atFrom, atTo);
       } else if ((!atFrom || Arrays.compareUnsigned(from, entry.key()) <= 0)
           && (!atTo || Arrays.compareUnsigned(entry.key(), to) < 0)) {
@@ -283,7 +297,7 @@ final class LongKeyMap {
       }
       Entry found = next;
       next = null;
-      return found;
+      return Objects.requireNonNull(found);
     }
   }
 }

@@ -16,8 +16,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and modifies the objects of strong buckets within one transaction. Each call sees all
@@ -45,8 +47,8 @@ public final class ObjectStore {
   // Changed keys that clients may be blocked on.
   private final Set<Key> changed = new LinkedHashSet<>();
   private final Set<Key> deletedStreams = new HashSet<>();
-  private byte[] lastRow;
-  private StoredObject last; // Caches the decoded form of lastRow.
+  private byte @Nullable [] lastRow;
+  private @Nullable StoredObject last; // Caches the decoded form of lastRow.
 
   public ObjectStore(Transaction rows) {
     this.rows = rows;
@@ -200,7 +202,7 @@ public final class ObjectStore {
    * Returns the object with this key, whatever its type, or null if there is none. Reads one or two
    * rows.
    */
-  public StoredObject find(Key key) {
+  public @Nullable StoredObject find(Key key) {
     byte[] row = key.isStorable() ? rows.get(Layout.object(key)) : null;
     return row == null ? null : live(key, row);
   }
@@ -211,9 +213,9 @@ public final class ObjectStore {
   }
 
   /** Decodes an object's row. If the object has expired, deletes it and returns null. */
-  public StoredObject live(Key key, byte[] row) {
+  public @Nullable StoredObject live(Key key, byte[] row) {
     StoredObject found = row == lastRow ? last : StoredObject.decode(key, row);
-    if (!found.isExpiredAt(rows.millis())) {
+    if (!Objects.requireNonNull(found).isExpiredAt(rows.millis())) {
       return found;
     }
     ended.add(key);
@@ -227,7 +229,7 @@ public final class ObjectStore {
    *
    * @throws WrongTypeException if the object is not of the given type
    */
-  public StoredObject find(Key key, ObjectType kind) {
+  public @Nullable StoredObject find(Key key, ObjectType kind) {
     StoredObject found = find(key);
     if (found != null && found.kind() != kind) {
       throw new WrongTypeException(found.kind());
@@ -240,7 +242,7 @@ public final class ObjectStore {
    *
    * @throws WrongTypeException if the object is not a plain value
    */
-  public byte[] value(Key key) {
+  public byte @Nullable [] value(Key key) {
     StoredObject found = find(key, ObjectType.VALUE);
     return found == null ? null : found.value().bytes();
   }
@@ -448,7 +450,7 @@ public final class ObjectStore {
    * @param after the new object, or null to delete the key. The key is also deleted if the new
    *     object has expired or lost its last field
    */
-  void replace(StoredObject before, StoredObject after) {
+  void replace(@Nullable StoredObject before, @Nullable StoredObject after) {
     boolean isGone =
         after == null
             || after.isExpiredAt(rows.millis())
@@ -456,7 +458,7 @@ public final class ObjectStore {
     StoredObject next = isGone ? null : after;
     if (before != null && (next == null || next.generation() != before.generation())) {
       boolean isSame = after != null && after.generation() == before.generation();
-      if ((isSame ? after : before).rows() > 0) {
+      if (Objects.requireNonNull((isSame ? after : before)).rows() > 0) {
         rows.put(Layout.numbered(Layout.ORPHANED, before.generation()), NOTHING);
       }
     }
@@ -478,7 +480,7 @@ public final class ObjectStore {
    * Writes or deletes an object's row, and updates the expiry index, the bucket size and the change
    * index.
    */
-  private void put(StoredObject before, StoredObject after) {
+  private void put(@Nullable StoredObject before, @Nullable StoredObject after) {
     byte[] row = index(before, after);
     lastRow = after == null ? null : after.encode();
     last = after;
@@ -486,8 +488,8 @@ public final class ObjectStore {
   }
 
   /** Updates the rows that are derived from an object, and returns the name of its own row. */
-  byte[] index(StoredObject before, StoredObject after) {
-    Key key = before == null ? after.key() : before.key();
+  byte[] index(@Nullable StoredObject before, @Nullable StoredObject after) {
+    Key key = before == null ? Objects.requireNonNull(after).key() : before.key();
     if (!key.isStorable()) {
       throw new UnstorableKeyException(key);
     }
@@ -516,7 +518,7 @@ public final class ObjectStore {
       if (changed.add(after.key())) {
         meter().store(OVERHEAD_BYTES); // Its name is no longer than those of its rows.
       }
-    } else if (before.kind() == ObjectType.STREAM) {
+    } else if (Objects.requireNonNull(before).kind() == ObjectType.STREAM) {
       changed.add(key);
       deletedStreams.add(key);
     }

@@ -3,6 +3,7 @@ package aitta.core.strong;
 import aitta.core.codec.MalformedException;
 import aitta.core.model.PartKind;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The data type of an object in a strong bucket. Types with fields are stored by {@link Fields}. A
@@ -23,9 +24,9 @@ public enum ObjectType {
   STREAM('e', PartKind.STREAM);
 
   private final char code;
-  private final PartKind fieldKind;
+  private final @Nullable PartKind fieldKind;
 
-  ObjectType(char code, PartKind fieldKind) {
+  ObjectType(char code, @Nullable PartKind fieldKind) {
     this.code = code;
     this.fieldKind = fieldKind;
   }
@@ -34,7 +35,7 @@ public enum ObjectType {
    * Returns the {@link PartKind} in the keys of this type's fields or elements, or null for a plain
    * value.
    */
-  public PartKind fieldKind() {
+  public @Nullable PartKind fieldKind() {
     return fieldKind;
   }
 

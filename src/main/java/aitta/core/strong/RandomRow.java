@@ -4,7 +4,9 @@ import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Rows;
 import aitta.core.strong.row.Rows.Row;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** Picks a random row under a prefix without reading all rows. */
 final class RandomRow {
@@ -24,16 +26,15 @@ final class RandomRow {
    * probability above 1 / {@link #WINDOW_ROWS}, however the row names are distributed.
    *
    * @param count the number of rows with the prefix
-   * @return null if there are no such rows
    */
-  static Row from(Rows rows, byte[] prefix, long count, RandomGenerator random) {
+  static @Nullable Row from(Rows rows, byte[] prefix, long count, RandomGenerator random) {
     if (count < 1) {
       return null;
     }
     Row row = count <= WINDOW_ROWS ? rows.first(prefix) : randomStart(rows, prefix, random);
     byte[] end = Layout.prefixEnd(prefix);
     for (int i = random.nextInt((int) Math.min(count, WINDOW_ROWS)); i > 0; i--) {
-      Row next = rows.first(Layout.next(row.name()), end);
+      Row next = rows.first(Layout.next(Objects.requireNonNull(row).name()), end);
       row = next != null ? next : rows.first(prefix);
     }
     return row;
@@ -47,15 +48,15 @@ final class RandomRow {
   private static Row randomStart(Rows rows, byte[] prefix, RandomGenerator random) {
     byte[] at = prefix;
     while (true) {
-      byte[] first = rows.first(at).name();
+      byte[] first = Objects.requireNonNull(rows.first(at)).name();
       Row last = rows.last(at, Layout.prefixEnd(at));
-      int same = Arrays.mismatch(first, last.name());
+      int same = Arrays.mismatch(first, Objects.requireNonNull(last).name());
       if (same < 0) {
         return last;
       }
       at = extendPrefix(rows, first, last.name(), same, random);
       if (at.length == same) {
-        return rows.first(at);
+        return Objects.requireNonNull(rows.first(at));
       }
     }
   }
@@ -77,7 +78,7 @@ final class RandomRow {
       }
       drawn[same] = (byte) next;
       // Pass a copy of the array, because the Rows implementation may keep it in a cache.
-      byte[] found = rows.first(drawn.clone(), Layout.next(last)).name();
+      byte[] found = Objects.requireNonNull(rows.first(drawn.clone(), Layout.next(last))).name();
       if (found[same] == drawn[same] || i == TRIES - 1) {
         return Arrays.copyOf(found, same + 1);
       }

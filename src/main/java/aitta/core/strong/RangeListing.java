@@ -9,6 +9,8 @@ import aitta.core.strong.row.LogTime;
 import aitta.core.version.Version;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the rows of strong buckets into listing entries. Bucket rows and object rows sort in the
@@ -34,7 +36,7 @@ public final class RangeListing {
    * @param time the current time of the range's Raft log
    * @return null if the object has expired
    */
-  public static ListEntry entry(String name, byte[] value, Show show, LogTime time) {
+  public static @Nullable ListEntry entry(String name, byte[] value, Show show, LogTime time) {
     if (show == Show.SIZES) {
       return size(name, value);
     }
@@ -58,7 +60,7 @@ public final class RangeListing {
       Version version = Versions.version(object.value(), expires);
       return ListEntry.of(name, List.of(version), show);
     }
-    return ListEntry.ofKind(name, object.kind().fieldKind(), expires);
+    return ListEntry.ofKind(name, Objects.requireNonNull(object.kind().fieldKind()), expires);
   }
 
   public static String text(byte[] row) {

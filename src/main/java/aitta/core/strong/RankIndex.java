@@ -6,6 +6,7 @@ import aitta.core.strong.LongKeyMap.Entry;
 import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Transaction;
 import java.util.Iterator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds ranks in a large sorted set without reading all preceding members. The index divides the
@@ -97,7 +98,7 @@ final class RankIndex {
     return position(START, rank);
   }
 
-  private Entry segmentOf(byte[] position) {
+  private @Nullable Entry segmentOf(byte[] position) {
     Iterator<Entry> before = segments.range(START, Layout.next(position), true).iterator();
     return before.hasNext() ? before.next() : null;
   }

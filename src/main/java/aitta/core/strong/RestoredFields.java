@@ -32,7 +32,7 @@ public final class RestoredFields {
 
   private static boolean isValid(Key key, byte[] value) {
     byte[] name = key.part();
-    return switch (key.kind()) {
+    return switch (key.partKind()) {
       case LIST -> name.length == Long.BYTES && ByteBuffer.wrap(name).getLong() >= 0;
       case RANKING -> !Double.isNaN(StoredSortedSet.scoreOf(value));
       case STREAM -> isValidInStream(name, value);
@@ -59,6 +59,6 @@ public final class RestoredFields {
 
   private static MalformedException invalid(Key key) {
     return new MalformedException(
-        "the " + key.kind().label() + " " + key.object() + " has a malformed item");
+        "the " + key.partKind().label() + " " + key.object() + " has a malformed item");
   }
 }

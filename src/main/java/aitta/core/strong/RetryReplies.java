@@ -7,6 +7,8 @@ import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Transaction;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the replies that deduplicate retried writes. A node retries a write after a failover,
@@ -64,7 +66,7 @@ public final class RetryReplies {
    * @return null if the write has not been applied; {@link #FORGOTTEN} if its reply was too long,
    *     or if a newer write has reused the slot so that no caller waits for the reply
    */
-  public byte[] find(DedupId dedupId) {
+  public byte @Nullable [] find(DedupId dedupId) {
     byte[] row = rows.get(nameOf(dedupId));
     if (row == null) {
       return null;
@@ -144,7 +146,7 @@ public final class RetryReplies {
       } else if (storedSequence == 0) {
         out.putVarint(0);
       } else {
-        write(out.putVarint(storedSequence), kept);
+        write(out.putVarint(storedSequence), Objects.requireNonNull(kept));
       }
     }
     rows.put(name, out.toBytes());

@@ -11,6 +11,7 @@ import aitta.core.strong.row.Rows.Row;
 import aitta.core.strong.row.Scan;
 import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
+import java.util.Objects;
 
 /**
  * Exports the objects of a range for backups, in the form in which a client would write them: one
@@ -53,7 +54,7 @@ public final class SavedObjects {
       throws E {
     LogTime time = LogTime.recordedIn(rows);
     for (Row row : Scan.of(rows, Layout.OBJECTS)) {
-      StoredObject object = StoredObject.decode(Layout.keyOf(row.name()), row.value());
+      StoredObject object = StoredObject.decode(Layout.keyOf(row.name()), row.stored());
       if (!object.isExpiredAt(time.toLog(millis))) {
         visit(rows, object, time, visitor);
       }
@@ -75,7 +76,7 @@ public final class SavedObjects {
       Field field = Field.of(one);
       boolean isElement = object.kind() == ObjectType.LIST;
       byte[] name = isElement ? StoredList.indexOf(object, field.name()) : field.name();
-      Key key = object.key().part(object.kind().fieldKind(), name);
+      Key key = object.key().part(Objects.requireNonNull(object.kind().fieldKind()), name);
       visitor.visit(key, Versions.of(key, field.value(), object, time));
     }
   }

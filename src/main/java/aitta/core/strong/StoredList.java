@@ -7,8 +7,10 @@ import aitta.core.version.Version;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A list whose elements are indexed from 0. The object is created with its first element and
@@ -44,7 +46,7 @@ public final class StoredList {
   }
 
   /** Returns the current state of the list's object, or null if the list is empty. */
-  public StoredObject object() {
+  public @Nullable StoredObject object() {
     return store.find(key, ObjectType.LIST);
   }
 
@@ -53,14 +55,13 @@ public final class StoredList {
     return object == null ? 0 : object.count();
   }
 
-  /** Returns the element at an index, or null if the index is out of bounds. */
-  public byte[] get(long index) {
+  public byte @Nullable [] get(long index) {
     StoredObject object = object();
     return object == null || index < 0 || index >= object.count() ? null : get(object, index);
   }
 
   private byte[] get(StoredObject object, long index) {
-    return StoredValue.decode(store.rows().get(row(object, index))).bytes();
+    return StoredValue.decode(Objects.requireNonNull(store.rows().get(row(object, index)))).bytes();
   }
 
   public void addFirst(byte[] element) {
@@ -79,7 +80,7 @@ public final class StoredList {
     store.meter().discardSince(mark);
   }
 
-  private void add(StoredObject object, long first, long position, byte[] element) {
+  private void add(@Nullable StoredObject object, long first, long position, byte[] element) {
     StoredValue added = store.changed(element, Version.DEFAULT_TYPE, "");
     StoredObject owner =
         object != null
@@ -89,10 +90,14 @@ public final class StoredList {
     change(object, owner, first, owner.count() + 1, element.length);
   }
 
+  private StoredObject existing() {
+    return Objects.requireNonNull(object());
+  }
+
   /** Replaces the element at an index, which must be within bounds. */
   public void set(long index, byte[] element) {
-    StoredObject object = object();
-    int before = get(index).length;
+    StoredObject object = existing();
+    int before = Objects.requireNonNull(get(index)).length;
     put(object, index, element);
     change(object, object, first(object), object.count(), element.length - before);
   }
@@ -128,12 +133,12 @@ public final class StoredList {
    * Returns the element at an index that is encoded as 8 bytes, or null if there is no such
    * element.
    */
-  public StoredValue find(byte[] name) {
+  public @Nullable StoredValue find(byte[] name) {
     StoredObject object = object();
     long index = name.length == Long.BYTES ? ByteBuffer.wrap(name).getLong() : -1;
     return object == null || index < 0 || index >= object.count()
         ? null
-        : StoredValue.decode(store.rows().get(row(object, index)));
+        : StoredValue.decode(Objects.requireNonNull(store.rows().get(row(object, index))));
   }
 
   /**
@@ -153,7 +158,8 @@ public final class StoredList {
     long first = from.length > Long.BYTES ? name + 1 : name;
     return () ->
         LongStream.range(first, object.count())
-            .mapToObj(index -> new Field(encoded(index), find(encoded(index))))
+            .mapToObj(
+                index -> new Field(encoded(index), Objects.requireNonNull(find(encoded(index)))))
             .iterator();
   }
 
@@ -175,24 +181,22 @@ public final class StoredList {
         move(i - 1, i);
       }
     }
-    put(object(), index, element);
+    put(existing(), index, element);
   }
 
   private void move(long from, long to) {
     long mark = store.meter().mark();
-    StoredObject object = object();
+    StoredObject object = existing();
     store.rows().put(row(object, to), store.rows().get(row(object, from)));
     store.meter().discardSince(mark);
   }
 
-  /** Removes and returns the first element, or returns null if the list is empty. */
-  public byte[] removeFirst() {
+  public byte @Nullable [] removeFirst() {
     StoredObject object = object();
     return object == null ? null : removeEnd(object, 0, first(object) + 1);
   }
 
-  /** Removes and returns the last element, or returns null if the list is empty. */
-  public byte[] removeLast() {
+  public byte @Nullable [] removeLast() {
     StoredObject object = object();
     return object == null ? null : removeEnd(object, object.count() - 1, first(object));
   }
@@ -212,10 +216,10 @@ public final class StoredList {
     if (indexes.isEmpty()) {
       return;
     }
-    StoredObject object = object();
+    StoredObject object = existing();
     long bytes = 0;
     for (long index : indexes) {
-      bytes += store.meter().discarding(() -> get(index).length);
+      bytes += store.meter().discarding(() -> Objects.requireNonNull(get(index)).length);
     }
     long count = object.count();
     // Fewer elements move if the tail is shifted.
@@ -267,7 +271,8 @@ public final class StoredList {
     store.expireAt(key, object.expiresAtMillis());
   }
 
-  private void change(StoredObject before, StoredObject owner, long first, long count, long more) {
+  private void change(
+      @Nullable StoredObject before, StoredObject owner, long first, long count, long more) {
     store.replace(
         before,
         new StoredObject(

@@ -7,7 +7,9 @@ import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A sorted set: its members are indexed both by name and by score, with ties broken by name. Scores
@@ -23,8 +25,7 @@ public final class StoredSortedSet extends Fields {
     super(store, key, ObjectType.SORTED_SET);
   }
 
-  /** Returns the score of a member, or null if the member does not exist. */
-  public Double score(byte[] name) {
+  public @Nullable Double score(byte[] name) {
     long mark = store.meter().mark();
     StoredValue member = find(name);
     Double score = member == null ? null : scoreOf(member);
@@ -41,7 +42,12 @@ public final class StoredSortedSet extends Fields {
   }
 
   @Override
-  void index(long generation, byte[] name, StoredValue before, StoredValue after, long count) {
+  void index(
+      long generation,
+      byte[] name,
+      @Nullable StoredValue before,
+      @Nullable StoredValue after,
+      long count) {
     byte[] old = before == null ? null : position(scoreOf(before), name);
     byte[] next = after == null ? null : position(scoreOf(after), name);
     LongKeyMap byScore = new LongKeyMap(store.rows(), Layout.NUMBERS, generation);
@@ -49,7 +55,7 @@ public final class StoredSortedSet extends Fields {
       byScore.remove(old);
     }
     if (next != null) {
-      byScore.put(next, after.encode());
+      byScore.put(next, Objects.requireNonNull(after).encode());
     }
     if (!Arrays.equals(old, next)) {
       RankIndex counts = new RankIndex(store.rows(), generation);
@@ -70,7 +76,7 @@ public final class StoredSortedSet extends Fields {
    * @param to the exclusive upper bound in the same form, or null for no bound
    * @param reversed whether to start with the highest score
    */
-  public Iterable<Field> byScore(byte[] from, byte[] to, boolean reversed) {
+  public Iterable<Field> byScore(byte[] from, byte @Nullable [] to, boolean reversed) {
     StoredObject object = object();
     if (object == null) {
       return List.of();
@@ -105,7 +111,7 @@ public final class StoredSortedSet extends Fields {
    * Counts the members between two bounds, which have the same form as in {@link #byScore}. Costs
    * as much as two calls of {@link #rank}.
    */
-  public long count(byte[] from, byte[] to) {
+  public long count(byte[] from, byte @Nullable [] to) {
     StoredObject object = object();
     if (object == null) {
       return 0;
@@ -133,7 +139,7 @@ public final class StoredSortedSet extends Fields {
   }
 
   private RankIndex counts() {
-    return new RankIndex(store.rows(), object().generation());
+    return new RankIndex(store.rows(), Objects.requireNonNull(object()).generation());
   }
 
   /** Returns a bound that sorts before all members with the given score. */

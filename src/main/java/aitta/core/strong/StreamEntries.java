@@ -13,6 +13,7 @@ import aitta.core.version.Version;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,7 @@ public final class StreamEntries {
   public record Entry(StreamId id, List<byte[]> fields) {
     static Entry of(Row row) {
       return new Entry(
-          StreamId.of(Layout.restOf(row.name())), decode(StoredValue.decode(row.value()).bytes()));
+          StreamId.of(Layout.restOf(row.name())), decode(StoredValue.decode(row.stored()).bytes()));
     }
 
     /** Decodes an entry's stored value into alternating field names and values. */
@@ -69,7 +70,7 @@ public final class StreamEntries {
   }
 
   /** Returns the current state of the stream's object, or null if the stream does not exist. */
-  public StoredObject object() {
+  public @Nullable StoredObject object() {
     return store.find(key, ObjectType.STREAM);
   }
 
@@ -92,8 +93,7 @@ public final class StreamEntries {
     return new ConsumerGroups(store, this);
   }
 
-  /** Returns the entry with this id, or null if there is none. */
-  public Entry entry(StreamId id) {
+  public @Nullable Entry entry(StreamId id) {
     StoredValue found = find(id.bytes());
     return found == null ? null : new Entry(id, Entry.decode(found.bytes()));
   }
@@ -162,7 +162,7 @@ public final class StreamEntries {
    * Returns the value of the named entry or consumer group row, or null if there is none. The empty
    * name denotes the stream's metadata.
    */
-  public StoredValue find(byte[] name) {
+  public @Nullable StoredValue find(byte[] name) {
     StoredObject object = object();
     if (object == null || name.length == 0) {
       return object == null ? null : object.value();
@@ -207,7 +207,7 @@ public final class StreamEntries {
   private boolean removeEntry(StreamId id) {
     StoredObject object = object();
     byte[] row = object == null ? null : store.rows().get(row(object, id));
-    if (row == null) {
+    if (object == null || row == null) {
       return false;
     }
     StreamHead head = headOf(object);
@@ -286,14 +286,22 @@ public final class StreamEntries {
   }
 
   private void change(
-      StoredObject before, StoredObject owner, StreamHead head, long entries, long bytes) {
+      @Nullable StoredObject before,
+      StoredObject owner,
+      StreamHead head,
+      long entries,
+      long bytes) {
     Totals groups = before == null ? Totals.NONE : Totals.of(before);
     store.replace(before, changed(owner, head, groups, entries, bytes));
   }
 
+  StoredObject existing() {
+    return Objects.requireNonNull(object());
+  }
+
   /** Records a change of the consumer groups, whose rows have grown by {@code bytes}. */
   void changeGroups(Totals groups, long bytes) {
-    StoredObject object = object();
+    StoredObject object = existing();
     store.replaceWithoutWaking(object, changed(object, headOf(object), groups, 0, bytes));
   }
 

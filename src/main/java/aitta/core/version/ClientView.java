@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The siblings of a key as they are presented to a client.
@@ -70,7 +71,7 @@ public sealed interface ClientView {
   }
 
   /** Returns the entity tag without quotes, or null if the key reads as absent. */
-  default String currentEtag() {
+  default @Nullable String currentEtag() {
     if (this instanceof One one) {
       return one.version().etag();
     }

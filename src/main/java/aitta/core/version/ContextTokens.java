@@ -120,7 +120,7 @@ public final class ContextTokens {
     mac.update((byte) 0);
     update(mac, key.name());
     if (key.isPart()) {
-      mac.update(key.kind().code());
+      mac.update(key.partKind().code());
       update(mac, key.part());
     }
     return KeyedChecksum.end(mac, content);

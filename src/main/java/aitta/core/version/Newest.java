@@ -3,6 +3,7 @@ package aitta.core.version;
 import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies the newest last-write-wins ({@code latest}) version of a key that a replica has ever
@@ -16,7 +17,7 @@ import aitta.core.codec.Output;
  * @param timestamp the version's hybrid logical time, or 0 if there is no such version
  * @param dot the version's dot, which breaks ties, or null if there is no such version
  */
-public record Newest(long timestamp, Dot dot) {
+public record Newest(long timestamp, @Nullable Dot dot) {
   public static final Newest NONE = new Newest(0, null);
 
   static Newest of(Version version) {
@@ -32,7 +33,7 @@ public record Newest(long timestamp, Dot dot) {
   }
 
   public Newest max(Newest other) {
-    if (other.isNone() || isNone()) {
+    if (other.dot == null || dot == null) {
       return isNone() ? other : this;
     }
     int order = Long.compare(timestamp, other.timestamp);
@@ -40,7 +41,7 @@ public record Newest(long timestamp, Dot dot) {
   }
 
   void writeTo(Output out) {
-    if (isNone()) {
+    if (dot == null) {
       out.putByte(0);
     } else {
       dot.writeTo(out.putByte(1).putLong(timestamp));

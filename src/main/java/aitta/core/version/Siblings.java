@@ -4,6 +4,8 @@ import aitta.core.model.Invariant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The immutable state of one key on a replica: its concurrent versions and their causal context,
@@ -84,8 +86,8 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
    */
   public Siblings write(Context seen, Version version) {
     Newest after = version.latest() ? newest.max(Newest.of(version)) : newest;
-    boolean beaten = version.latest() && !after.dot().equals(version.dot());
-    if (beaten && (seen.covers(newest.dot()) || !has(newest.dot()))) {
+    boolean beaten = version.latest() && !version.dot().equals(after.dot());
+    if (beaten && (seen.covers(Objects.requireNonNull(newest.dot())) || !has(newest.dot()))) {
       throw new IllegalArgumentException(
           "version "
               + version
@@ -146,8 +148,7 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
     return find(dot) != null;
   }
 
-  /** Returns the version with this dot, or null if there is none. */
-  public Version find(Dot dot) {
+  public @Nullable Version find(Dot dot) {
     for (Version version : versions) {
       if (version.dot().equals(dot)) {
         return version;

@@ -119,7 +119,7 @@ public final class SiblingsFormat {
   /** Checks the invariants on which {@link Siblings#join} relies. */
   private static void checkInvariants(Siblings siblings) {
     Newest newest = siblings.newest();
-    if (!newest.isNone() && !siblings.context().covers(newest.dot())) {
+    if (newest.dot() != null && !siblings.context().covers(newest.dot())) {
       throw new MalformedException(
           "invalid siblings: the context does not cover the newest last-write-wins version");
     }

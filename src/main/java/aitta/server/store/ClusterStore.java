@@ -34,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link Store} of a running node. It is created at startup, so that the front ends can report
@@ -57,11 +58,11 @@ public final class ClusterStore implements Store {
   private record Codecs(List<byte[]> secrets, ContextTokens tokens, FeedCursors cursors) {}
 
   private final NodeContext node;
-  private final Supplier<Services> services;
+  private final Supplier<@Nullable Services> services;
   private final Administration administration;
   private final Activity activity;
   private final BiConsumer<Request, Outcome> onOutcome;
-  private volatile Codecs codecs;
+  private volatile @Nullable Codecs codecs;
 
   /**
    * Creates the store.
@@ -71,7 +72,7 @@ public final class ClusterStore implements Store {
    */
   public ClusterStore(
       NodeContext node,
-      Supplier<Services> services,
+      Supplier<@Nullable Services> services,
       Administration administration,
       Activity activity,
       BiConsumer<Request, Outcome> onOutcome) {
@@ -220,7 +221,7 @@ public final class ClusterStore implements Store {
   }
 
   @Override
-  public String notReadyBecause() {
+  public @Nullable String notReadyBecause() {
     Readiness readiness = node.readiness().get();
     return readiness.ready() ? null : readiness.reason();
   }

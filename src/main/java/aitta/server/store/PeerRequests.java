@@ -15,10 +15,12 @@ import aitta.server.eventual.replica.ReplicaGuardian;
 import aitta.server.store.admin.RepairRequestHandler;
 import aitta.server.strong.replica.RaftRouter;
 import aitta.server.support.throttle.ResponseThrottle;
+import java.util.Objects;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Routes each peer request to the actor that handles it: a replica, the hint store, a coordinator
@@ -48,8 +50,8 @@ public final class PeerRequests implements LocalHandlers {
       Runnable onRemoteRequest,
       Predicate<RangeMessage.ApproveCollection> isNeededByBackup) {}
 
-  private LocalHandlers others; // safely published by the volatile write to data
-  private volatile DataParts data;
+  private @Nullable LocalHandlers others; // safely published by the volatile write to data
+  private volatile @Nullable DataParts data;
 
   /**
    * Starts routing requests. Any request that arrives before this call is dropped. Call this method
@@ -113,7 +115,7 @@ public final class PeerRequests implements LocalHandlers {
       parts.replicas.ask(
           range, new ReplicaGuardian.HandleReplicaRequest(from, request, deadlineNanos, replyTo));
     } else {
-      others.answer(from, request, deadlineNanos, replyTo);
+      Objects.requireNonNull(others).answer(from, request, deadlineNanos, replyTo);
     }
   }
 
@@ -149,7 +151,7 @@ public final class PeerRequests implements LocalHandlers {
     if (response instanceof RangeMessage.SiblingsPage
         || response instanceof RangeMessage.Piece
         || response instanceof RangeMessage.KeyList) {
-      data.served.sent(PeerFormat.sizeOf(response));
+      Objects.requireNonNull(data).served.sent(PeerFormat.sizeOf(response));
     }
   }
 }

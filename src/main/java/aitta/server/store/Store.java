@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The data of the cluster, as the HTTP and Redis front ends see it. Callers do not know which
@@ -96,7 +97,7 @@ public interface Store {
    * Returns the reason why this node cannot serve requests, worded for an operator, or null if the
    * node is ready.
    */
-  String notReadyBecause();
+  @Nullable String notReadyBecause();
 
   /** Returns whether this node's disk is slow. The node then serves through the other owners. */
   boolean isDiskSlow();

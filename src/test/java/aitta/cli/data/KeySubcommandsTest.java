@@ -417,8 +417,11 @@ class KeySubcommandsTest {
             request.path().equals("/v1/batch")
                 ? ScriptedResponse.json(
                     200,
-                    "{\"results\":[{\"status\":204},{\"status\":204},"
-                        + "{\"status\":200,\"value\":\"Mg==\",\"etag\":\"e\"},{\"status\":204}]}")
+                    """
+                    {"results":[{"status":204,"context":"c"},{"status":204,"context":"c"},
+                    {"status":200,"value":"Mg==","etag":"e","context":"c"},
+                    {"status":204,"context":"c"}]}
+                    """)
                 : null);
     String lines =
         """

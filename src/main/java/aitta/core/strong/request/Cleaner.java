@@ -110,7 +110,7 @@ public final class Cleaner {
           if (left-- == 0 || isLarge(readBytes)) {
             return true;
           }
-          readBytes += row.value().length;
+          readBytes += row.stored().length;
           rows.put(row.name(), null);
         }
       }

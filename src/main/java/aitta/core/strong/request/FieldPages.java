@@ -15,6 +15,7 @@ import aitta.core.strong.row.Layout;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Reads pages of the fields of an object, in each {@link FieldOrder}.
@@ -70,7 +71,10 @@ final class FieldPages {
   private static Iterable<Field> from(FieldRange range, ObjectStore objects, StoredObject object) {
     byte[] from = range.from();
     if (range.order() == FieldOrder.NAME) {
-      int before = from.length == 0 ? -1 : from[0] - object.kind().fieldKind().code();
+      int before =
+          from.length == 0
+              ? -1
+              : from[0] - Objects.requireNonNull(object.kind().fieldKind()).code();
       byte[] name = before < 0 ? NOTHING : Arrays.copyOfRange(from, 1, from.length);
       return before > 0
           ? List.of()
@@ -80,7 +84,7 @@ final class FieldPages {
             default -> objects.fields(object.key(), object.kind()).range(name, null, false);
           };
     }
-    if (!object.kind().fieldKind().isField()) {
+    if (!Objects.requireNonNull(object.kind().fieldKind()).isField()) {
       return List.of();
     }
     Fields fields = objects.fields(object.key(), object.kind());

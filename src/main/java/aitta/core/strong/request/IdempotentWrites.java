@@ -11,6 +11,7 @@ import aitta.core.strong.row.Layout;
 import aitta.core.version.ClientContext;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the responses to writes that carry a request id, so that a retry returns the original
@@ -26,7 +27,7 @@ record IdempotentWrites(ObjectRequestExecutor executor) {
    * Returns the stored response to an earlier write with the same request id and key, or null if
    * there is none.
    */
-  Outcome.WriteDone find(Request.Write write) {
+  Outcome.@Nullable WriteDone find(Request.Write write) {
     byte[] row = executor.objects().rows().get(Layout.request(write.id(), write.key()));
     if (row == null) {
       return null;
@@ -59,12 +60,12 @@ record IdempotentWrites(ObjectRequestExecutor executor) {
 
   void remember(Request.Write write, Outcome.WriteDone done) {
     Version version = done.siblings().find(done.dot());
-    boolean isSum = write.isIncrement() && version != null;
+    Version sum = write.isIncrement() ? version : null;
     ObjectStore objects = executor.objects();
     StoredValue kept =
         new StoredValue(
-            isSum ? version.value() : NOTHING,
-            isSum ? version.contentType() : Version.DEFAULT_TYPE,
+            sum != null ? sum.value() : NOTHING,
+            sum != null ? sum.contentType() : Version.DEFAULT_TYPE,
             "",
             done.dot().counter(),
             done.dot(),

@@ -20,6 +20,8 @@ import aitta.core.version.Siblings;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes the requests of the HTTP API on a strong bucket. Each request sees the effects of all
@@ -144,7 +146,10 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
   private Outcome read(Key key) {
     StoredObject object = objects.find(key.object());
     boolean hasFields = !key.isPart() && object != null && object.kind() != ObjectType.VALUE;
-    Siblings shown = hasFields ? Versions.contextOnly(object.value().dot()) : present(key, object);
+    Siblings shown =
+        hasFields
+            ? Versions.contextOnly(Objects.requireNonNull(object).value().dot())
+            : present(key, object);
     return new Outcome.ReadDone(shown, majority(), n, hasFields);
   }
 
@@ -152,7 +157,7 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
    * Returns the current version of a key or field, against which preconditions are checked. A
    * collection appears as a version with an empty value.
    */
-  private Siblings present(Key key, StoredObject object) {
+  private Siblings present(Key key, @Nullable StoredObject object) {
     if (object == null) {
       return Siblings.EMPTY;
     }
@@ -165,7 +170,7 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
     return field == null ? Siblings.EMPTY : Versions.of(key, field, object, objects.time());
   }
 
-  private StoredValue field(Key key, StoredObject object) {
+  private @Nullable StoredValue field(Key key, StoredObject object) {
     return switch (object.kind()) {
       case LIST -> objects.list(object.key()).find(key.part());
       case STREAM -> objects.stream(object.key()).find(key.part());
@@ -178,7 +183,7 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
     StoredObject object = objects.find(key.object());
     boolean fits = !key.isPart() || object == null || object.kind().fieldKind() == key.kind();
     if (!fits && write.content() != null) {
-      return wrongKind(object);
+      return wrongKind(Objects.requireNonNull(object));
     }
     if (fits
         && key.kind() == PartKind.LIST
@@ -193,9 +198,9 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
     }
     Request.Content content = write.content() == null ? null : inLogTime(write.content());
     if (write.isIncrement()) {
-      content = sum(key, content, object, view);
+      content = sum(key, Objects.requireNonNull(content), object, view);
       if (content == null) {
-        return key.isPart() || object.kind() == ObjectType.VALUE
+        return key.isPart() || Objects.requireNonNull(object).kind() == ObjectType.VALUE
             ? new Outcome.WrongKind("no number")
             : wrongKind(object);
       }
@@ -233,7 +238,8 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
    * the write gets a new dot and timestamp instead of those from the backup, so that the key's
    * modification time does not move backwards.
    */
-  private boolean hasOtherHistory(Request.Write write, StoredObject object, Siblings present) {
+  private boolean hasOtherHistory(
+      Request.Write write, @Nullable StoredObject object, Siblings present) {
     if (!(write.supersedes() instanceof Request.Supersedes.Restored saved)) {
       return false;
     }
@@ -253,9 +259,9 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
     return new Outcome.WriteDone(shown, dot, seen, majority(), n);
   }
 
-  private void put(Key key, Request.Content content, StoredObject object) {
+  private void put(Key key, Request.@Nullable Content content, @Nullable StoredObject object) {
     if (content == null && key.isPart()) {
-      objects.fields(key.object(), ObjectType.of(key.kind())).remove(key.part());
+      objects.fields(key.object(), ObjectType.of(key.partKind())).remove(key.part());
     } else if (content == null) {
       objects.delete(key);
     } else if (content.isPresent()) {
@@ -283,7 +289,7 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
       objects.stream(key.object()).restore(key.part(), content.value());
     } else {
       objects
-          .fields(key.object(), ObjectType.of(key.kind()))
+          .fields(key.object(), ObjectType.of(key.partKind()))
           .put(key.part(), content.value(), content.contentType(), content.contentEncoding());
     }
   }
@@ -317,15 +323,19 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
    *
    * @return null if the current value is not a number
    */
-  private static Request.Content sum(
-      Key key, Request.Content added, StoredObject object, ClientView present) {
+  private static Request.@Nullable Content sum(
+      Key key, Request.Content added, @Nullable StoredObject object, ClientView present) {
     BigDecimal number = DecimalText.parse(added.value());
     if (!(present instanceof ClientView.One one)) {
       return new Request.Content(
-          DecimalText.format(number), DecimalText.TYPE, "", added.expiresAtMillis());
+          DecimalText.format(Objects.requireNonNull(number)),
+          DecimalText.TYPE,
+          "",
+          added.expiresAtMillis());
     }
     BigDecimal before = DecimalText.parse(one.version().value());
-    long expires = key.isPart() ? added.expiresAtMillis() : object.expiresAtMillis();
+    long expires =
+        key.isPart() ? added.expiresAtMillis() : Objects.requireNonNull(object).expiresAtMillis();
     return before == null
         ? null
         : new Request.Content(

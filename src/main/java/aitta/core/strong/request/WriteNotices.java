@@ -5,6 +5,7 @@ import aitta.core.request.Request;
 import aitta.core.strong.ObjectStore;
 import aitta.core.strong.StoredObject;
 import aitta.core.strong.row.Notice;
+import org.jspecify.annotations.Nullable;
 
 /** Translates the writes of the HTTP API into Redis keyspace notifications. */
 final class WriteNotices {
@@ -16,7 +17,11 @@ final class WriteNotices {
    *
    * @param before the object before the write, or null if it did not exist
    */
-  static void add(ObjectStore objects, Key key, Request.Content content, StoredObject before) {
+  static void add(
+      ObjectStore objects,
+      Key key,
+      Request.@Nullable Content content,
+      @Nullable StoredObject before) {
     Key object = key.object();
     StoredObject after = objects.find(object);
     if ((before == null ? 0 : before.change()) == (after == null ? 0 : after.change())) {
@@ -37,7 +42,7 @@ final class WriteNotices {
 
   private static void addField(ObjectStore objects, Key key, boolean isRemoved) {
     Key object = key.object();
-    switch (key.kind()) {
+    switch (key.partKind()) {
       case MAP -> objects.addNotice(new Notice.Changed(object, 'h', isRemoved ? "hdel" : "hset"));
       case SET -> objects.addNotice(new Notice.Changed(object, 's', isRemoved ? "srem" : "sadd"));
       case RANKING ->

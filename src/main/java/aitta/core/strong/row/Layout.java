@@ -145,7 +145,7 @@ public final class Layout {
 
   /** Returns the name of the row that stores the response to an idempotent write. */
   public static byte[] request(String id, Key key) {
-    Key bounded = key.isPart() ? key.part(key.kind(), FieldNames.sortKey(key.part())) : key;
+    Key bounded = key.isPart() ? key.part(key.partKind(), FieldNames.sortKey(key.part())) : key;
     Output out = new Output(64 + key.name().length + bounded.part().length);
     bounded.writeTo(out.putRaw(REQUESTS).putString(id));
     return out.toBytes();

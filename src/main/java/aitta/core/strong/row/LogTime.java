@@ -2,6 +2,7 @@ package aitta.core.strong.row;
 
 import aitta.core.codec.Input;
 import aitta.core.codec.Output;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A reading of a range's <em>log time</em>, with its distance from the wall clock.
@@ -26,7 +27,7 @@ public record LogTime(long millis, long offsetMillis) {
   }
 
   /** Decodes the row {@link Layout#LOG_TIME}, which is null if the range has no offset. */
-  public static LogTime decode(byte[] row) {
+  public static LogTime decode(byte @Nullable [] row) {
     if (row == null) {
       return NO_OFFSET;
     }

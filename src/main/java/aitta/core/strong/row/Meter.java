@@ -295,7 +295,7 @@ public final class Meter {
   }
 
   /** Runs work in a discarding scope. The result must be small or declared. */
-  public <T> T discarding(Supplier<T> work) {
+  public <T extends @Nullable Object> T discarding(Supplier<T> work) {
     long mark = mark();
     T result = work.get();
     discardSince(mark);

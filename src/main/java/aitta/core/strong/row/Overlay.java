@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An in-memory layer of row changes on top of other rows, which it never modifies. Reads see the
@@ -32,7 +33,7 @@ public final class Overlay implements Rows {
    * @param value {@link #DELETED} to delete the row
    * @return the row's previous value in this overlay, or null if the row was unchanged
    */
-  byte[] put(byte[] row, byte[] value) {
+  byte @Nullable [] put(byte[] row, byte[] value) {
     if (value != DELETED) {
       gaps.fill(row);
     }
@@ -44,7 +45,7 @@ public final class Overlay implements Rows {
    *
    * @param before the row's earlier value in this overlay, or null if the row was unchanged
    */
-  void restore(byte[] row, byte[] before) {
+  void restore(byte[] row, byte @Nullable [] before) {
     gaps.clear();
     if (before == null) {
       changed.remove(row);
@@ -59,7 +60,7 @@ public final class Overlay implements Rows {
   }
 
   @Override
-  public byte[] get(byte[] row) {
+  public byte @Nullable [] get(byte[] row) {
     byte[] value = changed.get(row);
     if (value == null) {
       return below.get(row);
@@ -68,7 +69,7 @@ public final class Overlay implements Rows {
   }
 
   @Override
-  public Row first(byte[] from, byte[] to) {
+  public @Nullable Row first(byte[] from, byte[] to) {
     byte[] start = gaps.skip(from);
     Row found = null;
     boolean passedDeletes = false;
@@ -92,7 +93,7 @@ public final class Overlay implements Rows {
   }
 
   @Override
-  public Row last(byte[] from, byte[] to) {
+  public @Nullable Row last(byte[] from, byte[] to) {
     byte[] end = gaps.skipBack(to);
     Row found = null;
     boolean passedDeletes = false;

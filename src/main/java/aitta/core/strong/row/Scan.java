@@ -3,7 +3,9 @@ package aitta.core.strong.row;
 import aitta.core.strong.row.Rows.Row;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A lazy scan over a range of rows. Rows may change during the scan, and each row is read only when
@@ -14,7 +16,8 @@ import java.util.function.Function;
  * @param reversed whether to scan in descending order
  * @param shown maps a row to its result, or to null to skip the row
  */
-public record Scan<T>(Rows rows, byte[] from, byte[] to, boolean reversed, Function<Row, T> shown)
+public record Scan<T>(
+    Rows rows, byte[] from, byte[] to, boolean reversed, Function<Row, @Nullable T> shown)
     implements Iterable<T> {
 
   /** Scans all rows whose names start with {@code prefix}. */
@@ -25,8 +28,8 @@ public record Scan<T>(Rows rows, byte[] from, byte[] to, boolean reversed, Funct
   @Override
   public Iterator<T> iterator() {
     return new Iterator<>() {
-      private byte[] at = reversed ? to : from;
-      private T next;
+      private byte @Nullable [] at = reversed ? to : from;
+      private @Nullable T next;
 
       @Override
       public boolean hasNext() {
@@ -49,7 +52,7 @@ public record Scan<T>(Rows rows, byte[] from, byte[] to, boolean reversed, Funct
         }
         T found = next;
         next = null;
-        return found;
+        return Objects.requireNonNull(found);
       }
     };
   }

@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Buffers row changes on top of the committed rows, to be committed together as one Raft log entry.
@@ -38,7 +40,7 @@ public final class Transaction implements Rows {
   private final long maxChange;
   private long bytes;
   private boolean isLimited = true;
-  private LogTime time; // null until it is needed
+  private @Nullable LogTime time; // null until it is needed
 
   /**
    * Creates a transaction whose new versions all carry the placeholder writer id {@link
@@ -109,7 +111,7 @@ public final class Transaction implements Rows {
   /** Records that the offset, if there is one, was still valid at the time of this entry. */
   public void confirmOffset() {
     if (time().offsetMillis() != 0) {
-      putAnyway(Layout.LOG_TIME, time.encode());
+      putAnyway(Layout.LOG_TIME, time().encode());
     }
   }
 
@@ -133,7 +135,7 @@ public final class Transaction implements Rows {
 
   // The meter forgives what a read allocates, because callers decode the row into a copy.
   @Override
-  public byte[] get(byte[] row) {
+  public byte @Nullable [] get(byte[] row) {
     long mark = meter.mark();
     byte[] value = rows.get(row);
     meter.discardSince(mark);
@@ -147,7 +149,7 @@ public final class Transaction implements Rows {
    * @param value null to delete the row
    * @throws EntryFullException if the changes now exceed {@link #MAX_BYTES}
    */
-  public void put(byte[] row, byte[] value) {
+  public void put(byte[] row, byte @Nullable [] value) {
     byte[] after = value == null ? Overlay.DELETED : value;
     byte[] before = rows.put(row, after);
     long more = after.length - (before == null ? -row.length : before.length);
@@ -189,20 +191,20 @@ public final class Transaction implements Rows {
   }
 
   @Override
-  public Row first(byte[] from, byte[] to) {
+  public @Nullable Row first(byte[] from, byte[] to) {
     long mark = meter.mark();
     return metered(mark, rows.first(from, to));
   }
 
   @Override
-  public Row last(byte[] from, byte[] to) {
+  public @Nullable Row last(byte[] from, byte[] to) {
     long mark = meter.mark();
     return metered(mark, rows.last(from, to));
   }
 
-  private Row metered(long mark, Row row) {
+  private @Nullable Row metered(long mark, @Nullable Row row) {
     meter.discardSince(mark);
-    meter.poll(row == null ? 0 : (long) row.name().length + row.value().length);
+    meter.poll(row == null ? 0 : (long) row.name().length + row.stored().length);
     return row;
   }
 
@@ -232,7 +234,7 @@ public final class Transaction implements Rows {
         .pop()
         .forEach(
             (row, before) -> {
-              bytes -= rows.changes().get(row).length;
+              bytes -= Objects.requireNonNull(rows.changes().get(row)).length;
               if (before == UNCHANGED) {
                 rows.restore(row, null);
                 bytes -= row.length;

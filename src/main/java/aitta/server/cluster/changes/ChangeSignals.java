@@ -1,6 +1,7 @@
 package aitta.server.cluster.changes;
 
 import aitta.core.model.Key;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Notifies the change feed service that a key has changed on this node's disk. The cost is
@@ -14,14 +15,14 @@ public final class ChangeSignals {
     void changed(int range, Key key);
   }
 
-  private volatile Listener listener; // null if no listener is registered
+  private volatile @Nullable Listener listener; // null if no listener is registered
 
   /**
    * Replaces the listener.
    *
    * @param next the new listener, or null to stop notifications
    */
-  public void listen(Listener next) {
+  public void listen(@Nullable Listener next) {
     listener = next;
   }
 

@@ -4,6 +4,7 @@ import aitta.core.model.NodeId;
 import aitta.server.support.config.TimeFactor;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the nodes of the cluster and sends administrative requests to them. Implementations are
@@ -26,5 +27,5 @@ public interface ControlRequests {
    * @return the JSON response, or null if the node refuses or does not respond within {@code
    *     millis}
    */
-  CompletionStage<String> ask(NodeId node, String topic, String document, int millis);
+  CompletionStage<@Nullable String> ask(NodeId node, String topic, String document, int millis);
 }

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out whether this node's disk is much slower than those of its peers, announces that to all
@@ -66,7 +67,7 @@ public final class DiskWatch {
   private final Map<NodeId, Long> slowUntil = new HashMap<>(); // All times are in ticks.
   private CompletableFuture<?> own = CompletableFuture.completedFuture(null);
   private CompletableFuture<?> forPeer = own;
-  private Round round; // null between rounds
+  private @Nullable Round round; // null between rounds
   private long now;
   private long probedAt;
   private int lag;

@@ -32,7 +32,6 @@ public final class ChangedRows implements Iterable<byte[]> {
   /**
    * The result of one pass.
    *
-   * @param next the first name of the next page, or null if this is the last page
    * @param changes the number of names in the whole index
    */
   private record Page(List<byte[]> names, byte @Nullable [] next, long changes) {}

@@ -1,6 +1,7 @@
 package aitta.server.cluster.engine;
 
 import aitta.core.request.ListEntry;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Iterates over the rows of one range in one engine, in byte order. It blocks on the disk and is
@@ -11,7 +12,7 @@ public interface ListingScan extends AutoCloseable {
   ListingScan EMPTY =
       new ListingScan() {
         @Override
-        public String next() {
+        public @Nullable String next() {
           return null;
         }
 
@@ -36,13 +37,13 @@ public interface ListingScan extends AutoCloseable {
    * Moves to the next row and returns its key, or null at the end. Each character of the string
    * represents one byte of the key.
    */
-  String next();
+  @Nullable String next();
 
   /**
    * Reads the current row. Returns null if the listing must skip the row, for example because its
    * key was deleted.
    */
-  ListEntry entry();
+  @Nullable ListEntry entry();
 
   /** Makes {@link #next} continue at the first row whose name is not lower than {@code name}. */
   void seek(String name);

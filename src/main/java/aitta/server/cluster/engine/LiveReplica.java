@@ -4,6 +4,7 @@ import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A snapshot of one replica of a running node, as a continuous backup reads it. Each engine
@@ -33,14 +34,14 @@ public interface LiveReplica extends AutoCloseable {
    *
    * @return null if backing up all keys is cheaper, or if the replica no longer has that history
    */
-  Iterable<byte[]> changedSince(SavedPosition place);
+  @Nullable Iterable<byte[]> changedSince(SavedPosition place);
 
   /**
    * Passes keys and their versions to the visitor.
    *
    * @param names the rows to visit, or null to visit all rows
    */
-  void visit(Iterable<byte[]> names, Visitor visitor) throws IOException;
+  void visit(@Nullable Iterable<byte[]> names, Visitor visitor) throws IOException;
 
   @Override
   void close();

@@ -15,6 +15,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -166,7 +167,7 @@ public final class Decommission {
         .whenComplete((kept, failure) -> onKept(self, kept, failure));
   }
 
-  private void onKept(NodeId self, RingKeeper.ChangeResult kept, Throwable failure) {
+  private void onKept(NodeId self, RingKeeper.ChangeResult kept, @Nullable Throwable failure) {
     if (failure != null || !kept.ring().isRemoved(self)) {
       LOG.warn("Cannot leave yet: {}", failure != null ? failure : kept.problem());
       departing = false;

@@ -7,6 +7,7 @@ import aitta.server.cluster.peer.Peers;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link Rebalancer}'s state for one ongoing change of a range's owners, including its
@@ -28,12 +29,12 @@ final class RangeChange {
   boolean sealed;
   boolean filling; // whether the new owner has been asked to copy the range
   long lastProgressNanos; // when the change was last seen making progress
-  ReconfigurationRound round; // null unless a Paxos round is in progress
+  @Nullable ReconfigurationRound round; // null unless a Paxos round is in progress
   long untilNanos; // the deadline for the outstanding requests
   long notBeforeNanos;
   long ownersAskedNanos;
   boolean ownersAsked; // whether the last round of requests included the current owners
-  ProposalNumber highest; // the highest proposal number seen in this epoch
+  @Nullable ProposalNumber highest; // the highest proposal number seen in this epoch
   boolean reported;
 
   RangeChange(HandoffReadiness readiness, long nowNanos) {

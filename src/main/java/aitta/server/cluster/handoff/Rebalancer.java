@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntPredicate;
@@ -187,11 +188,13 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
       return true;
     }
     Optional<Integer> heldUp =
-        running.keySet().stream().filter(range -> running.get(range).isLongHeldUp(now)).findFirst();
+        running.keySet().stream()
+            .filter(range -> Objects.requireNonNull(running.get(range)).isLongHeldUp(now))
+            .findFirst();
     if (heldUp.isEmpty() || !areReachable(readiness.needed())) {
       return false;
     }
-    RangeChange change = running.remove(heldUp.get());
+    RangeChange change = Objects.requireNonNull(running.remove(heldUp.get()));
     change.close(shared.peers());
     change.filling = false;
     // The new owner may discard its copy of the range while the change is suspended.
@@ -238,7 +241,7 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
   // Driving the change of one range
 
   private void advance(int range, long now) {
-    RangeChange change = running.get(range);
+    RangeChange change = Objects.requireNonNull(running.get(range));
     if (!change.open.isEmpty()) {
       if (now - change.untilNanos >= 0) {
         Set<NodeId> silent = Set.copyOf(change.open.values());
@@ -373,7 +376,7 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
   }
 
   private void followRound(int range, RangeChange change) {
-    ReconfigurationRound.Step step = change.round.step();
+    ReconfigurationRound.Step step = Objects.requireNonNull(change.round).step();
     if (step instanceof ReconfigurationRound.Prepare prepare) {
       for (NodeId owner : prepare.to()) {
         ask(

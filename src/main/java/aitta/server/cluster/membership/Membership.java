@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -40,6 +41,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that this node may serve, joins Pekko Cluster in the background, and publishes the {@link
@@ -140,7 +142,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
   private Optional<RingState> state;
   private List<byte[]> secrets;
-  private NodeStatus own;
+  private @Nullable NodeStatus own;
   private long ownVersion;
   private Map<String, Long> digests = Map.of();
   private long nextSearchMillis = Long.MIN_VALUE;
@@ -249,16 +251,16 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   // Pekko Cluster
 
   private void join() {
-    JoinPlan plan = new JoinPlan(own, probes.accepted(own));
+    JoinPlan plan = new JoinPlan(own(), probes.accepted(own()));
     if (!serving && plan.isIdHeldElsewhere()) {
       return;
     }
-    if (plan.mayForm() && probes.areAnswersConcurrent(own)) {
+    if (plan.mayForm() && probes.areAnswersConcurrent(own())) {
       getContext()
           .getLog()
           .info("Forming the Pekko cluster, because no node of the ring is in one");
       hasFormed = true;
-      joinThrough(own);
+      joinThrough(own());
       updateStatus();
     } else {
       plan.admitter().ifPresent(this::joinThrough);
@@ -293,12 +295,12 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     if (isSearch) {
       nextSearchMillis = now + setup.times().searchEvery();
     }
-    probes.askAll(own, watch.liveMembers(), isSearch, now);
+    probes.askAll(own(), watch.liveMembers(), isSearch, now);
   }
 
   private Behavior<Command> onProbe(Probe message) {
     NodeStatus from = message.from();
-    Optional<String> secondCluster = Refusals.secondCluster(own, from, message.missing());
+    Optional<String> secondCluster = Refusals.secondCluster(own(), from, message.missing());
     if (secondCluster.isPresent()) {
       // Do not respond, because the other cluster might then take itself for the mistaken one.
       end(new ExitReason.SecondCluster(secondCluster.get()));
@@ -307,8 +309,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     if (!message.missing().isEmpty() || from.ringMembers().contains(self.node())) {
       noteRing(from);
     }
-    respond(from.at(), new StatusResponse(message.nonce(), own, ownVersion, digests));
-    String mismatch = Refusals.mismatch(from, own);
+    respond(from.at(), new StatusResponse(message.nonce(), own(), ownVersion, digests));
+    String mismatch = Refusals.mismatch(from, own());
     if (mismatch.isEmpty()) {
       callBack(from.at(), from.uid());
     } else if (isNewProblem(from.node() + ": " + mismatch)) {
@@ -322,7 +324,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         ping.at(),
         ping.knownUid() == self.uid() && ping.knownVersion() == ownVersion
             ? new Pong(ping.nonce(), self.at(), self.uid(), digests)
-            : new StatusResponse(ping.nonce(), own, ownVersion, digests));
+            : new StatusResponse(ping.nonce(), own(), ownVersion, digests));
     callBack(ping.at(), ping.uid());
     return this;
   }
@@ -335,7 +337,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
   private void callBack(HostPort at, long uid) {
     if (watch.liveMembers().stream().noneMatch(member -> member.isSameSystem(at, uid))) {
-      probes.callBack(at, uid, own, nowMillis());
+      probes.callBack(at, uid, own(), nowMillis());
     }
   }
 
@@ -368,9 +370,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     NodeStatus from = response.from();
     int entry =
         state.flatMap(known -> known.ring().entryOf(self.node())).map(RingEntry::version).orElse(0);
-    Refusals.byPeer(own, entry, from).ifPresent(this::end);
+    Refusals.byPeer(own(), entry, from).ifPresent(this::end);
     noteRing(from);
-    String mismatch = Refusals.mismatch(own, from);
+    String mismatch = Refusals.mismatch(own(), from);
     if (serving && !mismatch.isEmpty() && from.hasRing() && isNewProblem(mismatch)) {
       getContext().getLog().error("Found another cluster: {}", mismatch);
     }
@@ -378,8 +380,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     if (!ended
         && serving
         && from.serving()
-        && own.sharesRingWith(from)
-        && Refusals.accepts(own, from)
+        && own().sharesRingWith(from)
+        && Refusals.accepts(own(), from)
         && probes.startComparison(from.at(), now)) {
       setup.replicator().tell(new OutsiderReplicator.Compare(from.at(), response.digests()));
     }
@@ -406,7 +408,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   /** Draws all conclusions from the current members, responses and ring. */
   private Behavior<Command> refresh() {
     updateStatus();
-    watch.refresh(probes.outsiders(own));
+    watch.refresh(probes.outsiders(own()));
     if (watch.isGone()) {
       goodbye.ifPresent(waiting -> waiting.tell(Done.getInstance()));
       end(ExitReason.restart("the other nodes removed this node's actor system from the cluster"));
@@ -414,14 +416,14 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     }
     watch.ownEntry().map(ObservedMember::status).ifPresent(this::logStage);
     updateStatus();
-    JoinPlan plan = new JoinPlan(own, probes.accepted(own));
+    JoinPlan plan = new JoinPlan(own(), probes.accepted(own()));
     boolean hasWaited = nowMillis() - startedAtMillis >= listeningMillis();
     if (hasWaited) {
-      Refusals.bySeeds(own, setup.settings().seeds(), probes.answers()).ifPresent(this::end);
+      Refusals.bySeeds(own(), setup.settings().seeds(), probes.answers()).ifPresent(this::end);
     }
     hasListened |= hasWaited || plan.hasFoundCluster();
     boolean mayProceed = hasListened && !ended && !plan.isIdHeldElsewhere();
-    if (!serving && mayProceed && own.hasRing() && !plan.awaitsAdmission()) {
+    if (!serving && mayProceed && own().hasRing() && !plan.awaitsAdmission()) {
       serving = true;
       // The next responses bring the ring and the settings, while the node is still opening its
       // data.
@@ -439,16 +441,16 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
             state,
             secrets,
             ringExists));
-    boolean isStarting = !serving && (!mayProceed || own.hasRing() || plan.peers().isEmpty());
+    boolean isStarting = !serving && (!mayProceed || own().hasRing() || plan.peers().isEmpty());
     setup
         .readiness()
         .tell(
-            own.removed().containsKey(self.node())
+            own().removed().containsKey(self.node())
                 ? Readiness.not("this node has left the ring and is stopping")
                 : Readiness.ofMembership(
                     isStarting,
                     members,
-                    own.hasRing(),
+                    own().hasRing(),
                     settled,
                     ringExists,
                     founders,
@@ -458,10 +460,15 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
   /** A seed without a ring listens even if it knows no peer, because a member may know the seed. */
   private long listeningMillis() {
-    if (own.hasRing()) {
+    if (own().hasRing()) {
       return probes.candidates().isEmpty() ? 0 : setup.times().serveAfter();
     }
     return setup.settings().seeds().isEmpty() ? 0 : setup.times().voteAfter();
+  }
+
+  /** Returns the status of this node, which the first {@link #refresh} sets. */
+  private NodeStatus own() {
+    return Objects.requireNonNull(own);
   }
 
   private void updateStatus() {

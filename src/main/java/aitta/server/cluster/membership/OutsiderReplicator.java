@@ -29,6 +29,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.cluster.ddata.Key;
 import org.apache.pekko.cluster.ddata.ReplicatedData;
 import org.apache.pekko.cluster.ddata.typed.javadsl.Replicator;
+import org.jspecify.annotations.Nullable;
 import scala.Option;
 
 /**
@@ -96,7 +97,7 @@ public final class OutsiderReplicator extends AbstractBehavior<Object> {
   private final Map<String, byte[]> values = new HashMap<>();
   private final Map<String, Long> digests = new TreeMap<>();
   private final Map<Long, Write> writes = new HashMap<>();
-  private ActorRef<Membership.Command> membership;
+  private @Nullable ActorRef<Membership.Command> membership;
   private long lastWrite;
 
   /** Returns a behavior that accepts {@link Command} and {@link Replicator.Command}. */
@@ -145,11 +146,11 @@ public final class OutsiderReplicator extends AbstractBehavior<Object> {
 
   private Behavior<Object> onChanged(Replicator.Changed<?> changed) {
     String key = changed.key().id();
-    if (!changed.dataValue().equals(items.get(key).empty())) {
+    if (!changed.dataValue().equals(Objects.requireNonNull(items.get(key)).empty())) {
       byte[] value = items.get(key).serializer().toBinary(changed.dataValue());
       values.put(key, value);
       digests.put(key, ByteBuffer.wrap(Hashes.sha256(value)).getLong());
-      membership.tell(new Membership.DigestsChanged(Map.copyOf(digests)));
+      Objects.requireNonNull(membership).tell(new Membership.DigestsChanged(Map.copyOf(digests)));
     }
     return this;
   }
@@ -180,7 +181,7 @@ public final class OutsiderReplicator extends AbstractBehavior<Object> {
   }
 
   private Copy copyOf(String key) {
-    Item<?> item = items.get(key);
+    Item<?> item = Objects.requireNonNull(items.get(key));
     return new Copy(
         ringId(),
         gossip.address(),
@@ -194,7 +195,7 @@ public final class OutsiderReplicator extends AbstractBehavior<Object> {
 
   /** Merges a value of this ring. Any later read sees it, because reads pass through this actor. */
   @SuppressWarnings("unchecked") // All values of a key have the key's type.
-  private <A extends ReplicatedData> boolean merge(Item<A> item, Copy copy) {
+  private <A extends ReplicatedData> boolean merge(@Nullable Item<A> item, Copy copy) {
     if (item == null || !copy.ring().equals(ringId())) {
       return false;
     }
@@ -256,7 +257,7 @@ public final class OutsiderReplicator extends AbstractBehavior<Object> {
               ringId(),
               gossip.address(),
               key.id(),
-              items.get(key.id()).serializer().toBinary(change));
+              Objects.requireNonNull(items.get(key.id())).serializer().toBinary(change));
       for (ObservedMember peer : peers) {
         if (peer.roles().knowsOutsiders()) {
           write.awaited.add(peer.at());

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -32,9 +33,10 @@ final class PeerProbes {
     long nonce; // of its latest response
     long comparedAt = Long.MIN_VALUE;
 
-    Responder(FailureDetector detector, long firstHeardAt) {
+    Responder(FailureDetector detector, long firstHeardAt, NodeStatus status) {
       this.detector = detector;
       this.firstHeardAt = firstHeardAt;
+      this.status = status;
     }
   }
 
@@ -122,7 +124,7 @@ final class PeerProbes {
       return false;
     }
     if (known == null || known.status.uid() != from.uid()) {
-      known = new Responder(gossip.newDetector(), now);
+      known = new Responder(gossip.newDetector(), now, from);
       responders.put(from.at(), known);
     }
     known.status = from;
@@ -147,7 +149,7 @@ final class PeerProbes {
    * probe from before the last comparison is skipped, so that states do not pile up on a slow link.
    */
   boolean startComparison(HostPort at, long now) {
-    Responder known = responders.get(at);
+    Responder known = Objects.requireNonNull(responders.get(at));
     if (known.nonce < known.comparedAt) {
       return false;
     }

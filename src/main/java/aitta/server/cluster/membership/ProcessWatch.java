@@ -4,6 +4,7 @@ import aitta.server.support.config.HostPort;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -18,6 +19,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.stream.javadsl.Tcp;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Detects immediately that another node's process has exited: an idle connection to its port
@@ -35,7 +37,7 @@ final class ProcessWatch {
     volatile boolean wasOpen;
     volatile boolean isClosed;
     // Completing this future closes the connection.
-    volatile CompletableFuture<Optional<ByteString>> connection;
+    volatile @Nullable CompletableFuture<Optional<ByteString>> connection;
 
     Port(Target target) {
       this.target = target;
@@ -81,7 +83,7 @@ final class ProcessWatch {
   void watch(Collection<Target> reachable) {
     for (Port port : ports.values()) {
       if (!reachable.contains(port.target) && ports.remove(port.target, port)) {
-        port.connection.complete(Optional.empty());
+        Objects.requireNonNull(port.connection).complete(Optional.empty());
       }
     }
     for (Target target : reachable) {

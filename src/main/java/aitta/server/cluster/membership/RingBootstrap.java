@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -32,6 +33,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Obtains a ring for this node. In a new cluster, the nodes vote on the first ring by the rules of
@@ -127,7 +129,7 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
 
   private boolean hasWarnedOfZone;
   private Optional<RingVote> vote;
-  private RingProposal proposal;
+  private @Nullable RingProposal proposal;
   private Set<HostPort> waitingForKept = new LinkedHashSet<>();
   private boolean settled;
   private int ticksWithRing;
@@ -339,7 +341,8 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
    */
   private void adopt() {
     adopt(
-        new RingState(proposal.ring(), DirectoryClaims.NONE, FeatureLevel.NEWEST),
+        new RingState(
+            Objects.requireNonNull(proposal).ring(), DirectoryClaims.NONE, FeatureLevel.NEWEST),
         proposal.secrets(),
         false);
   }
@@ -403,7 +406,7 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
   }
 
   private void handOut() {
-    boolean all = proposal.kept().containsAll(proposal.members());
+    boolean all = Objects.requireNonNull(proposal).kept().containsAll(proposal.members());
     for (NodeId id : proposal.members()) {
       ObservedMember peer = members.current().get(id);
       if (peer != null && !id.equals(self.node()) && (all || !proposal.kept().contains(id))) {

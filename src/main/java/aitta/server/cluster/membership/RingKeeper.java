@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -27,6 +28,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.cluster.ddata.typed.javadsl.Replicator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -162,7 +164,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
   private final TimerScheduler<Command> timers;
   private final ReplicatorClient<Command, RingRegistry> replicator;
   private final NodeId self;
-  private RingState state; // null until this node has a ring
+  private @Nullable RingState state; // null until this node has a ring
 
   // Replica sets that are decided but not yet merged into the ring, keyed by range.
   private final Map<Integer, ReplicaSet> decided = new HashMap<>();
@@ -279,7 +281,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
   }
 
   private Ring withDecided() {
-    Ring newest = state.ring().withReplicaSets(decided.values());
+    Ring newest = Objects.requireNonNull(state).ring().withReplicaSets(decided.values());
     decided.clear();
     return newest;
   }
@@ -330,7 +332,9 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
     if (message.response() instanceof Replicator.GetSuccess<RingRegistry> known) {
       mergeRegistry(known.get(RingRegistry.KEY));
     }
-    message.replyTo().tell(new ChangeResult(message.before(), state.ring(), ""));
+    message
+        .replyTo()
+        .tell(new ChangeResult(message.before(), Objects.requireNonNull(state).ring(), ""));
     return this;
   }
 
@@ -383,7 +387,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
                 RingRegistry.EMPTY,
                 consistency,
                 replyTo,
-                registry -> registry.with(ring)),
+                registry -> registry.with(Objects.requireNonNull(ring))),
         response -> {
           if (response instanceof Replicator.UpdateTimeout<RingRegistry>) {
             log.info(
@@ -451,7 +455,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
 
   /** Merges another node's ring into this node's ring. Returns whether anything has changed. */
   private boolean merge(RingState other) {
-    if (!state.ring().isSameRing(other.ring())) {
+    if (!Objects.requireNonNull(state).ring().isSameRing(other.ring())) {
       return false;
     }
     if (state.claims().isOvertakenIn(other.claims(), self, directory.id())) {
@@ -485,7 +489,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
    * @return false if this version does not support the level, or if the write failed
    */
   private boolean storeLevel(FeatureLevel level) {
-    if (level.equals(state.level())) {
+    if (level.equals(Objects.requireNonNull(state).level())) {
       return true;
     }
     if (!level.isKnown()) {
@@ -519,7 +523,7 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
 
   private Behavior<Command> onSave() {
     try {
-      directory.keepClaims(state.claims());
+      directory.keepClaims(Objects.requireNonNull(state).claims());
       directory.keepRing(state.ring());
       unsaved = false;
     } catch (IOException e) {
@@ -530,6 +534,6 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
   }
 
   private void tellMembership() {
-    membership.tell(new Membership.RingUpdated(state, files.secrets()));
+    membership.tell(new Membership.RingUpdated(Objects.requireNonNull(state), files.secrets()));
   }
 }

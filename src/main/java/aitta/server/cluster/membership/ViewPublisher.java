@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes the cluster view to the components of this node, and forwards membership changes to the
@@ -23,7 +24,8 @@ final class ViewPublisher {
   private final List<ActorRef<ClusterView>> watchers = new ArrayList<>();
   private Optional<ActorRef<RingBootstrap.Command>> bootstrap = Optional.empty();
   private Optional<ActorRef<RingKeeper.Command>> keeper = Optional.empty();
-  private RingBootstrap.MembershipUpdate last; // null until the bootstrap actor has had one
+  private RingBootstrap.@Nullable MembershipUpdate
+      last; // null until the bootstrap actor has had one
 
   ViewPublisher(
       LocalNode self,

@@ -20,6 +20,7 @@ import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.pattern.Patterns;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends messages to the {@link PeerEndpoint} of other nodes through Pekko Artery, at their last
@@ -129,7 +130,7 @@ public final class ArteryTransport implements PeerTransport {
     }
   }
 
-  private Route route(NodeId to) {
+  private @Nullable Route route(NodeId to) {
     Address address = addresses.apply(to).orElse(null);
     if (address == null) {
       return null;
@@ -145,7 +146,7 @@ public final class ArteryTransport implements PeerTransport {
     return route;
   }
 
-  private static void close(Route route) {
+  private static void close(@Nullable Route route) {
     if (route != null) {
       route.window().close();
       route.bulkWindow().close();

@@ -8,6 +8,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Splits large messages into chunks and reassembles them. Incomplete messages are dropped when they
@@ -68,7 +69,7 @@ public final class Chunks {
    *
    * @return the reassembled message if this chunk completes it, otherwise null
    */
-  public byte[] add(Chunk chunk, long nowNanos) {
+  public byte @Nullable [] add(Chunk chunk, long nowNanos) {
     dropOld(nowNanos);
     boolean possible = chunk.count() >= 1 && chunk.count() <= Chunk.MAX_COUNT;
     if (!possible || chunk.index() < 0 || chunk.index() >= chunk.count()) {

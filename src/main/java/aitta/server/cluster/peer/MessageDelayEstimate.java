@@ -3,6 +3,7 @@ package aitta.server.cluster.peer;
 import aitta.core.model.BoundedMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Estimates the delay of a peer's messages without synchronized clocks. This detects messages that
@@ -88,7 +89,7 @@ public final class MessageDelayEstimate {
    * from that run must already have been passed to {@link #of}.
    */
   Handshake handshake(long startMillis) {
-    return starts.get(startMillis).handshake;
+    return Objects.requireNonNull(starts.get(startMillis)).handshake;
   }
 
   /**
@@ -96,7 +97,7 @@ public final class MessageDelayEstimate {
    * be processed.
    */
   List<Envelope> replied(Envelope reply, long receivedMillis) {
-    History history = starts.get(reply.startMillis());
+    History history = Objects.requireNonNull(starts.get(reply.startMillis()));
     long peerMillis = reply.startMillis() + reply.sentMillis();
     List<Envelope> released =
         history.handshake.replied(reply.message().id(), peerMillis, receivedMillis);

@@ -20,6 +20,7 @@ import java.util.function.BiFunction;
 import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -239,7 +240,7 @@ public final class Peers {
    * @param peerRequest builds the request from the allocated id
    * @return the response, or null if none arrives within {@code millis}
    */
-  public CompletableFuture<PeerMessage.PeerResponse> request(
+  public CompletableFuture<PeerMessage.@Nullable PeerResponse> request(
       NodeId to, LongFunction<PeerMessage.PeerRequest> peerRequest, int millis) {
     CompletableFuture<PeerMessage.PeerResponse> answer = new CompletableFuture<>();
     long id = open((from, reply) -> answer.complete(reply));

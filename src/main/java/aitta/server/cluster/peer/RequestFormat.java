@@ -10,6 +10,7 @@ import aitta.core.request.Request;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +40,7 @@ final class RequestFormat {
   static void write(Request request, Output out) {
     if (request instanceof Request.RunCommands run) {
       int kind = run.waiter() != null ? BLOCKING : run.dedupId() != null ? RETRIABLE : COMMANDS;
-      boolean isRepeated = kind == RETRIABLE && run.dedupId().isRepeated();
+      boolean isRepeated = kind == RETRIABLE && Objects.requireNonNull(run.dedupId()).isRepeated();
       PeerFormat.writeKey(run.key(), out.putByte(kind))
           .putBytes(run.commands())
           .putByte(run.isRead() ? READ : isRepeated ? REPEATED : CHANGE)
@@ -126,7 +127,7 @@ final class RequestFormat {
   }
 
   private static void writeOverwrite(Request.Write write, Output out) {
-    Request.Content content = write.content();
+    Request.Content content = Objects.requireNonNull(write.content());
     out.putBytes(content.value())
         .putString(content.contentType())
         .putString(content.contentEncoding());

@@ -2,6 +2,7 @@ package aitta.server.cluster.request;
 
 import aitta.core.model.NodeId;
 import aitta.core.version.Siblings;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The versions of a key that one node stores, used to explain the result of a read.
@@ -10,4 +11,5 @@ import aitta.core.version.Siblings;
  * @param siblings the stored versions, or null if the node did not respond
  * @param caughtUp whether the node counts towards a strict read quorum
  */
-public record ExplainedReplica(NodeId node, boolean owner, Siblings siblings, boolean caughtUp) {}
+public record ExplainedReplica(
+    NodeId node, boolean owner, @Nullable Siblings siblings, boolean caughtUp) {}

@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the recent response times of other nodes. A node that failed to respond in time is
@@ -21,7 +22,7 @@ public final class PeerHealth {
   private static final class Peer {
     final UsualLatency latency = new UsualLatency(10_000);
     volatile boolean silent;
-    volatile Long ledNanos; // when the peer last responded as a Raft leader, or null
+    volatile @Nullable Long ledNanos; // when the peer last responded as a Raft leader, or null
     final AtomicLong triedNanos = new AtomicLong(); // when the peer last timed out or was probed
   }
 
@@ -88,7 +89,7 @@ public final class PeerHealth {
    * Returns whether to prefer other nodes to an unresponsive peer. Once per second it returns
    * false, so that one request probes the peer.
    */
-  private static boolean isAvoided(Peer peer, long nowNanos) {
+  private static boolean isAvoided(@Nullable Peer peer, long nowNanos) {
     if (peer == null || !peer.silent) {
       return false;
     }

@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
@@ -355,7 +356,7 @@ public abstract class RequestActor extends AbstractBehavior<RequestActor.Command
 
   private void respondToSettled() {
     for (Settle settle : List.copyOf(settling.keySet())) {
-      List<RunningRequest> awaited = settling.get(settle);
+      List<RunningRequest> awaited = Objects.requireNonNull(settling.get(settle));
       awaited.removeIf(RunningRequest::isAnswered);
       if (awaited.isEmpty()) {
         settling.remove(settle);

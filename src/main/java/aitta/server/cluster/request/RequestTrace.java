@@ -2,6 +2,8 @@ package aitta.server.cluster.request;
 
 import aitta.core.model.NodeId;
 import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records the steps of one request with timestamps, and where it spent its time, in case the
@@ -22,9 +24,9 @@ public final class RequestTrace {
 
   private final boolean hasSteps;
   private final long startNanos;
-  private String[] what;
-  private NodeId[] who;
-  private long[] when;
+  private String @Nullable [] what;
+  private NodeId @Nullable [] who;
+  private long @Nullable [] when;
   private int steps;
   private int leftOut;
   // For an eventual bucket: when each phase began, counted from startNanos.
@@ -115,28 +117,27 @@ public final class RequestTrace {
    *
    * @param what a description of the step; pass a constant, so that no string is built unless the
    *     trace is printed
-   * @param who the node that the step concerns, or null
    */
-  public void add(String what, NodeId who) {
+  public void add(String what, @Nullable NodeId who) {
     if (hasSteps) {
       append(what, who, System.nanoTime());
     }
   }
 
-  private synchronized void append(String text, NodeId node, long now) {
+  private synchronized void append(String text, @Nullable NodeId node, long now) {
     if (steps == MAX_STEPS) {
       leftOut++;
       return;
     }
-    if (steps == what.length) {
+    if (steps == Objects.requireNonNull(what).length) {
       int room = Math.min(MAX_STEPS, steps * 2);
       what = Arrays.copyOf(what, room);
       who = Arrays.copyOf(who, room);
       when = Arrays.copyOf(when, room);
     }
     what[steps] = text;
-    who[steps] = node;
-    when[steps] = now;
+    Objects.requireNonNull(who)[steps] = node;
+    Objects.requireNonNull(when)[steps] = now;
     steps++;
   }
 
@@ -146,10 +147,10 @@ public final class RequestTrace {
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < steps; i++) {
       text.append(i == 0 ? "" : ", ")
-          .append(Math.round((when[i] - startNanos) / 1e5) / 10.0)
+          .append(Math.round((Objects.requireNonNull(when)[i] - startNanos) / 1e5) / 10.0)
           .append(" ms ")
-          .append(what[i]);
-      if (who[i] != null) {
+          .append(Objects.requireNonNull(what)[i]);
+      if (Objects.requireNonNull(who)[i] != null) {
         text.append(' ').append(who[i]);
       }
     }

@@ -8,10 +8,12 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The properties of a bucket: its consistency model and the defaults for its requests.
@@ -91,21 +93,25 @@ public record BucketProperties(Map<BucketProperty, Object> changed) {
             || NUMBERED.matcher(bucket).matches());
   }
 
-  public Object get(BucketProperty property) {
+  public @Nullable Object get(BucketProperty property) {
     Object value = changed.get(property);
     return value == null ? property.defaultValue() : value;
   }
 
+  private Object required(BucketProperty property) {
+    return Objects.requireNonNull(get(property));
+  }
+
   public ConsistencyLevel r() {
-    return (ConsistencyLevel) get(BucketProperty.R);
+    return (ConsistencyLevel) required(BucketProperty.R);
   }
 
   public ConsistencyLevel w() {
-    return (ConsistencyLevel) get(BucketProperty.W);
+    return (ConsistencyLevel) required(BucketProperty.W);
   }
 
   public boolean strict() {
-    return (boolean) get(BucketProperty.STRICT);
+    return (boolean) required(BucketProperty.STRICT);
   }
 
   /**
@@ -113,17 +119,17 @@ public record BucketProperties(Map<BucketProperty, Object> changed) {
    * siblings.
    */
   public boolean latest() {
-    return get(BucketProperty.CONFLICTS).equals("latest");
+    return required(BucketProperty.CONFLICTS).equals("latest");
   }
 
   /** Returns the default time to live of new writes, or null if they do not expire. */
-  public Duration ttl() {
+  public @Nullable Duration ttl() {
     return (Duration) get(BucketProperty.TTL);
   }
 
   /** Returns whether the bucket is strong, which means that its operations are linearizable. */
   public boolean strong() {
-    return get(BucketProperty.CONSISTENCY).equals("strong");
+    return required(BucketProperty.CONSISTENCY).equals("strong");
   }
 
   /**
@@ -137,7 +143,7 @@ public record BucketProperties(Map<BucketProperty, Object> changed) {
 
   /** Returns how the bucket's keys are distributed over the ring. */
   public Spread spread() {
-    boolean isTogether = (boolean) get(BucketProperty.TOGETHER);
+    boolean isTogether = (boolean) required(BucketProperty.TOGETHER);
     return !strong() ? Spread.APART : isTogether ? Spread.TOGETHER : Spread.BY_TAG;
   }
 

@@ -4,6 +4,7 @@ import aitta.api.BucketProperty;
 import aitta.core.model.NodeId;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An update of some properties of a bucket. Other properties remain unchanged.
@@ -40,7 +41,7 @@ public record BucketUpdate(Map<String, String> changes) {
    * Returns a copy of this update that also sets the given property. A null value clears the
    * property.
    */
-  public BucketUpdate with(BucketProperty property, Object value) {
+  public BucketUpdate with(BucketProperty property, @Nullable Object value) {
     Map<String, String> more = new TreeMap<>(changes);
     more.put(property.label(), property.text(value));
     return new BucketUpdate(more);
@@ -50,7 +51,7 @@ public record BucketUpdate(Map<String, String> changes) {
    * Returns a property that this update tries to change although the bucket does not allow it, such
    * as the consistency of a Redis database. Returns null if there is no such property.
    */
-  public BucketProperty fixedIn(String bucket) {
+  public @Nullable BucketProperty fixedIn(String bucket) {
     return BucketProperties.of(bucket, BucketProperties.DEFAULT).changed().entrySet().stream()
         .filter(
             one -> {

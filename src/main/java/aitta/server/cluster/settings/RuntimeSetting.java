@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings that can be changed at runtime. Their keys match those in the configuration file.
@@ -121,7 +122,7 @@ public enum RuntimeSetting {
    * @param key the key of an existing setting
    * @return null if the value is valid, and otherwise a description of the allowed values
    */
-  public static String validationError(String key, String value) {
+  public static @Nullable String validationError(String key, String value) {
     Form form = find(key).map(one -> one.form).orElse(Form.LEVEL);
     return switch (form) {
       case RATE ->

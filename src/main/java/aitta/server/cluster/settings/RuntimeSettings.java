@@ -4,8 +4,10 @@ import aitta.api.BackupSchedule;
 import aitta.server.support.config.Settings;
 import aitta.server.support.config.Sizes;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The runtime settings that are in effect on this node. This class is thread-safe, and reading a
@@ -50,7 +52,7 @@ public final class RuntimeSettings {
   }
 
   public long bytesPerSecond(RuntimeSetting rate) {
-    return Sizes.parse(values.get(rate.key()));
+    return Sizes.parse(Objects.requireNonNull(values.get(rate.key())));
   }
 
   /**
@@ -62,8 +64,9 @@ public final class RuntimeSettings {
   }
 
   /** Returns the schedule of the continuous backup, or null if it is disabled. */
-  public BackupSchedule backupSchedule() {
-    return BackupSchedule.parse(values.get(RuntimeSetting.BACKUP_SCHEDULE.key()));
+  public @Nullable BackupSchedule backupSchedule() {
+    return BackupSchedule.parse(
+        Objects.requireNonNull(values.get(RuntimeSetting.BACKUP_SCHEDULE.key())));
   }
 
   public int number(RuntimeSetting setting) {

@@ -10,6 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Admission control for all client ports of a node: an adaptive limit on concurrent requests, with
@@ -351,7 +352,7 @@ public final class AdmissionQueue {
   }
 
   /** Takes the queued request that should run now, or returns null if none may. */
-  private synchronized Slot next() {
+  private synchronized @Nullable Slot next() {
     while (queued > 0 && hasRoom()) {
       Slot oldest = waiting.getFirst();
       boolean isBehind =

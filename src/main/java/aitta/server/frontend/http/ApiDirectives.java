@@ -28,6 +28,7 @@ import org.apache.pekko.http.javadsl.server.PathMatcher1;
 import org.apache.pekko.http.javadsl.server.PathMatchers;
 import org.apache.pekko.http.javadsl.server.RejectionHandler;
 import org.apache.pekko.http.javadsl.server.Route;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The custom directives from which {@link ApiRoutes} is built: raw paths, access control, and
@@ -148,7 +149,7 @@ abstract class ApiDirectives extends AllDirectives {
   }
 
   private Route endpoint(
-      RequestKind kind, RequiredAccess access, String encodedBucket, Handler handler) {
+      RequestKind kind, RequiredAccess access, @Nullable String encodedBucket, Handler handler) {
     return respondWith(
         call -> {
           call.countAs(kind);
@@ -247,10 +248,10 @@ abstract class ApiDirectives extends AllDirectives {
       return Problems.response(refusal);
     }
     if (cause instanceof TooManySettingsException) {
-      return Problems.response(Refusal.invalid(cause.getMessage()));
+      return Problems.response(Refusal.invalid(String.valueOf(cause.getMessage())));
     }
     if (cause instanceof BucketNotEmptyException) {
-      return Problems.response(ProblemType.BUCKET_NOT_EMPTY, cause.getMessage());
+      return Problems.response(ProblemType.BUCKET_NOT_EMPTY, String.valueOf(cause.getMessage()));
     }
     String request = call.id() + " " + call.method() + " " + call.target().path();
     return Problems.response(Problems.internal(request, cause));

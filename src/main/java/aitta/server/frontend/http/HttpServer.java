@@ -20,6 +20,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -215,7 +216,7 @@ public final class HttpServer {
   public CompletionStage<Done> stop(Duration within) {
     CompletableFuture<Done> mine = new CompletableFuture<>();
     if (!stopped.compareAndSet(null, mine)) {
-      return stopped.get();
+      return Objects.requireNonNull(stopped.get());
     }
     long deadline = System.nanoTime() + within.toNanos();
     handler.close();

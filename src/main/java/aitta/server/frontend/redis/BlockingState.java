@@ -3,6 +3,7 @@ package aitta.server.frontend.redis;
 import aitta.core.request.Request.Waiter;
 import aitta.server.store.Store;
 import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks whether a connection is blocked in a command such as {@code BLPOP}, and why the command
@@ -21,7 +22,7 @@ final class BlockingState {
 
   private final long id = ThreadLocalRandom.current().nextLong();
   private long number;
-  private Store store; // null while the client is not blocked
+  private @Nullable Store store; // null while the client is not blocked
   private Reason reason = Reason.TIME;
   private boolean hasClientEnded; // The client has closed its sending side.
 

@@ -18,9 +18,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The Pub/Sub commands: {@code PUBLISH}, {@code SUBSCRIBE}, {@code PUBSUB} and their variants. */
 final class ChannelCommands {
@@ -56,8 +58,8 @@ final class ChannelCommands {
           call -> unsubscribe(call, kind));
     }
     add(table, "PUBSUB", -2, Access.READ, KeySpec.NONE, ChannelCommands::describe);
-    table.add(table.find(ascii("PUBLISH")).with(call -> publish(call, false)));
-    table.add(table.find(ascii("SPUBLISH")).with(call -> publish(call, true)));
+    table.add(table.get("PUBLISH").with(call -> publish(call, false)));
+    table.add(table.get("SPUBLISH").with(call -> publish(call, true)));
   }
 
   private static void add(
@@ -131,7 +133,11 @@ final class ChannelCommands {
    * subscriptions. Sharded channels are counted separately from channels and patterns.
    */
   private static void confirm(
-      Invocation call, Subscriptions subscriptions, Kind kind, byte[] name, RespWriter out) {
+      Invocation call,
+      Subscriptions subscriptions,
+      Kind kind,
+      byte @Nullable [] name,
+      RespWriter out) {
     out.push(3);
     out.bulk(call.word(0).toLowerCase(Locale.ROOT));
     out.bulk(name);
@@ -187,7 +193,7 @@ final class ChannelCommands {
 
   private static List<Reply> counts(List<String> names, Map<String, Long> found) {
     return names.stream()
-        .flatMap(name -> Stream.of(name(name), Reply.of(found.get(name))))
+        .flatMap(name -> Stream.of(name(name), Reply.of(Objects.requireNonNull(found.get(name)))))
         .toList();
   }
 }

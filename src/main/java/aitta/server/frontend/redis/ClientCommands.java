@@ -128,7 +128,7 @@ final class ClientCommands {
    * connections if the client is an admin.
    */
   private static Stream<Session> visible(Session session) {
-    boolean isAdmin = session.principal().mayEverywhere(Role.ADMIN);
+    boolean isAdmin = session.authenticated().mayEverywhere(Role.ADMIN);
     return session.traffic().sessions().stream()
         .filter(other -> isAdmin || other.user().equals(session.user()));
   }

@@ -8,6 +8,7 @@ import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.support.config.HostPort;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -55,7 +56,7 @@ final class ClusterCommands {
     return out -> {
       out.array(slots.size());
       for (ClusterNodes.Slots some : slots) {
-        HostPort at = nodes.open().get(some.node());
+        HostPort at = Objects.requireNonNull(nodes.open().get(some.node()));
         out.array(3);
         out.integer(some.first());
         out.integer(some.last());
@@ -115,7 +116,7 @@ final class ClusterCommands {
   }
 
   private static String line(NodeId node, ClusterNodes nodes) {
-    HostPort at = nodes.open().get(node);
+    HostPort at = Objects.requireNonNull(nodes.open().get(node));
     return String.format(
         "%s %s:%d@0 %smaster - 0 0 1 connected%s\n",
         node,

@@ -7,6 +7,7 @@ import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.support.security.Role;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The definition of a Redis command: its name, arguments, required permission and handler.
@@ -34,14 +35,14 @@ record Command(
     /** The command needs the writer role. */
     WRITE(Role.WRITER);
 
-    private final Role role;
+    private final @Nullable Role role;
 
-    Access(Role role) {
+    Access(@Nullable Role role) {
       this.role = role;
     }
 
     /** Returns the role required on the selected database's bucket, or null if none is required. */
-    Role role() {
+    @Nullable Role role() {
       return role;
     }
   }

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** Records commands in the node's {@link Activity}, and implements {@code SLOWLOG}. */
 final class CommandActivity {
@@ -29,10 +30,10 @@ final class CommandActivity {
    * Records a command that has its reply. The commands of a transaction are recorded together, as
    * part of their {@code EXEC}.
    *
-   * @param command null if the command is unknown
    * @param nanos the command's latency; negative for a blocking command
    */
-  static void ended(CommandTable table, Invocation call, Command command, Reply reply, long nanos) {
+  static void ended(
+      CommandTable table, Invocation call, @Nullable Command command, Reply reply, long nanos) {
     if (reply == Transactions.QUEUED) {
       return;
     }
@@ -99,7 +100,7 @@ final class CommandActivity {
 
   private static Reply slowLog(Invocation call) {
     Session session = call.session();
-    if (!session.principal().mayEverywhere(Role.ADMIN)) {
+    if (!session.authenticated().mayEverywhere(Role.ADMIN)) {
       session.refused("SLOWLOG", 403);
       throw new RedisError(
           "NOPERM User " + session.user() + " has no permissions to run the 'slowlog' command");

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -24,6 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,7 +45,7 @@ record CommandRunner(
     AdmissionQueue admissionQueue,
     Duration timeout,
     int maxValueBytes,
-    Supplier<ClusterNodes> nodes,
+    @Nullable Supplier<ClusterNodes> nodes,
     Sentinel sentinel,
     Executor executor) {
   private static final Logger LOG = LoggerFactory.getLogger(CommandRunner.class);
@@ -107,7 +109,10 @@ record CommandRunner(
    *     command in a request of its own
    */
   CompletionStage<Reply> run(
-      Session session, List<byte[]> arguments, ConnectionMemory.Loan loan, Pipeline pipeline) {
+      Session session,
+      List<byte[]> arguments,
+      ConnectionMemory.Loan loan,
+      @Nullable Pipeline pipeline) {
     Command command = table.find(arguments.get(0));
     long begunNanos = System.nanoTime();
     session.begins(command, begunNanos);
@@ -129,19 +134,23 @@ record CommandRunner(
   }
 
   private CompletionStage<Reply> run(
-      Invocation call, Command command, ConnectionMemory.Loan loan, Pipeline pipeline) {
+      Invocation call,
+      @Nullable Command found,
+      ConnectionMemory.Loan loan,
+      @Nullable Pipeline pipeline) {
     Session session = call.session();
     List<byte[]> arguments = call.arguments();
-    String refusal = refusal(session, command, arguments);
+    String refusal = refusal(session, found, arguments);
     if (refusal != null) {
       session.failTransaction();
       return new Reply.Error(refusal, refusal.startsWith("LOADING ")).now();
     }
+    Command command = Objects.requireNonNull(found);
     try {
       loan.takeCommand(arguments); // Count the memory now, because the command may be queued.
     } catch (RedisError e) {
       session.failTransaction();
-      return Reply.error(e.getMessage()).now();
+      return Reply.error(String.valueOf(e.getMessage())).now();
     }
     if (session.queuedCommands() != null && !Transactions.isOfTransaction(command)) {
       return Transactions.queue(call).now();
@@ -166,7 +175,7 @@ record CommandRunner(
    * queued and are not checked again. The returned stage never fails.
    */
   CompletionStage<Reply> runWithin(Invocation call) {
-    Command command = table.find(call.bytes(0));
+    Command command = Objects.requireNonNull(table.find(call.bytes(0)));
     return Stages.start(() -> command.handler().run(call))
         .exceptionally(failure -> failed(command, call, Stages.cause(failure)));
   }
@@ -199,14 +208,14 @@ record CommandRunner(
   private static boolean isRetryable(Invocation call, Throwable cause) {
     return cause instanceof RedisError
         && cause != OVERLOADED.getCause() // The command has had its wait for admission.
-        && (cause.getMessage().startsWith("TRYAGAIN ")
-            || cause.getMessage().startsWith("CLUSTERDOWN "))
+        && (String.valueOf(cause.getMessage()).startsWith("TRYAGAIN ")
+            || String.valueOf(cause.getMessage()).startsWith("CLUSTERDOWN "))
         && !call.hasWritten();
   }
 
   private static Reply failed(Command command, Invocation call, Throwable cause) {
     if (cause instanceof RedisError) {
-      String text = cause.getMessage();
+      String text = String.valueOf(cause.getMessage());
       int space = text.indexOf(' ');
       boolean saysNothingDone =
           NOTHING_DONE.contains(text.substring(0, space)) || text.contains("; nothing was done");
@@ -263,7 +272,8 @@ record CommandRunner(
   }
 
   /** Returns the error text that rejects the command, or null if the command may run. */
-  private String refusal(Session session, Command command, List<byte[]> arguments) {
+  private @Nullable String refusal(
+      Session session, @Nullable Command command, List<byte[]> arguments) {
     String name = Arguments.word(arguments.get(0));
     if (command == null) {
       return unknown(name, arguments);
@@ -355,7 +365,7 @@ record CommandRunner(
     }
 
     /** Returns the hint for an unsupported Redis command, or null for any other name. */
-    static String instead(String name) {
+    static @Nullable String instead(String name) {
       return INSTEAD.get(name);
     }
   }

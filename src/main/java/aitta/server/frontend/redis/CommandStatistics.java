@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the calls, latencies and errors of Redis commands since startup, for {@code INFO} and the
@@ -60,7 +61,7 @@ public final class CommandStatistics {
    * @param command the name of a supported command, or null for an unknown one
    * @param nanos its latency, or 0 if it should not count, as for a blocking command
    */
-  void ended(String command, Reply reply, long nanos) {
+  void ended(@Nullable String command, Reply reply, long nanos) {
     String name = command == null ? "" : command;
     Calls calls = byCommand.get(name);
     if (calls == null) {

@@ -8,7 +8,9 @@ import aitta.server.frontend.redis.command.KeySpec;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The supported Redis commands, indexed by name. */
 final class CommandTable {
@@ -46,8 +48,13 @@ final class CommandTable {
   }
 
   /** Returns the command with the given name, ignoring case, or null if there is none. */
-  Command find(byte[] name) {
+  @Nullable Command find(byte[] name) {
     return name.length > LONGEST ? null : byName.get(Arguments.word(name));
+  }
+
+  /** Returns a command that has been added. */
+  Command get(String name) {
+    return Objects.requireNonNull(byName.get(name), name);
   }
 
   /** Returns all commands, sorted by name. */

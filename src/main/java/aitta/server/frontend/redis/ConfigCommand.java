@@ -83,7 +83,7 @@ final class ConfigCommand {
       throw refused(call);
     }
     Session session = call.session();
-    if (!session.principal().may(Role.WRITER, session.bucket())) {
+    if (!session.authenticated().may(Role.WRITER, session.bucket())) {
       session.refused("CONFIG", 403);
       throw new RedisError("NOPERM CONFIG SET requires the writer role on the database");
     }

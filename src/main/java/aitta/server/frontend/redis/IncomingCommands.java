@@ -5,7 +5,9 @@ import aitta.server.frontend.redis.protocol.RespReader;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 
 /** Buffers the bytes received from a client and parses one command at a time. Not thread-safe. */
 final class IncomingCommands {
@@ -18,7 +20,7 @@ final class IncomingCommands {
   private final RespReader reader = new RespReader(MAX_COMMAND);
   private final Deque<ByteString> ahead = new ArrayDeque<>(); // received but not parsed yet
   private long aheadBytes;
-  private List<byte[]> next; // the parsed command, or null
+  private @Nullable List<byte[]> next; // the parsed command, or null
   private long nextBytes;
 
   void add(ByteString bytes) {
@@ -61,18 +63,18 @@ final class IncomingCommands {
   }
 
   /** Returns the parsed command without removing it, or null if there is none. */
-  List<byte[]> next() {
+  @Nullable List<byte[]> next() {
     return next;
   }
 
   /** Returns whether the parsed command looks like a line of an HTTP request. */
   boolean isHttp() {
-    byte[] name = next.get(0);
+    byte[] name = Objects.requireNonNull(next).get(0);
     String word = name.length > 5 ? "" : Arguments.word(name);
     return word.equals("POST") || word.equals("HOST:");
   }
 
-  List<byte[]> take() {
+  @Nullable List<byte[]> take() {
     List<byte[]> taken = next;
     next = null;
     nextBytes = 0;

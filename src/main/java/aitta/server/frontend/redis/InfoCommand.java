@@ -15,10 +15,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The {@code INFO} command, with the fields that Redis monitoring tools read. Fields that have no
@@ -78,7 +80,11 @@ final class InfoCommand {
                         || wanted.contains(name.toLowerCase(Locale.ROOT)))
             .toList();
     return InParallel.each(
-            names, name -> SECTIONS.get(name).apply(call).thenApply(lines -> section(name, lines)))
+            names,
+            name ->
+                Objects.requireNonNull(SECTIONS.get(name))
+                    .apply(call)
+                    .thenApply(lines -> section(name, lines)))
         .thenApply(sections -> out -> out.verbatim(String.join("\r\n", sections)));
   }
 
@@ -195,7 +201,7 @@ final class InfoCommand {
             used ->
                 InParallel.each(
                     used.stream()
-                        .filter(bucket -> session.principal().may(Role.READER, bucket))
+                        .filter(bucket -> session.authenticated().may(Role.READER, bucket))
                         .toList(),
                     bucket ->
                         KeyspaceRequests.counts(call, bucket)
@@ -226,7 +232,7 @@ final class InfoCommand {
     private static final double TICKS_PER_SECOND = 100;
 
     /** Reads the current usage from {@code /proc}, or returns null if that is unavailable. */
-    static ProcessFigures now() {
+    static @Nullable ProcessFigures now() {
       try {
         String all = Files.readString(Path.of("/proc/self/stat"));
         // Split the fields after the process name, which is in parentheses and may contain spaces.

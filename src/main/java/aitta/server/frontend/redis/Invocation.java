@@ -26,6 +26,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One execution of a command on the node that received it. It gives the command's handler access to
@@ -38,7 +39,7 @@ final class Invocation extends Arguments {
   private final CommandRunner runner;
   private final ConnectionMemory.Loan loan;
   private final AtomicBoolean hasWritten = new AtomicBoolean();
-  private volatile Transactions.QueuedCommands transaction;
+  private volatile Transactions.@Nullable QueuedCommands transaction;
   private final AtomicReference<AdmissionQueue.Slot> slot =
       new AtomicReference<>(); // null unless admitted
   private volatile OptionalLong startNanos = OptionalLong.empty();
@@ -47,7 +48,7 @@ final class Invocation extends Arguments {
   private volatile RequestTrace trace = RequestTrace.NONE; // until the first request to a leader
   private volatile long replyBytes;
   private int batchSize = 1;
-  private Pipeline pipeline; // null unless the command is batched in a pipeline
+  private @Nullable Pipeline pipeline; // null unless the command is batched in a pipeline
 
   /**
    * Creates an invocation.
@@ -105,7 +106,7 @@ final class Invocation extends Arguments {
   /**
    * Returns the transaction that this {@code EXEC} has started to run, or null if there is none.
    */
-  Transactions.QueuedCommands transaction() {
+  Transactions.@Nullable QueuedCommands transaction() {
     return transaction;
   }
 
@@ -332,7 +333,7 @@ final class Invocation extends Arguments {
         .handle(this::replyAfterWaiting);
   }
 
-  private Reply replyAfterWaiting(byte[] reply, Throwable failure) {
+  private Reply replyAfterWaiting(byte[] reply, @Nullable Throwable failure) {
     boolean isNothing = failure == null && (reply[0] == '_' || reply[1] == '-');
     if ((isNothing || failure != null) && session.blockingState().hasClientEnded()) {
       session.end(); // Redis closes the connection of a blocked client without a reply

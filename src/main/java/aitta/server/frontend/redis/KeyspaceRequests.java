@@ -51,7 +51,7 @@ final class KeyspaceRequests {
   }
 
   private static void replace(CommandTable table, String name, Command.Handler handler) {
-    table.add(table.find(ascii(name)).with(handler));
+    table.add(table.get(name).with(handler));
   }
 
   /**
@@ -202,7 +202,7 @@ final class KeyspaceRequests {
 
   private static CompletionStage<Reply> flushAll(Invocation call) {
     List<String> buckets = databases(call.session());
-    if (!buckets.stream().allMatch(one -> call.session().principal().may(Role.WRITER, one))) {
+    if (!buckets.stream().allMatch(one -> call.session().authenticated().may(Role.WRITER, one))) {
       throw new RedisError("NOPERM FLUSHALL requires the writer role on all databases");
     }
     return flush(call, buckets).thenApply(done -> Reply.OK);

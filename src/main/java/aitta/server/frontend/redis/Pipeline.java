@@ -13,6 +13,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Batches consecutive commands of one connection that address the same key range. The commands
@@ -51,7 +52,7 @@ final class Pipeline {
   private final Runnable wake;
   private final Deque<Step> steps = new ArrayDeque<>();
   private long bytes;
-  private CompletableFuture<?> request; // the request in flight, or null
+  private @Nullable CompletableFuture<?> request; // the request in flight, or null
   private boolean hasBegun;
 
   /**
@@ -217,8 +218,7 @@ final class Pipeline {
         || !isRead && outcome instanceof Outcome.QuorumNotMet few && !few.leavesEffectUnknown();
   }
 
-  /** Fails the given commands, unless {@code failure} is null. */
-  private static void fail(List<Step> failed, Throwable failure) {
+  private static void fail(List<Step> failed, @Nullable Throwable failure) {
     if (failure != null) {
       failed.forEach(step -> step.reply().completeExceptionally(failure));
     }

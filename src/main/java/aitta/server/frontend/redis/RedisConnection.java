@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.NotUsed;
@@ -26,6 +27,7 @@ import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the commands of one connection and replies to them in order.
@@ -133,7 +135,7 @@ final class RedisConnection extends TimerGraphStageLogic {
   private final Deque<Running> running = new ArrayDeque<>();
   // holds several pipelines only while reads run concurrently
   private final Deque<Pipeline> pipelines = new ArrayDeque<>();
-  private Pipeline joinable; // the pipeline of the last started command, or null
+  private @Nullable Pipeline joinable; // the pipeline of the last started command, or null
   private final AtomicBoolean isWoken = new AtomicBoolean();
   private State state = State.SERVING;
   private Concurrency concurrency = Concurrency.READS;
@@ -416,7 +418,7 @@ final class RedisConnection extends TimerGraphStageLogic {
       Permit.Progress progress = incoming.isNextLarge() ? progress() : Permit.Progress.CONTINUE;
       if (progress == Permit.Progress.REFUSED) {
         incoming.take();
-        fail(memory.refusal().getMessage());
+        fail(String.valueOf(memory.refusal().getMessage()));
       } else if (progress == Permit.Progress.WAIT || !beginNext()) {
         break;
       }
@@ -442,13 +444,14 @@ final class RedisConnection extends TimerGraphStageLogic {
    * Starts the most recently parsed command. Returns false if it must wait for earlier commands.
    */
   private boolean beginNext() {
-    boolean mayOverlap = runner.mayOverlap(session, incoming.next());
-    int range = runner.rangeOf(session, incoming.next());
+    List<byte[]> next = Objects.requireNonNull(incoming.next());
+    boolean mayOverlap = runner.mayOverlap(session, next);
+    int range = runner.rangeOf(session, next);
     if (joinable != null
         && joinable == pipelines.peekLast()
         && (mayOverlap || concurrency != Concurrency.CONCURRENT_READS)
         && memory.hasSpareRoom()
-        && joinable.accepts(range, incoming.next())) {
+        && joinable.accepts(range, next)) {
       concurrency = mayOverlap ? concurrency : Concurrency.EXCLUSIVE;
     } else if (running.isEmpty()
         || mayOverlap
@@ -465,7 +468,7 @@ final class RedisConnection extends TimerGraphStageLogic {
     } else {
       return false;
     }
-    List<byte[]> command = incoming.take();
+    List<byte[]> command = Objects.requireNonNull(incoming.take());
     memory.inputShrank(incoming.bytes());
     ConnectionMemory.Loan loan = memory.new Loan();
     CompletableFuture<Reply> reply =
@@ -533,7 +536,7 @@ final class RedisConnection extends TimerGraphStageLogic {
       } catch (RespReader.TooLongException e) {
         String error = state == State.SKIPPING ? memory.refusal().getMessage() : tooLong();
         state = State.SERVING;
-        fail(error);
+        fail(String.valueOf(error));
       } catch (RespReader.MalformedException e) {
         state = State.CLOSING;
         fail("ERR Protocol error: " + e.getMessage());

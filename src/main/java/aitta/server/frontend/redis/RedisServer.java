@@ -30,6 +30,7 @@ import org.apache.pekko.stream.TLSProtocol.SslTlsOutbound;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.TLS;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 import scala.jdk.javaapi.CollectionConverters;
 
 /** The server for one Redis port. It accepts connections and shuts down gracefully. */
@@ -66,7 +67,7 @@ public final class RedisServer {
       AdmissionQueue admission,
       Supplier<Channels> channels,
       Protection protection,
-      Supplier<ClusterNodes> nodes,
+      @Nullable Supplier<ClusterNodes> nodes,
       Sentinel sentinel,
       RedisTraffic traffic) {
     ActorSystem system = provider.classicSystem();

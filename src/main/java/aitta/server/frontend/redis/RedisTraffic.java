@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -183,10 +184,9 @@ public final class RedisTraffic {
   /**
    * Records a completed command.
    *
-   * @param command null if the command is unknown
    * @param nanos its duration; negative for a blocking command, whose latency is not recorded
    */
-  void ended(Command command, Reply reply, long nanos) {
+  void ended(@Nullable Command command, Reply reply, long nanos) {
     statistics.ended(command == null ? null : command.name(), reply, Math.max(0, nanos));
     Result result = Result.DONE;
     if (reply instanceof Reply.Error error) {

@@ -17,6 +17,7 @@ import aitta.server.support.security.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -44,7 +45,7 @@ final class ScriptRequests {
 
   static void addTo(CommandTable table) {
     for (String name : List.of("EVAL", "EVALSHA", "EVAL_RO", "EVALSHA_RO")) {
-      KeySpec keys = DataCommands.find("EVAL").keys();
+      KeySpec keys = Objects.requireNonNull(DataCommands.find("EVAL")).keys();
       boolean isRead = name.endsWith("_RO");
       table.add(
           new Command(
@@ -84,7 +85,7 @@ final class ScriptRequests {
       call.channels().scripts().remember(arguments.get(1));
     }
     boolean mayWrite =
-        !name.endsWith("_RO") && session.principal().may(Role.WRITER, session.bucket());
+        !name.endsWith("_RO") && session.authenticated().may(Role.WRITER, session.bucket());
     command.set(0, ascii(mayWrite ? "EVAL" : "EVAL_RO"));
     return command;
   }
@@ -92,7 +93,7 @@ final class ScriptRequests {
   private static CompletionStage<Reply> run(Invocation call) {
     call.arguments().forEach(call::checkSize);
     List<byte[]> command = prepared(call);
-    DataCommand eval = DataCommands.find(Arguments.word(command.get(0)));
+    DataCommand eval = Objects.requireNonNull(DataCommands.find(Arguments.word(command.get(0))));
     return call.forward(call.routingKeyOf(eval.keysOf(command)), eval.isRead(), command)
         .thenApply(Reply::encoded);
   }

@@ -12,6 +12,7 @@ import aitta.server.store.Store;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -97,7 +98,7 @@ final class ServerCommands {
         .thenApply(
             reply -> {
               if (reply instanceof NodeReply.Given<LocateReport> given) {
-                int owners = given.value().owners().size();
+                int owners = Objects.requireNonNull(given.value()).owners().size();
                 return store.properties(bucket).w().of(owners) - 1;
               }
               throw new RedisError(

@@ -19,10 +19,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state that a client connection keeps between commands. Only one command at a time may use the
@@ -38,27 +40,29 @@ final class Session {
   private final RedisTraffic traffic;
   private final Runnable wake;
   private final Protection protection;
-  private final Supplier<ClusterNodes> nodes;
+  private final @Nullable Supplier<ClusterNodes> nodes;
   private final Supplier<ConnectionMemory.Loan> loans;
-  private String token; // null until the client has authenticated
-  private TokenTable knownTo; // the token table from which the principal was looked up
+  private @Nullable String token; // null until the client has authenticated
+  private @Nullable TokenTable knownTo; // the token table from which the principal was looked up
 
   // These fields are volatile because CLIENT LIST reads them from other connections.
-  private volatile Principal principal;
+  private volatile @Nullable Principal principal;
   private volatile String name;
   private volatile String library = "";
   private volatile String libraryVersion = "";
   private volatile int protocol;
   private volatile int database;
-  private volatile Command last; // the last command; null if it was unknown or there was none
+  private volatile @Nullable Command
+      last; // the last command; null if it was unknown or there was none
   private volatile long lastNanos = openedNanos;
   private volatile boolean isKilled;
   private volatile boolean isDismissed;
   private final Subscriptions subscriptions;
   private final Map<ByteBuffer, Watched> watched = new LinkedHashMap<>(); // indexed by Redis key
-  private ConnectionMemory.Loan watchedLoan; // null while no key is watched
-  private String watchedBucket; // the bucket of all watched keys
-  private volatile Transactions.QueuedCommands queuedCommands; // null outside of a transaction
+  private ConnectionMemory.@Nullable Loan watchedLoan; // null while no key is watched
+  private @Nullable String watchedBucket; // the bucket of all watched keys
+  private volatile Transactions.@Nullable QueuedCommands
+      queuedCommands; // null outside of a transaction
   private volatile boolean isOver;
   private volatile boolean isExpired;
   private final BlockingState blockingState = new BlockingState();
@@ -74,7 +78,7 @@ final class Session {
   Session(
       ClientConnection client,
       Protection protection,
-      Supplier<ClusterNodes> nodes,
+      @Nullable Supplier<ClusterNodes> nodes,
       RedisTraffic traffic,
       Supplier<ConnectionMemory.Loan> loans,
       Runnable wake) {
@@ -98,7 +102,7 @@ final class Session {
     protocol = 2;
     database = 0;
     if (queuedCommands != null) {
-      endTransaction().giveBack();
+      Objects.requireNonNull(endTransaction()).giveBack();
     }
     unwatch();
     subscriptions.clear();
@@ -158,12 +162,8 @@ final class Session {
     return !requiresToken() ? "default" : known == null ? "" : known.id();
   }
 
-  /**
-   * Records the start of a command for {@code CLIENT LIST}.
-   *
-   * @param command null if the command is unknown
-   */
-  void begins(Command command, long nowNanos) {
+  /** Records the start of a command for {@code CLIENT LIST}. */
+  void begins(@Nullable Command command, long nowNanos) {
     last = command;
     lastNanos = nowNanos;
   }
@@ -268,7 +268,7 @@ final class Session {
 
   /** Returns the current topology. Must be called only on the Redis Cluster port. */
   ClusterNodes nodes() {
-    return nodes.get();
+    return Objects.requireNonNull(nodes).get();
   }
 
   boolean isEncrypted() {
@@ -283,11 +283,11 @@ final class Session {
    * Returns the authenticated principal, or null if the client has no valid token. The token is
    * checked again whenever the token table changes, because it may have been revoked.
    */
-  Principal principal() {
+  @Nullable Principal principal() {
     if (!requiresToken()) {
       return Principal.ANYONE;
     }
-    TokenTable valid = protection.tokens().get();
+    TokenTable valid = Objects.requireNonNull(protection.tokens()).get();
     if (valid != knownTo) {
       principal = token == null ? null : valid.authenticate(token);
       knownTo = valid;
@@ -296,12 +296,25 @@ final class Session {
   }
 
   /**
+   * Returns the principal of a running command.
+   *
+   * @throws RedisError if the token was revoked while the command waited
+   */
+  Principal authenticated() {
+    Principal current = principal();
+    if (current == null) {
+      throw new RedisError("NOAUTH Authentication required.");
+    }
+    return current;
+  }
+
+  /**
    * Authenticates the client with a token, and returns whether the token was valid.
    *
    * @param user the id of the token, or {@code default}
    */
   boolean authenticate(String user, String sent) {
-    Principal known = protection.tokens().get().authenticate(sent);
+    Principal known = Objects.requireNonNull(protection.tokens()).get().authenticate(sent);
     if (known == null || !user.equals("default") && !user.equals(known.id())) {
       refused("AUTH", 401);
       return false;
@@ -371,8 +384,7 @@ final class Session {
     return blockingState;
   }
 
-  /** Returns the commands queued since {@code MULTI}, or null outside a transaction. */
-  Transactions.QueuedCommands queuedCommands() {
+  Transactions.@Nullable QueuedCommands queuedCommands() {
     return queuedCommands;
   }
 
@@ -381,7 +393,7 @@ final class Session {
   }
 
   /** Leaves the transaction, unwatches all keys, and returns the queued commands. */
-  Transactions.QueuedCommands endTransaction() {
+  Transactions.@Nullable QueuedCommands endTransaction() {
     Transactions.QueuedCommands ended = queuedCommands;
     queuedCommands = null;
     unwatch();
@@ -390,7 +402,7 @@ final class Session {
 
   /** Discards the open transaction, and selects the database that was in use before it. */
   void discardTransaction() {
-    Transactions.QueuedCommands ended = endTransaction();
+    Transactions.QueuedCommands ended = Objects.requireNonNull(endTransaction());
     ended.giveBack();
     database = ended.databaseBefore();
   }
@@ -430,8 +442,7 @@ final class Session {
     }
   }
 
-  /** Returns the bucket of the watched keys, or null if no key is watched. */
-  String watchedBucket() {
+  @Nullable String watchedBucket() {
     return watched.isEmpty() ? null : watchedBucket;
   }
 

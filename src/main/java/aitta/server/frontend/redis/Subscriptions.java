@@ -13,10 +13,12 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The Pub/Sub subscriptions of one connection, and the messages that are queued for that
@@ -57,7 +59,7 @@ final class Subscriptions implements Listener {
   private final Runnable wake;
   private final Map<Topic, Channels> topics = new ConcurrentHashMap<>();
   private int sharded; // the number of sharded channels among the topics
-  private ConnectionMemory.Loan loan; // null while there are no subscriptions
+  private ConnectionMemory.@Nullable Loan loan; // null while there are no subscriptions
 
   // The following fields are guarded by this object's monitor.
   private final Deque<PendingMessage> waiting = new ArrayDeque<>();
@@ -135,7 +137,7 @@ final class Subscriptions implements Listener {
     if (channels != null) {
       channels.leave(topic, this);
       sharded -= kind == Kind.SHARDED ? 1 : 0;
-      loan.take(-bytes(topic));
+      Objects.requireNonNull(loan).take(-bytes(topic));
       release();
     }
   }

@@ -14,9 +14,11 @@ import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Redis transactions: {@code MULTI}, {@code EXEC}, {@code DISCARD} and {@code WATCH}. Commands are
@@ -42,7 +44,7 @@ final class Transactions {
     table.add("EXEC", 1, Access.ANY_TOKEN, KeySpec.NONE, Transactions::end);
     table.add("DISCARD", 1, Access.ANY_TOKEN, KeySpec.NONE, Transactions::discard);
     table.add("UNWATCH", 1, Access.ANY_TOKEN, KeySpec.NONE, Transactions::unwatch);
-    table.add(table.find(ascii("WATCH")).with(Transactions::watch));
+    table.add(table.get("WATCH").with(Transactions::watch));
   }
 
   /** The commands queued since {@code MULTI}, and the memory reserved for them. */
@@ -50,7 +52,8 @@ final class Transactions {
     private final ConnectionMemory.Loan loan;
     private final int databaseBefore;
     private final List<List<byte[]>> commands = new ArrayList<>();
-    private String bucket; // the bucket of all keys, including watched ones; null until known
+    private @Nullable String
+        bucket; // the bucket of all keys, including watched ones; null until known
     private boolean isBroken;
     private List<Watched> watched = List.of(); // set by EXEC
     private int databaseAfter; // set by EXEC
@@ -59,9 +62,8 @@ final class Transactions {
      * Creates an empty queue.
      *
      * @param database the database to select again if the transaction does not run
-     * @param bucket the bucket of the watched keys; null if there are none
      */
-    QueuedCommands(ConnectionMemory.Loan loan, int database, String bucket) {
+    QueuedCommands(ConnectionMemory.Loan loan, int database, @Nullable String bucket) {
       this.loan = loan;
       this.databaseBefore = database;
       this.bucket = bucket;
@@ -85,8 +87,7 @@ final class Transactions {
       return commands;
     }
 
-    /** Returns the bucket of the keys, or null if the transaction names none. */
-    String bucket() {
+    @Nullable String bucket() {
       return bucket;
     }
 
@@ -103,7 +104,7 @@ final class Transactions {
   /** Queues a command in the open transaction, and returns {@code QUEUED} or an error. */
   static Reply queue(Invocation call) {
     Session session = call.session();
-    QueuedCommands waiting = session.queuedCommands();
+    QueuedCommands waiting = Objects.requireNonNull(session.queuedCommands());
     try {
       List<byte[]> command = ScriptRequests.prepared(call);
       String name = Arguments.word(command.get(0));
@@ -124,7 +125,7 @@ final class Transactions {
       waiting.commands.add(command);
     } catch (RedisError e) {
       waiting.fail();
-      return Reply.error(e.getMessage());
+      return Reply.error(String.valueOf(e.getMessage()));
     }
     return QUEUED;
   }
@@ -230,7 +231,7 @@ final class Transactions {
     List<byte[]> keys = new ArrayList<>(watched.stream().map(Watched::key).toList());
     boolean isRead = true;
     for (List<byte[]> command : commands) {
-      DataCommand data = DataCommands.find(Arguments.word(command.get(0)));
+      DataCommand data = Objects.requireNonNull(DataCommands.find(Arguments.word(command.get(0))));
       keys.addAll(data.keysOf(command));
       isRead &= data.isRead();
     }

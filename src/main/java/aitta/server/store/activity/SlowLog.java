@@ -13,6 +13,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The most recent slow requests that one node has received. This class is thread-safe.
@@ -50,7 +51,7 @@ public final class SlowLog {
    * @param key the request's first key, or null
    */
   public void add(
-      String operation, Key key, ClientName client, int port, RequestTrace.Times times) {
+      String operation, @Nullable Key key, ClientName client, int port, RequestTrace.Times times) {
     String label = key == null ? null : KeyText.label(key.name());
     String time = Instant.ofEpochMilli(System.currentTimeMillis()).toString();
     synchronized (this) {

@@ -19,6 +19,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,10 +54,10 @@ public final class TrafficSampler {
   /**
    * One access to a key, or one request without keys.
    *
-   * @param key null for a request without keys
    * @param requests the number of requests that this sample stands for
    */
-  private record Sample(long atNanos, ClientName client, Key key, double requests, double bytes) {}
+  private record Sample(
+      long atNanos, ClientName client, @Nullable Key key, double requests, double bytes) {}
 
   /** The samples of the last {@code seconds}. */
   private record Window(List<Sample> samples, double seconds) {}
@@ -161,9 +162,10 @@ public final class TrafficSampler {
     }
     Map.Entry<Key, Double> hottest =
         rates.entrySet().stream().max(Map.Entry.comparingByValue()).orElse(null);
-    boolean isHot = hottest != null && hottest.getValue() >= Math.max(HOT_RATE, HOT_SHARE * total);
-    hottestKeyShare = isHot ? hottest.getValue() / total : 0;
-    if (isHot) {
+    if (hottest == null || hottest.getValue() < Math.max(HOT_RATE, HOT_SHARE * total)) {
+      hottestKeyShare = 0;
+    } else {
+      hottestKeyShare = hottest.getValue() / total;
       LOG.warn(
           "{} is hot: {} requests per second, {} % of all requests to this node",
           hottest.getKey(), Math.round(hottest.getValue()), Math.round(100 * hottestKeyShare));

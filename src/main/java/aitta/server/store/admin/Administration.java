@@ -25,6 +25,7 @@ import aitta.server.store.backup.restore.RestoreIntake;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Administrative operations on the cluster as a whole. All methods are thread-safe and
@@ -44,7 +45,7 @@ public interface Administration {
    * @param node an unvalidated node id from the client, or null for this node
    * @return a reply whose value is null if the node is unknown
    */
-  CompletionStage<NodeReply<MetricsReport>> metrics(String node, int count);
+  CompletionStage<NodeReply<MetricsReport>> metrics(@Nullable String node, int count);
 
   /** Asks all nodes for their busiest keys, buckets, ranges and clients. */
   CompletionStage<NodeReply<TopReport>> top(TopReport.Order order, int limit);
@@ -133,7 +134,8 @@ public interface Administration {
    *
    * @param schedule the new schedule, or null to stop the backup
    */
-  CompletionStage<BackupCoordinator.Started> schedule(String name, BackupSchedule schedule);
+  CompletionStage<BackupCoordinator.Started> schedule(
+      String name, @Nullable BackupSchedule schedule);
 
   /** Returns the progress of a backup, or null if no reachable node knows the backup. */
   CompletionStage<BackupReport> backup(String name);

@@ -41,6 +41,7 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 
 /** The {@link Administration} of a running node. Any node can serve any administrative request. */
 public final class ClusterAdministration implements Administration {
@@ -109,7 +110,7 @@ public final class ClusterAdministration implements Administration {
   }
 
   @Override
-  public CompletionStage<NodeReply<MetricsReport>> metrics(String id, int count) {
+  public CompletionStage<NodeReply<MetricsReport>> metrics(@Nullable String id, int count) {
     ClusterView view = node.view().get();
     if (id == null || id.equals(view.self().value())) {
       return CompletableFuture.completedFuture(new NodeReply.Given<>(ownMetrics.apply(count)));
@@ -216,7 +217,8 @@ public final class ClusterAdministration implements Administration {
   }
 
   @Override
-  public CompletionStage<BackupCoordinator.Started> schedule(String name, BackupSchedule schedule) {
+  public CompletionStage<BackupCoordinator.Started> schedule(
+      String name, @Nullable BackupSchedule schedule) {
     return services.get().backups().schedule(name, schedule);
   }
 

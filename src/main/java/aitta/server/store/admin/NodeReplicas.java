@@ -4,6 +4,7 @@ import aitta.core.raft.ReplicaProgress;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of one node's replicas in both engines, which the node sends as JSON on request.
@@ -20,9 +21,9 @@ import java.util.Set;
  *     release 1.1.0
  */
 record NodeReplicas(
-    String problem,
+    @Nullable String problem,
     Set<String> hintTargets,
     Map<Integer, Integer> caughtUp,
     Map<Integer, ReplicaProgress> raft,
-    List<Integer> blocked,
-    Map<Integer, List<String>> unreadable) {}
+    @Nullable List<Integer> blocked,
+    @Nullable Map<Integer, List<String>> unreadable) {}

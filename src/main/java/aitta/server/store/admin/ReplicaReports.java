@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks all nodes for the current state of their replicas, in order to report the Raft leaders and
@@ -112,7 +113,7 @@ public final class ReplicaReports {
             executor);
   }
 
-  private String problem() {
+  private @Nullable String problem() {
     Readiness readiness = local.readiness().get();
     if (!readiness.ready()) {
       return "is not ready (" + readiness.reason() + ")";
@@ -125,7 +126,7 @@ public final class ReplicaReports {
   }
 
   /** A node that has not counted its hints yet may hold some for any other node. */
-  private Set<String> hintTargets(Map<NodeId, Long> counts) {
+  private Set<String> hintTargets(@Nullable Map<NodeId, Long> counts) {
     Set<String> targets = new HashSet<>();
     for (NodeId node : owners.members()) {
       if (counts == null || counts.getOrDefault(node, 0L) > 0) {

@@ -14,9 +14,11 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of all replicas in the cluster, as their nodes reported it at about one moment. A node
@@ -26,7 +28,7 @@ import java.util.stream.Stream;
  */
 record ReplicaSurvey(List<ReplicaSet> ranges, NodeResponses<NodeReplicas> nodes) {
 
-  private record Leader(String node, ReplicaProgress progress) {}
+  private record Leader(@Nullable String node, ReplicaProgress progress) {}
 
   LeaderReport leaders() {
     Map<Integer, LeaderReport.Range> led = new TreeMap<>();
@@ -190,7 +192,7 @@ record ReplicaSurvey(List<ReplicaSet> ranges, NodeResponses<NodeReplicas> nodes)
   /** Describes the destroyed keys of a range that its owners still wait for. */
   List<String> unreadable(int range) {
     return behind(range).stream()
-        .flatMap(owner -> Stream.ofNullable(nodes.byNode().get(owner.value()).unreadable()))
+        .flatMap(owner -> Stream.ofNullable(replicasOf(owner.value()).unreadable()))
         .flatMap(byRange -> byRange.getOrDefault(range, List.of()).stream())
         .distinct()
         .toList();
@@ -200,15 +202,13 @@ record ReplicaSurvey(List<ReplicaSet> ranges, NodeResponses<NodeReplicas> nodes)
   List<NodeId> behind(int range) {
     ReplicaSet set = ranges.get(range);
     return reporting(set).stream()
-        .filter(
-            owner ->
-                !nodes.byNode().get(owner).caughtUp().containsKey(range) || isBlocked(owner, set))
+        .filter(owner -> !replicasOf(owner).caughtUp().containsKey(range) || isBlocked(owner, set))
         .map(NodeId::new)
         .toList();
   }
 
   private boolean isBlocked(String owner, ReplicaSet set) {
-    List<Integer> blocked = nodes.byNode().get(owner).blocked();
+    List<Integer> blocked = replicasOf(owner).blocked();
     if (blocked != null) {
       return blocked.contains(set.range());
     }
@@ -245,8 +245,12 @@ record ReplicaSurvey(List<ReplicaSet> ranges, NodeResponses<NodeReplicas> nodes)
         .anyMatch(replicas -> replicas != null && replicas.raft().containsKey(set.range()));
   }
 
+  private NodeReplicas replicasOf(String reporter) {
+    return Objects.requireNonNull(nodes.byNode().get(reporter));
+  }
+
   private ReplicaProgress progress(String node, ReplicaSet set) {
-    return nodes.byNode().get(node).raft().getOrDefault(set.range(), ReplicaProgress.UNKNOWN);
+    return replicasOf(node).raft().getOrDefault(set.range(), ReplicaProgress.UNKNOWN);
   }
 
   private static List<String> owners(ReplicaSet set) {

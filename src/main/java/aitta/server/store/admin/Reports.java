@@ -32,6 +32,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the cluster reports of the HTTP API from this node's view of the cluster and the latest
@@ -161,7 +162,7 @@ public final class Reports {
    * @param peer null if the node is not currently a member of the Pekko cluster
    */
   private static ClusterReport.Node node(
-      NodeId id, Peer peer, Ring ring, NodeReport report, Map<String, String> starts) {
+      NodeId id, @Nullable Peer peer, Ring ring, NodeReport report, Map<String, String> starts) {
     RingMember member = ring.entryOf(id).orElseThrow().member();
     int owned = ring.rangesOwnedBy(id).size();
     ClusterReport.Status status = status(id, peer, ring, owned);
@@ -196,7 +197,7 @@ public final class Reports {
   }
 
   /** Returns the name of a node's region, or null if no region of the plan matches its zone. */
-  static String regionName(Ring ring, NodeId id) {
+  static @Nullable String regionName(Ring ring, NodeId id) {
     return ring.regionOf(id).map(ReplicationPlan.Region::name).orElse(null);
   }
 
@@ -220,7 +221,7 @@ public final class Reports {
    * Returns the status of a node. A node that has been assigned ranges counts as joining until it
    * owns at least one of them.
    */
-  private static ClusterReport.Status status(NodeId id, Peer peer, Ring ring, int owned) {
+  private static ClusterReport.Status status(NodeId id, @Nullable Peer peer, Ring ring, int owned) {
     if (ring.isRemoved(id)) {
       return ClusterReport.Status.REMOVED;
     } else if (peer == null) {

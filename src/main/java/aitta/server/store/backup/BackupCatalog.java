@@ -29,6 +29,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -78,7 +79,7 @@ final class BackupCatalog {
   private final String node;
   private final NodeBackup full;
   private final ContinuousBackup continuous;
-  private final Supplier<BackupSchedule> schedules;
+  private final Supplier<@Nullable BackupSchedule> schedules;
   private final Function<Supplier<String>, CompletionStage<String>> threads;
   private final Clock clock;
   private final TimeFactor timeFactor;
@@ -90,7 +91,6 @@ final class BackupCatalog {
   /**
    * Creates the catalog of one node.
    *
-   * @param schedules supplies the schedule of the continuous backup, or null if there is none
    * @param threads runs a task that may block
    */
   BackupCatalog(
@@ -98,7 +98,7 @@ final class BackupCatalog {
       String node,
       NodeBackup full,
       ContinuousBackup continuous,
-      Supplier<BackupSchedule> schedules,
+      Supplier<@Nullable BackupSchedule> schedules,
       Function<Supplier<String>, CompletionStage<String>> threads,
       Clock clock,
       TimeFactor timeFactor) {
@@ -194,7 +194,7 @@ final class BackupCatalog {
       if (share.kind() instanceof StoredShare.Continuous files && files.span() != null) {
         TimeSpan span = files.span();
         return new NodeBackup.Status(
-            status
+            Objects.requireNonNull(status)
                 .report()
                 .with(new BackupReport.Span(span.from().toString(), span.until().toString())));
       }

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.apache.commons.io.function.Uncheck;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives backups access to this node's data.
@@ -91,7 +92,7 @@ public record BackupSource(
 
   /** A backup stops at the first corrupt table, so all tables are verified. */
   @Override
-  public void failed(Throwable failure) {
+  public void failed(@Nullable Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       // A read in a known hole has no error of RocksDB as its cause.
       if (cause instanceof CorruptionException && cause.getCause() != null) {

@@ -34,6 +34,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The entry point for backups and restores. It starts them on an operator's request, and takes part
@@ -149,7 +150,7 @@ public final class Backups {
         .exceptionally(Throwable::toString);
   }
 
-  private NodeBackup.Status status(String name) throws IOException {
+  private NodeBackup.@Nullable Status status(String name) throws IOException {
     BackupReport.Node share = continuous.report(name);
     return share != null ? new NodeBackup.Status(share) : backup.status(name);
   }
@@ -187,7 +188,8 @@ public final class Backups {
         : coordinator.begin(name);
   }
 
-  public CompletionStage<BackupCoordinator.Started> schedule(String name, BackupSchedule schedule) {
+  public CompletionStage<BackupCoordinator.Started> schedule(
+      String name, @Nullable BackupSchedule schedule) {
     BackupSchedule now = settings.current().backupSchedule();
     if (now != null && !now.name().equals(name)) {
       String other =
@@ -221,7 +223,7 @@ public final class Backups {
   }
 
   private CompletionStage<BackupCoordinator.Started> changeSchedule(
-      String name, BackupSchedule schedule) {
+      String name, @Nullable BackupSchedule schedule) {
     String value = schedule == null ? "" : schedule.toString();
     return settings
         .change(Map.of(RuntimeSetting.BACKUP_SCHEDULE.key(), value))

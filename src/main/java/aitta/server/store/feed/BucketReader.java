@@ -11,7 +11,9 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The server-side state of one client's change feed: the client's position in the changes of each
@@ -68,7 +70,7 @@ final class BucketReader {
   private int inFlight;
   private int unknown; // number of ranges for which no owner has responded yet
   private int finished; // number of fully read ranges, if the feed ends on catching up
-  private Failure failure;
+  private @Nullable Failure failure;
   private boolean hasMoved; // whether the feed has advanced since the last cursor
   private boolean needsCursor = true; // whether a cursor must precede the next change
   private int changesSinceCursor;
@@ -97,7 +99,7 @@ final class BucketReader {
    * Returns the {@link RangeFetcher} that supplies this client with the changes of a range. The
    * fetcher may be shared with other clients.
    */
-  RangeFetcher fetcher(int range) {
+  @Nullable RangeFetcher fetcher(int range) {
     return own.getOrDefault(range, shared.get(range));
   }
 
@@ -156,7 +158,7 @@ final class BucketReader {
   }
 
   /** Dequeues the next fetcher that may send a request, or returns null if none may do so now. */
-  RangeFetcher next() {
+  @Nullable RangeFetcher next() {
     if (queue.isEmpty()) {
       return null;
     }
@@ -223,7 +225,7 @@ final class BucketReader {
   }
 
   /** Returns the reason why this client's feed cannot continue, or null if it has not failed. */
-  Failure failure() {
+  @Nullable Failure failure() {
     return failure;
   }
 
@@ -278,9 +280,8 @@ final class BucketReader {
    *
    * @param isFetchFailing whether a shared fetcher is failing, so that an idle feed may still be
    *     missing changes
-   * @return null if there are no lines
    */
-  Feed.Batch take(long nowNanos, boolean isFetchFailing) {
+  Feed.@Nullable Batch take(long nowNanos, boolean isFetchFailing) {
     boolean isLast = isOver(nowNanos, isFetchFailing);
     boolean isDue = hasMoved && nowNanos - cursorNanos >= CURSOR_NANOS;
     if (isLast || isDue || cursorNanos == 0) {
@@ -310,7 +311,7 @@ final class BucketReader {
   private void addCursor(long nowNanos) {
     List<FeedPosition> places = new ArrayList<>(request.ranges().size());
     for (int range : request.ranges()) {
-      places.add(fetcher(range).position());
+      places.add(Objects.requireNonNull(fetcher(range)).position());
     }
     if (places.contains(FeedPosition.NOW)) {
       // NOW is not a fixed position. A client that resumed from it would miss the changes made

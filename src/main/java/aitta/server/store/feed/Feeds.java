@@ -12,6 +12,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
@@ -29,6 +30,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.pattern.StatusReply;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The actor that runs the change feeds of all clients of this node. It sends the fetch requests
@@ -108,8 +110,9 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
     private final long id = ThreadLocalRandom.current().nextLong(); // unique across actor restarts
     private final Followed followed;
     private final BucketReader reader;
-    private ActorRef<FeedOutcome> opening; // null once the feed is open
-    private ActorRef<StatusReply<Feed.Batch>> taking; // null unless the client waits for changes
+    private @Nullable ActorRef<FeedOutcome> opening; // null once the feed is open
+    private @Nullable ActorRef<StatusReply<Feed.Batch>>
+        taking; // null unless the client waits for changes
 
     Client(Followed followed, BucketReader reader, ActorRef<FeedOutcome> opening) {
       this.followed = followed;
@@ -319,7 +322,7 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
     return applyEffects(message.followed());
   }
 
-  private static FollowedBucket.Failure failureOf(PeerMessage.PeerResponse reply) {
+  private static FollowedBucket.Failure failureOf(PeerMessage.@Nullable PeerResponse reply) {
     if (reply == null) {
       return FollowedBucket.Failure.TIMEOUT;
     }
@@ -448,7 +451,9 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
         applyEffects(followed);
       } else {
         List.copyOf(followed.bucket().readers())
-            .forEach(reader -> end(clients.get(reader), FeedOutcome.Expired.INSTANCE));
+            .forEach(
+                reader ->
+                    end(Objects.requireNonNull(clients.get(reader)), FeedOutcome.Expired.INSTANCE));
       }
     }
     return this;

@@ -11,8 +11,10 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides, for all clients of this node that follow one bucket, which owners to fetch changes from
@@ -85,7 +87,7 @@ final class FollowedBucket {
       } else {
         reader.read(new RangeFetcher(range, reader, startPosition));
       }
-      if (!reader.fetcher(range).isEstablished()) {
+      if (!Objects.requireNonNull(reader.fetcher(range)).isEstablished()) {
         reader.awaitsFirstAnswer();
       }
     }
@@ -145,7 +147,7 @@ final class FollowedBucket {
   }
 
   private void onOwnResponse(RangeFetcher fetcher, Changes response, long nowNanos) {
-    BucketReader reader = fetcher.reader();
+    BucketReader reader = Objects.requireNonNull(fetcher.reader());
     if (!fetcher.isEstablished()) {
       reader.hasFirstAnswer();
     }
@@ -168,7 +170,7 @@ final class FollowedBucket {
   }
 
   private void atEnd(RangeFetcher mine, long nowNanos) {
-    BucketReader reader = mine.reader();
+    BucketReader reader = Objects.requireNonNull(mine.reader());
     RangeFetcher all =
         sharedIn(mine.range()).stream()
             .filter(fetcher -> fetcher.position().start() == mine.position().start())
@@ -213,7 +215,7 @@ final class FollowedBucket {
     fetcher.abandon();
     failing.remove(fetcher);
     if (fetcher.isShared()) {
-      shared.get(fetcher.range()).remove(fetcher);
+      Objects.requireNonNull(shared.get(fetcher.range())).remove(fetcher);
     }
   }
 
@@ -307,7 +309,7 @@ final class FollowedBucket {
    *
    * @param ranges the affected ranges, or null for all ranges
    */
-  void changed(NodeId node, BitSet ranges, long nowNanos) {
+  void changed(NodeId node, @Nullable BitSet ranges, long nowNanos) {
     List<RangeFetcher> fetchers =
         ranges == null
             ? allShared()
@@ -405,13 +407,13 @@ final class FollowedBucket {
    */
   int unanswered(BucketReader reader) {
     return reader.request().ranges().stream()
-        .filter(range -> !reader.fetcher(range).isEstablished())
+        .filter(range -> !Objects.requireNonNull(reader.fetcher(range)).isEstablished())
         .findFirst()
         .orElse(-1);
   }
 
   /** Removes and returns the lines buffered for a client, or returns null if there are none. */
-  Feed.Batch take(BucketReader reader, long nowNanos) {
+  Feed.@Nullable Batch take(BucketReader reader, long nowNanos) {
     boolean isFetchFailing = failing.stream().anyMatch(reader::shares);
     Feed.Batch batch = reader.take(nowNanos, isFetchFailing);
     if (batch != null) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks how far the changes of one range have been fetched, and from which owner. A fetcher either
@@ -22,16 +23,16 @@ final class RangeFetcher {
   }
 
   private final int range;
-  private final BucketReader reader;
+  private final @Nullable BucketReader reader;
   private final Set<NodeId> tried = new HashSet<>(); // owners that failed since the last response
   private FeedPosition position;
-  private NodeId owner; // recipient of the last request; null before the first request
+  private @Nullable NodeId owner; // recipient of the last request; null before the first request
   private int sharers;
   private boolean isEstablished;
   // whether the node in the owner field issued the current position
   private boolean isPositionFromOwner;
   private boolean isExpired;
-  private FetchRequest inFlight; // the request in flight, or null
+  private @Nullable FetchRequest inFlight; // the request in flight, or null
   private boolean isPending; // whether to send another request after the response
   private long failingNanos; // when all owners began to fail; 0 while an owner responds
   private boolean isBackingOff; // whether it is backing off before it retries all owners
@@ -41,7 +42,7 @@ final class RangeFetcher {
    *
    * @param reader the only client that the fetcher serves, or null for a fetcher that clients share
    */
-  RangeFetcher(int range, BucketReader reader, FeedPosition at) {
+  RangeFetcher(int range, @Nullable BucketReader reader, FeedPosition at) {
     this.range = range;
     this.reader = reader;
     this.position = at;
@@ -52,7 +53,7 @@ final class RangeFetcher {
    *
    * @param next the only client that the copy serves, or null for a fetcher that clients share
    */
-  RangeFetcher copyFor(BucketReader next) {
+  RangeFetcher copyFor(@Nullable BucketReader next) {
     RangeFetcher copy = new RangeFetcher(range, next, position);
     copy.owner = owner;
     copy.isEstablished = true;
@@ -65,7 +66,7 @@ final class RangeFetcher {
   }
 
   /** Returns the only client that this fetcher serves, or null if clients share the fetcher. */
-  BucketReader reader() {
+  @Nullable BucketReader reader() {
     return reader;
   }
 
@@ -77,7 +78,7 @@ final class RangeFetcher {
     return position;
   }
 
-  NodeId owner() {
+  @Nullable NodeId owner() {
     return owner;
   }
 
@@ -109,7 +110,7 @@ final class RangeFetcher {
    *     eventual bucket, any other owner would deliver some changes again
    * @return null if all candidates have failed
    */
-  NodeId choose(List<NodeId> candidates, boolean isSticky) {
+  @Nullable NodeId choose(List<NodeId> candidates, boolean isSticky) {
     List<NodeId> left = new ArrayList<>(candidates);
     left.removeAll(tried);
     return left.stream()

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the nodes that this node long-polls for changes in the buckets that its clients follow.
@@ -50,7 +51,7 @@ final class WatchedNodes {
    * Returns the state of a node's poll, or null if the poll with this number is no longer the
    * current one.
    */
-  WatchedNode of(NodeId node, long pollNumber) {
+  @Nullable WatchedNode of(NodeId node, long pollNumber) {
     WatchedNode asked = byId.get(node);
     return asked != null && asked.pollNumber() == pollNumber ? asked : null;
   }

@@ -8,11 +8,13 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Notifies nodes, including this one, when a bucket that they watch changes on this node. Each
@@ -48,7 +50,7 @@ public final class Watchers implements ChangeSignals.Listener {
     private boolean sentLost;
     private long askedNanos;
     private long id;
-    private ActorRef<PeerMessage.PeerResponse> reply; // null if no poll is open
+    private @Nullable ActorRef<PeerMessage.PeerResponse> reply; // null if no poll is open
 
     synchronized void onPoll(
         FeedMessage.Watch watch, long nowNanos, ActorRef<PeerMessage.PeerResponse> to) {
@@ -87,7 +89,7 @@ public final class Watchers implements ChangeSignals.Listener {
 
     private void answer() {
       long[] encodedChanges = changes.stream().mapToLong(Long::longValue).toArray();
-      ActorRef<PeerMessage.PeerResponse> to = reply;
+      ActorRef<PeerMessage.PeerResponse> to = Objects.requireNonNull(reply);
       FeedMessage.WatchResponse answer =
           new FeedMessage.WatchResponse(id, ++number, lost, encodedChanges);
       sent = changes;

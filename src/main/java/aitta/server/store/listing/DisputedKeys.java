@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves the keys of a page on which the owners disagreed, with a quorum read of each key. Owners
@@ -80,7 +81,7 @@ record DisputedKeys(
   }
 
   /** Returns the entry that the quorum read found, or null if the key is absent. */
-  private ListEntry shown(ListEntry listed, Outcome.ReadDone read) {
+  private @Nullable ListEntry shown(ListEntry listed, Outcome.ReadDone read) {
     ClientView view = ClientView.of(read.siblings(), request.latest(), nowMillis);
     if (view instanceof ClientView.One one) {
       return ListEntry.of(listed.name(), List.of(one.version()), request.show());

@@ -15,11 +15,13 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks one attempt to build a page of a key listing: which nodes are asked for which ranges, and
@@ -76,13 +78,14 @@ final class ListingRound {
   private static final class Portion {
     private final NodeId node;
     private final List<Integer> ranges;
-    private final Portion replaced; // the failed or slow portion that this one replaces, or null
+    private final @Nullable Portion
+        replaced; // the failed or slow portion that this one replaces, or null
     private final Deque<ListEntry> rows = new ArrayDeque<>();
     private String from; // the first row that has not been fetched yet
     private boolean asked;
     private boolean complete;
 
-    Portion(NodeId node, List<Integer> ranges, String from, Portion replaced) {
+    Portion(NodeId node, List<Integer> ranges, String from, @Nullable Portion replaced) {
       this.replaced = replaced;
       this.node = node;
       this.ranges = new ArrayList<>(ranges);
@@ -148,7 +151,7 @@ final class ListingRound {
    * Assigns each range to its first owner that has not been tried yet, and groups the ranges by
    * node into new requests (portions).
    */
-  private void assign(List<Integer> ranges, String from, Portion replaced) {
+  private void assign(List<Integer> ranges, String from, @Nullable Portion replaced) {
     Map<NodeId, List<Integer>> byNode = new LinkedHashMap<>();
     for (int range : ranges) {
       if (withoutLog.getOrDefault(range, Set.of()).size() > owners.get(range).n() / 2) {
@@ -264,7 +267,10 @@ final class ListingRound {
       return;
     }
     Stream.concat(replacements.stream(), hedged.values().stream().filter(one -> one.replaces(slow)))
-        .forEach(one -> one.ranges.forEach(range -> tried.get(range).remove(one.node)));
+        .forEach(
+            one ->
+                one.ranges.forEach(
+                    range -> Objects.requireNonNull(tried.get(range)).remove(one.node)));
     asked += 1 - (int) replacements.stream().filter(one -> one.asked).count();
     portions.values().removeAll(replacements);
     hedged.values().removeIf(one -> one.replaces(slow));
@@ -291,7 +297,7 @@ final class ListingRound {
   boolean hedge() {
     boolean found = false;
     for (int number : List.copyOf(portions.keySet())) {
-      Portion portion = portions.get(number);
+      Portion portion = Objects.requireNonNull(portions.get(number));
       if (portion.asked
           && portion.ranges.stream().allMatch(range -> untried(range).findAny().isPresent())) {
         hedged.put(number, portion);
@@ -337,7 +343,7 @@ final class ListingRound {
     return new Done(incomplete());
   }
 
-  private static String lower(String one, String other) {
+  private static String lower(@Nullable String one, String other) {
     return one == null || other.compareTo(one) < 0 ? other : one;
   }
 

@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -25,6 +26,7 @@ import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The actor that starts a {@link PageCoordinator} for each requested page, and rejects requests
@@ -46,7 +48,7 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
   private final Supplier<List<Route>> routes;
   private final Supplier<Map<NodeId, Long>> lacking;
   private final Function<String, Spread> spreads;
-  private final IntFunction<NodeId> leaders;
+  private final IntFunction<@Nullable NodeId> leaders;
   private final Function<Request, CompletionStage<Outcome>> submit;
   private final Map<ActorRef<?>, Integer> running = new HashMap<>(); // the weight of each page
 
@@ -56,7 +58,7 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
       Supplier<List<Route>> routes,
       Supplier<Map<NodeId, Long>> lacking,
       Function<String, Spread> spreads,
-      IntFunction<NodeId> leaders,
+      IntFunction<@Nullable NodeId> leaders,
       Function<Request, CompletionStage<Outcome>> submit) {
     super(context);
     this.shared = shared;
@@ -83,7 +85,7 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
       Supplier<List<Route>> routes,
       Supplier<Map<NodeId, Long>> lacking,
       Function<String, Spread> spreads,
-      IntFunction<NodeId> leaders,
+      IntFunction<@Nullable NodeId> leaders,
       Function<Request, CompletionStage<Outcome>> submit) {
     return Behaviors.setup(
         context -> new Listings(context, shared, routes, lacking, spreads, leaders, submit));
@@ -125,7 +127,9 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
                     () ->
                         new ListingRound(
                             plan,
-                            ledOnly ? leadersFirst(bucket, spread) : owners(request.r()),
+                            ledOnly
+                                ? leadersFirst(Objects.requireNonNull(bucket), spread)
+                                : owners(request.r()),
                             request::keyOf),
                     submit,
                     message.replyTo()));

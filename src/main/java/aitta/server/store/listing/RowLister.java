@@ -150,7 +150,7 @@ public final class RowLister extends AbstractBehavior<RowLister.Command> {
               eventual, strong.rowsAt(job.logMillis()), request.of(job.ranges()), MAX_ROWS)
           .without(without(request.ranges(), job.ranges()), job.unused());
     } catch (StorageException e) {
-      return refused(job, Reason.DISK, e.getMessage());
+      return refused(job, Reason.DISK, String.valueOf(e.getMessage()));
     }
   }
 

@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,7 +79,8 @@ public final class Scrubber {
   private volatile boolean isStopped;
   private volatile State state;
   private volatile long verifiedBytes;
-  private NavigableSet<String> files; // null until the first step of a pass in this process
+  private @Nullable NavigableSet<String>
+      files; // null until the first step of a pass in this process
   private long credit;
 
   /**

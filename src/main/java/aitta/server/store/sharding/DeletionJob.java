@@ -6,6 +6,7 @@ import aitta.core.model.NodeId;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes the deletion of all keys of a bucket that have a prefix.
@@ -37,7 +38,7 @@ public record DeletionJob(String id, String bucket, String prefix, String to, lo
     return NodeId.isLegal(node) ? Optional.of(new NodeId(node)) : Optional.empty();
   }
 
-  DeletionReport report(DeletionReport.State state, long deleted, String detail) {
+  DeletionReport report(DeletionReport.State state, long deleted, @Nullable String detail) {
     String encoded =
         prefix.isEmpty()
             ? ""

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -25,6 +26,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes one {@link DeletionJob}: lists its keys page by page and deletes each key. The actor
@@ -88,11 +90,11 @@ public final class DeletionRunner extends AbstractBehavior<DeletionRunner.Comman
   private final ActorRef<DeletionReport> reportTo;
   private final TimerScheduler<Command> timers;
   private final Deque<Key> keys = new ArrayDeque<>(); // listed, but not yet being deleted
-  private String nextRow; // null after the last page
+  private @Nullable String nextRow; // null after the last page
   private int inFlight; // requests, including those that wait for a retry
   private long deleted;
   private long progressNanos;
-  private String lastError; // null unless a request has failed since the last progress
+  private @Nullable String lastError; // null unless a request has failed since the last progress
 
   static Behavior<Command> create(
       DeletionJob job, Access store, ActorRef<DeletionReport> reportTo) {
@@ -216,7 +218,7 @@ public final class DeletionRunner extends AbstractBehavior<DeletionRunner.Comman
     return finish(State.FAILED, detail);
   }
 
-  private Behavior<Command> finish(State state, String detail) {
+  private Behavior<Command> finish(State state, @Nullable String detail) {
     reportTo.tell(job.report(state, deleted, detail));
     return Behaviors.stopped();
   }
@@ -226,7 +228,7 @@ public final class DeletionRunner extends AbstractBehavior<DeletionRunner.Comman
     ListRequest request =
         new ListRequest(
             ListRequest.Show.KEYS,
-            nextRow,
+            Objects.requireNonNull(nextRow),
             job.to(),
             PAGE_KEYS,
             PAGE_BYTES,
@@ -267,7 +269,7 @@ public final class DeletionRunner extends AbstractBehavior<DeletionRunner.Comman
     return store.properties().apply(job.bucket()).latest();
   }
 
-  private static String describe(Object outcome, Throwable failure) {
+  private static String describe(Object outcome, @Nullable Throwable failure) {
     if (outcome instanceof ListOutcome.Incomplete incomplete) {
       return incomplete.detail();
     }

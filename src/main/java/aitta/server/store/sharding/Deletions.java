@@ -9,6 +9,7 @@ import aitta.server.store.sharding.DeletionDispatcher.Found;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.concurrent.Stages;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -124,7 +125,7 @@ public record Deletions(
     if (entityIsEmpty && found == null) {
       return new NodeReply.Given<>(null);
     }
-    if (entityIsEmpty && !DeletionJob.isFinished(found.report())) {
+    if (entityIsEmpty && !DeletionJob.isFinished(Objects.requireNonNull(found).report())) {
       return new NodeReply.Given<>(DeletionJob.interrupted(found.report()));
     }
     return found != null && found.current()

@@ -5,12 +5,14 @@ import aitta.core.ring.Owners;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.support.concurrent.Supervision;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.RecipientRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +31,8 @@ public final class ShardedEntities {
 
   private final ActorSystem<?> system;
   private final SharedContext shared;
-  private volatile ClusterSharding sharding; // null until both entity types are registered
+  private volatile @Nullable ClusterSharding
+      sharding; // null until both entity types are registered
 
   public ShardedEntities(ActorSystem<?> system, SharedContext shared) {
     this.system = system;
@@ -95,7 +98,8 @@ public final class ShardedEntities {
       Optional<NodeId> first = owners.of(range).stream().filter(owners::isReachable).findFirst();
       if (first.equals(Optional.of(owners.self()))) {
         EntityRef<RangeSteward.Command> steward =
-            sharding.entityRefFor(RangeSteward.TYPE_KEY, Integer.toString(range));
+            Objects.requireNonNull(sharding)
+                .entityRefFor(RangeSteward.TYPE_KEY, Integer.toString(range));
         steward.tell(RangeSteward.KeepAlive.INSTANCE);
       }
     }

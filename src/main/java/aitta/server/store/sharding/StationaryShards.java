@@ -2,6 +2,7 @@ package aitta.server.store.sharding;
 
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.ActorRef;
@@ -32,7 +33,9 @@ final class StationaryShards extends ShardCoordinator.AbstractShardAllocationStr
     return Future.successful(
         allocations.keySet().stream()
             .filter(region -> !unreachable.contains(region.path().address()))
-            .min(Comparator.comparingInt(region -> allocations.get(region).size()))
+            .min(
+                Comparator.comparingInt(
+                    region -> Objects.requireNonNull(allocations.get(region)).size()))
             .orElse(requester));
   }
 

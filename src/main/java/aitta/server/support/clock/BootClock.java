@@ -5,6 +5,7 @@ import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A monotonic clock that keeps running while the machine is suspended, like Linux's {@code
@@ -97,7 +98,7 @@ public final class BootClock implements LongSupplier {
   /** Reads the machine's uptime from {@code /proc/uptime}. Not thread-safe. */
   private static final class Uptime implements LongSupplier {
     private final byte[] text = new byte[64];
-    private RandomAccessFile file;
+    private @Nullable RandomAccessFile file;
 
     @Override
     public long getAsLong() {

@@ -3,6 +3,7 @@ package aitta.server.support.config;
 import aitta.core.model.ExplainedFailure;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigOrigin;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when a setting is invalid. The message gives the setting, its value, where the value came
@@ -11,7 +12,7 @@ import com.typesafe.config.ConfigOrigin;
 public final class InvalidSettingException extends RuntimeException implements ExplainedFailure {
   private final String setting;
   private final String value;
-  private final String requirement;
+  private final @Nullable String requirement;
 
   /**
    * Creates an exception for an invalid value.
@@ -20,12 +21,13 @@ public final class InvalidSettingException extends RuntimeException implements E
    * @param requirement the requirement, which follows a colon in the message, such as "must be a
    *     whole number"
    */
-  public InvalidSettingException(String setting, Object value, String requirement) {
+  public InvalidSettingException(
+      String setting, @Nullable Object value, @Nullable String requirement) {
     this(setting, String.valueOf(value), requirement, setting + " = " + value);
   }
 
   private InvalidSettingException(
-      String setting, String value, String requirement, String subject) {
+      String setting, String value, @Nullable String requirement, String subject) {
     super(subject + ": " + requirement);
     this.setting = setting;
     this.value = value;

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -112,7 +113,11 @@ final class SettingReader {
   Duration duration(String key, String least, String most) {
     Duration duration = as(key, SettingReader::parseDuration);
     return within(
-        key, duration, DurationText.parse(least), DurationText.parse(most), DurationText::format);
+        key,
+        duration,
+        Objects.requireNonNull(DurationText.parse(least)),
+        Objects.requireNonNull(DurationText.parse(most)),
+        DurationText::format);
   }
 
   /** Reads a size in bytes. */

@@ -1,5 +1,7 @@
 package aitta.server.support.security;
 
+import org.jspecify.annotations.Nullable;
+
 /** The result of authorizing a request. */
 public enum Access {
   ALLOWED,
@@ -11,10 +13,10 @@ public enum Access {
   /**
    * Decides whether a client has the access that a request requires.
    *
-   * @param principal the authenticated client, or null if the request has no valid token
    * @param bucket the decoded bucket name from the request path, or null if the path has none
    */
-  public static Access decide(Principal principal, RequiredAccess need, String bucket) {
+  public static Access decide(
+      @Nullable Principal principal, RequiredAccess need, @Nullable String bucket) {
     if (need == RequiredAccess.Plain.OPEN) {
       return ALLOWED;
     }

@@ -4,6 +4,7 @@ import aitta.api.Json;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An entry of the audit log, which records a client's action or attempt and its outcome. It never
@@ -20,11 +21,11 @@ import java.util.List;
  */
 public record AuditEvent(
     Instant time,
-    String principal,
+    @Nullable String principal,
     String remote,
     String method,
     String path,
-    String query,
+    @Nullable String query,
     int status,
     String requestId,
     List<String> buckets) {

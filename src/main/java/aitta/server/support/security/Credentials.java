@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,19 +42,21 @@ public final class Credentials implements AutoCloseable {
   private static final Duration DAY = Duration.ofDays(1);
   private static final Duration WEEK = Duration.ofDays(7);
 
-  private final WatchedFiles<TokenTable> tokens; // Null if access control is disabled.
-  private final WatchedFiles<TlsIdentity> identity; // Null if client connections are not encrypted.
-  private final WatchedFiles<TlsIdentity> secrets; // Null if the nodes have no shared secret.
-  private final PeerEngines peers; // Null if connections between nodes are not encrypted.
-  private final ScheduledExecutorService poller; // Null if there are no files to watch.
-  private volatile TokenTable valid;
+  private final @Nullable WatchedFiles<TokenTable> tokens; // Null if access control is disabled.
+  private final @Nullable WatchedFiles<TlsIdentity>
+      identity; // Null if client connections are not encrypted.
+  private final @Nullable WatchedFiles<TlsIdentity>
+      secrets; // Null if the nodes have no shared secret.
+  private final @Nullable PeerEngines peers; // Null if connections between nodes are not encrypted.
+  private final @Nullable ScheduledExecutorService poller; // Null if there are no files to watch.
+  private volatile @Nullable TokenTable valid;
   private Instant nextReminder = Instant.MIN; // Only the polling thread uses this field.
 
   private Credentials(
-      WatchedFiles<TokenTable> tokens,
-      WatchedFiles<TlsIdentity> identity,
-      WatchedFiles<TlsIdentity> secrets,
-      ScheduledExecutorService pollExecutor) {
+      @Nullable WatchedFiles<TokenTable> tokens,
+      @Nullable WatchedFiles<TlsIdentity> identity,
+      @Nullable WatchedFiles<TlsIdentity> secrets,
+      @Nullable ScheduledExecutorService pollExecutor) {
     this.tokens = tokens;
     this.identity = identity;
     this.secrets = secrets;
@@ -80,8 +83,12 @@ public final class Credentials implements AutoCloseable {
             settings.tls().map(tls -> identity(tls, use)).orElse(null),
             settings.secretFile().map(Credentials::secrets).orElse(null),
             Executors.newSingleThreadScheduledExecutor(Daemons.named("aitta-credentials")));
-    opened.poller.scheduleWithFixedDelay(
-        opened::poll, POLL_INTERVAL.toMillis(), POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    Objects.requireNonNull(opened.poller)
+        .scheduleWithFixedDelay(
+            opened::poll,
+            POLL_INTERVAL.toMillis(),
+            POLL_INTERVAL.toMillis(),
+            TimeUnit.MILLISECONDS);
     return opened;
   }
 
@@ -144,14 +151,14 @@ public final class Credentials implements AutoCloseable {
    * Returns a supplier of the currently valid tokens, or null if access control is disabled. The
    * supplier returns a new table after each change.
    */
-  public Supplier<TokenTable> tokens() {
+  public @Nullable Supplier<TokenTable> tokens() {
     return tokens == null ? null : () -> valid;
   }
 
   /**
    * Returns a factory of TLS engines for connections to the HTTP port, or null if TLS is disabled.
    */
-  public Supplier<SSLEngine> https() {
+  public @Nullable Supplier<SSLEngine> https() {
     return identity == null ? null : () -> identity.current().server(false);
   }
 

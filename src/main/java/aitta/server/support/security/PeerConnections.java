@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +37,7 @@ final class PeerConnections {
      * Returns the remote side's certificate chain, or null if the handshake has not authenticated
      * it yet.
      */
-    Certificate[] peerCertificates() {
+    Certificate @Nullable [] peerCertificates() {
       try {
         return engine.getSession().getPeerCertificates();
       } catch (SSLPeerUnverifiedException e) {
@@ -99,7 +100,8 @@ final class PeerConnections {
     for (Iterator<Map.Entry<Connection, TlsIdentity>> all = authenticated.entrySet().iterator();
         all.hasNext(); ) {
       Map.Entry<Connection, TlsIdentity> one = all.next();
-      if (one.getValue() == identity || identity.hasAuthorityOf(one.getKey().peerCertificates())) {
+      Certificate[] chain = one.getKey().peerCertificates();
+      if (one.getValue() == identity || chain != null && identity.hasAuthorityOf(chain)) {
         one.setValue(identity);
       } else {
         one.getKey().abort("the peer's certificate is no longer trusted");

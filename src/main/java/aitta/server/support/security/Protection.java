@@ -2,6 +2,7 @@ package aitta.server.support.security;
 
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The access control, encryption and auditing that apply to client connections.
@@ -10,7 +11,8 @@ import javax.net.ssl.SSLEngine;
  * @param tls supplies a TLS engine for each connection; null for plain HTTP
  * @param audit receives admin actions and denied requests
  */
-public record Protection(Supplier<TokenTable> tokens, Supplier<SSLEngine> tls, AuditSink audit) {
+public record Protection(
+    @Nullable Supplier<TokenTable> tokens, @Nullable Supplier<SSLEngine> tls, AuditSink audit) {
   /** Disables access control, encryption and auditing, so every client may do everything. */
   public static final Protection NONE = new Protection(null, null, AuditSink.NONE);
 }

@@ -5,8 +5,10 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The tokens that clients may authenticate with. This class is immutable and thread-safe. */
 public final class TokenTable {
@@ -15,7 +17,7 @@ public final class TokenTable {
    *
    * @param until the expiry time, or {@link Instant#MAX} if the token does not expire
    */
-  record Entry(Principal principal, byte[] hash, Instant until) {}
+  record Entry(@Nullable Principal principal, byte[] hash, Instant until) {}
 
   /**
    * A dummy entry for unknown token ids. Comparing against it takes as long as a real check, so the
@@ -27,7 +29,10 @@ public final class TokenTable {
   private final Instant firstExpiry;
 
   TokenTable(List<Entry> entries) {
-    this.byId = entries.stream().collect(Collectors.groupingBy(entry -> entry.principal().id()));
+    this.byId =
+        entries.stream()
+            .collect(
+                Collectors.groupingBy(entry -> Objects.requireNonNull(entry.principal()).id()));
     this.firstExpiry =
         entries.stream().map(Entry::until).min(Instant::compareTo).orElse(Instant.MAX);
   }
@@ -47,7 +52,7 @@ public final class TokenTable {
   public List<Grant> grants(String id) {
     return byId.getOrDefault(id, List.of()).stream()
         .max(Comparator.comparing(Entry::until))
-        .map(entry -> entry.principal().grants())
+        .map(entry -> Objects.requireNonNull(entry.principal()).grants())
         .orElse(List.of());
   }
 
@@ -66,7 +71,7 @@ public final class TokenTable {
    *
    * @param token arbitrary text from a client
    */
-  public Principal authenticate(String token) {
+  public @Nullable Principal authenticate(String token) {
     String id = TokenText.idOf(token);
     if (id == null) {
       return null;

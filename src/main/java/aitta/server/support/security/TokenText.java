@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Generates and parses tokens. A token has the form {@code <id>.<secret>}, where the secret encodes
@@ -42,7 +43,7 @@ public final class TokenText {
   }
 
   /** Returns the id that precedes the dot in a token, or null if the token is malformed. */
-  static String idOf(String token) {
+  static @Nullable String idOf(String token) {
     int dot = token.indexOf('.');
     return dot < 1 || token.length() > LONGEST ? null : token.substring(0, dot);
   }

@@ -13,9 +13,11 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes tokens files, which have one JSON object per line, such as
@@ -62,7 +64,7 @@ public final class TokensFile {
    *     lines
    * @return the new contents of the file
    */
-  public static String withdraw(String text, String id, Instant until) {
+  public static String withdraw(String text, String id, @Nullable Instant until) {
     StringBuilder kept = new StringBuilder();
     for (String line : text.split("(?<=\n)")) {
       String content = line.strip();
@@ -100,7 +102,7 @@ public final class TokensFile {
         continue;
       }
       TokenTable.Entry entry = entry(number, content);
-      String id = entry.principal().id();
+      String id = Objects.requireNonNull(entry.principal()).id();
       if (entry.until().equals(Instant.MAX) && !nonExpiringIds.add(id)) {
         throw wrong(
             number,

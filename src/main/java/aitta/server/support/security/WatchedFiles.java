@@ -87,7 +87,7 @@ final class WatchedFiles<T> {
         LOG.info("{} were reloaded from {}", what, paths);
       }
     } catch (BadCredentialsException e) {
-      failed(e.getMessage());
+      failed(String.valueOf(e.getMessage()));
     }
   }
 

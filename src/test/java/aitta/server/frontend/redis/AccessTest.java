@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -25,10 +26,18 @@ class AccessTest {
   private static final String READER = TokenText.fresh("reader", RANDOM);
   private static final String WRITER = TokenText.fresh("writer", RANDOM);
   private static volatile TokenTable tokens = table(READER, WRITER);
+  private static final AtomicInteger LOOKUPS_UNTIL_REVOCATION =
+      new AtomicInteger(Integer.MAX_VALUE);
 
   @RegisterExtension
   static final RunningRedis REDIS =
-      new RunningRedis(new Protection(() -> tokens, null, AUDIT::add));
+      new RunningRedis(new Protection(AccessTest::lookUp, null, AUDIT::add));
+
+  private static TokenTable lookUp() {
+    return LOOKUPS_UNTIL_REVOCATION.decrementAndGet() > 0
+        ? tokens
+        : table(TokenText.fresh("reader", RANDOM), WRITER);
+  }
 
   private static TokenTable table(String reader, String writer) {
     List<Grant> reads = List.of(new Grant(Role.READER, ""));
@@ -152,6 +161,20 @@ class AccessTest {
       assertThat(client.ask("PING")).startsWith("-NOAUTH");
     } finally {
       tokens = table(READER, WRITER);
+    }
+  }
+
+  @Test
+  void tokenMayBeRevokedAtAnyStepOfACommand() {
+    for (int step = 1; step <= 10; step++) {
+      try (RespClient client = REDIS.connect()) {
+        client.ask("AUTH", READER);
+        LOOKUPS_UNTIL_REVOCATION.set(step);
+        assertThat(client.ask("EVAL", "return 1", "0"))
+            .isIn("1", "-NOAUTH Authentication required.");
+      } finally {
+        LOOKUPS_UNTIL_REVOCATION.set(Integer.MAX_VALUE);
+      }
     }
   }
 

@@ -14,9 +14,11 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,7 +80,7 @@ public final class DataDirectory implements Closeable {
   private final List<String> metadataFiles =
       new ArrayList<>(List.of(DirectoryFingerprint.FILE, ExcusedMarks.FILE, RunMark.FILE));
 
-  private volatile DirectoryIdentity identity;
+  private volatile @Nullable DirectoryIdentity identity;
   private volatile long start;
 
   private DataDirectory(Path path, DirectoryLock lock, RandomGenerator random) {
@@ -222,6 +224,10 @@ public final class DataDirectory implements Closeable {
     return HexFormat.of().toHexDigits(random.nextLong());
   }
 
+  private DirectoryIdentity identity() {
+    return Objects.requireNonNull(identity);
+  }
+
   private void keepIdentity(DirectoryIdentity next) throws IOException {
     identityFile.writeValue(next);
     identity = next;
@@ -232,12 +238,12 @@ public final class DataDirectory implements Closeable {
   }
 
   public NodeId node() {
-    return identity.node();
+    return identity().node();
   }
 
   /** Returns the random id of this directory. A wiped or copied directory gets a new id. */
   public String id() {
-    return identity.id();
+    return identity().id();
   }
 
   /**
@@ -245,17 +251,17 @@ public final class DataDirectory implements Closeable {
    * it was copied.
    */
   public boolean isCopied() {
-    return identity.trust() == DirectoryIdentity.Trust.COPIED;
+    return identity().trust() == DirectoryIdentity.Trust.COPIED;
   }
 
   /** Returns whether this directory may have lost acknowledged writes. */
   public boolean isIncomplete() {
-    return identity.trust() == DirectoryIdentity.Trust.INCOMPLETE;
+    return identity().trust() == DirectoryIdentity.Trust.INCOMPLETE;
   }
 
   /** Returns whether this directory holds every write that its node ever acknowledged. */
   public boolean isTrusted() {
-    return identity.trust() == DirectoryIdentity.Trust.OWN;
+    return identity().trust() == DirectoryIdentity.Trust.OWN;
   }
 
   /**
@@ -263,12 +269,12 @@ public final class DataDirectory implements Closeable {
    * replicas have not yet caught up with the other owners.
    */
   public boolean isNew() {
-    return identity.trust() == DirectoryIdentity.Trust.NEW;
+    return identity().trust() == DirectoryIdentity.Trust.NEW;
   }
 
   /** Records that this directory was empty when its node entered an existing ring. */
   public synchronized void markNew() throws IOException {
-    keepIdentity(identity.with(identity.id(), DirectoryIdentity.Trust.NEW));
+    keepIdentity(identity().with(identity().id(), DirectoryIdentity.Trust.NEW));
   }
 
   /**
@@ -276,7 +282,7 @@ public final class DataDirectory implements Closeable {
    * also has the effect of {@link #markRangesMade}.
    */
   public synchronized void markTrusted() throws IOException {
-    keepIdentity(identity.with(identity.id(), DirectoryIdentity.Trust.OWN).withRangesMade());
+    keepIdentity(identity().with(identity().id(), DirectoryIdentity.Trust.OWN).withRangesMade());
   }
 
   /**
@@ -284,12 +290,12 @@ public final class DataDirectory implements Closeable {
    * replica that is missing after that point was lost.
    */
   public boolean hasMadeRanges() {
-    return identity.rangesMade();
+    return identity().rangesMade();
   }
 
   /** Records that the initial replicas of all ranges have been created. */
   public synchronized void markRangesMade() throws IOException {
-    keepIdentity(identity.withRangesMade());
+    keepIdentity(identity().withRangesMade());
   }
 
   /**
@@ -297,7 +303,7 @@ public final class DataDirectory implements Closeable {
    * which invalidates everything recorded under the old id.
    */
   public synchronized void distrust() throws IOException {
-    keepIdentity(identity.with(newId(), DirectoryIdentity.Trust.INCOMPLETE));
+    keepIdentity(identity().with(newId(), DirectoryIdentity.Trust.INCOMPLETE));
   }
 
   /**

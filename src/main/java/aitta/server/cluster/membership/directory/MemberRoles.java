@@ -4,9 +4,11 @@ import aitta.core.model.NodeId;
 import aitta.server.support.config.HostPort;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /**
  * The attributes of a node that stay constant while its actor system runs. They are encoded as
@@ -92,19 +94,20 @@ public record MemberRoles(
       return Optional.empty();
     }
     try {
-      String ring = named.get("ring");
+      UnaryOperator<String> role = name -> Objects.requireNonNull(named.get(name));
+      String ring = role.apply("ring");
       return Optional.of(
           new MemberRoles(
-              new NodeId(named.get("node")),
-              named.get("zone"),
-              Double.parseDouble(named.get("weight")),
-              HostPort.parse(named.get("http")),
-              Long.parseLong(named.get("start")),
+              new NodeId(role.apply("node")),
+              role.apply("zone"),
+              Double.parseDouble(role.apply("weight")),
+              HostPort.parse(role.apply("http")),
+              Long.parseLong(role.apply("start")),
               ring.equals(NONE) ? "" : ring,
-              named.get("dir"),
-              Integer.parseInt(named.get("level")),
+              role.apply("dir"),
+              Integer.parseInt(role.apply("level")),
               Integer.parseInt(named.getOrDefault("port", "0")),
-              Boolean.parseBoolean(named.get("founds-alone")),
+              Boolean.parseBoolean(role.apply("founds-alone")),
               Long.parseLong(named.getOrDefault("started-at", "0")),
               named.getOrDefault("redis", ""),
               named.getOrDefault("redis-cluster", "")));

@@ -5,6 +5,7 @@ import aitta.core.model.NodeId;
 import aitta.core.ring.Ring;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -59,7 +60,8 @@ public record ClusterView(
    */
   public boolean isDirect(NodeId id) {
     return id.equals(self)
-        || isReachable(id) && peers.get(id).status() != Peer.PeerStatus.UNREACHABLE;
+        || isReachable(id)
+            && Objects.requireNonNull(peers.get(id)).status() != Peer.PeerStatus.UNREACHABLE;
   }
 
   /** Returns the sorted ids of the reachable nodes that are not up in this node's Pekko cluster. */

@@ -3,6 +3,7 @@ package aitta.server.cluster.membership.view;
 import aitta.core.model.NodeId;
 import aitta.server.support.config.HostPort;
 import org.apache.pekko.actor.Address;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node as the local node sees it. The local node is also listed as a peer.
@@ -16,7 +17,12 @@ import org.apache.pekko.actor.Address;
  *     go through a relay
  */
 public record Peer(
-    NodeId id, Address address, HostPort http, PeerStatus status, long start, boolean reachable) {
+    NodeId id,
+    @Nullable Address address,
+    @Nullable HostPort http,
+    PeerStatus status,
+    long start,
+    boolean reachable) {
 
   /** The status of a node, as shown in the HTTP API. */
   public enum PeerStatus {

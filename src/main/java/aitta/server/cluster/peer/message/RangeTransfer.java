@@ -3,6 +3,7 @@ package aitta.server.cluster.peer.message;
 import aitta.core.model.NodeId;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The progress of a range that is being copied to the node that sends the {@link NodeReport}.
@@ -12,7 +13,7 @@ import com.fasterxml.jackson.annotation.Nulls;
  */
 public record RangeTransfer(
     int range,
-    @JsonSetter(nulls = Nulls.SET) NodeId from,
+    @JsonSetter(nulls = Nulls.SET) @Nullable NodeId from,
     long bytesDone,
     long bytesTotal,
     long bytesPerSecond,

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.jspecify.annotations.Nullable;
 
 /** Handles {@code /v1/buckets/{bucket}}: reads, updates and resets the properties of a bucket. */
 public record BucketHandlers(
@@ -91,7 +92,8 @@ public record BucketHandlers(
     return update;
   }
 
-  private static Object value(BucketProperty property, JsonNode json, int replicas) throws Refusal {
+  private static @Nullable Object value(BucketProperty property, JsonNode json, int replicas)
+      throws Refusal {
     Object value = scalar(json);
     Optional<?> parsed =
         property.acceptsJsonType(value) && value != null
@@ -113,7 +115,7 @@ public record BucketHandlers(
    * Converts a JSON string, integer, boolean or null to its Java value. Any other node is returned
    * unchanged and later fails validation.
    */
-  private static Object scalar(JsonNode json) {
+  private static @Nullable Object scalar(JsonNode json) {
     if (json.isTextual()) {
       return json.textValue();
     }

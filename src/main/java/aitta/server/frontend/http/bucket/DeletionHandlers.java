@@ -13,9 +13,11 @@ import aitta.server.frontend.http.syntax.Query;
 import aitta.server.store.Store;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles bulk deletions. {@code DELETE /v1/buckets/{bucket}/keys} with {@code ?prefix=} or {@code
@@ -60,10 +62,10 @@ public record DeletionHandlers(Store store, HttpServerSettings settings, StoreCa
       throw Refusal.invalid(
           "specify the keys to delete with either a non-empty 'prefix' or 'all=true'");
     }
-    return all ? "" : prefix;
+    return Objects.requireNonNull(all ? "" : prefix);
   }
 
-  private static HttpResponse begun(String bucket, DeletionReport report) {
+  private static HttpResponse begun(String bucket, @Nullable DeletionReport report) {
     if (report == null) {
       return Problems.response(
           BodyMemory.overloaded("this node has reached its limit of concurrent bulk deletions"));
@@ -80,7 +82,7 @@ public record DeletionHandlers(Store store, HttpServerSettings settings, StoreCa
     return storeCall.ask(TIMEOUT, () -> store.deletion(id), report -> shown(bucket, id, report));
   }
 
-  private static HttpResponse shown(String bucket, String id, DeletionReport report) {
+  private static HttpResponse shown(String bucket, String id, @Nullable DeletionReport report) {
     if (report == null || !report.bucket().equals(bucket)) {
       return Problems.response(
           ProblemType.NOT_FOUND,

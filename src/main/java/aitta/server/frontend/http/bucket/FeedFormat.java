@@ -15,6 +15,7 @@ import java.util.Objects;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 
 /** The wire formats of a change feed. */
 enum FeedFormat {
@@ -38,7 +39,7 @@ enum FeedFormat {
    * Returns the format that the Accept header prefers. Refuses the request with 406 if it accepts
    * neither.
    */
-  static FeedFormat of(String accept) throws Refusal {
+  static FeedFormat of(@Nullable String accept) throws Refusal {
     double lines = MediaRanges.weight(accept, LINES.type);
     double events = MediaRanges.weight(accept, EVENTS.type);
     if (lines <= 0 && events <= 0) {
@@ -95,8 +96,8 @@ enum FeedFormat {
         null);
   }
 
-  private static String newest(KeyPage.Entry entry) {
-    return entry.siblings().stream()
+  private static @Nullable String newest(KeyPage.Entry entry) {
+    return Objects.requireNonNull(entry.siblings()).stream()
         .map(SiblingList.Sibling::lastModified)
         .filter(Objects::nonNull)
         .max(String::compareTo)

@@ -15,8 +15,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parses the query parameters of a change feed request.
@@ -39,7 +41,7 @@ record FeedQuery(
    * @param lastEventId the Last-Event-ID header of a reconnecting browser, which overrides {@code
    *     since}; null if it is absent
    */
-  FeedRequest read(Query query, String lastEventId) throws Refusal {
+  FeedRequest read(Query query, @Nullable String lastEventId) throws Refusal {
     String prefix = ListQuery.key("prefix", query.text("prefix"));
     List<Integer> all = properties.spread().rangesOf(bucket, ranges);
     FeedPart part = part(query.text("part"), all.size());
@@ -52,14 +54,15 @@ record FeedQuery(
         part,
         mine,
         resumes
-            ? positionsOf("header Last-Event-ID", lastEventId, part, mine.size())
+            ? positionsOf(
+                "header Last-Event-ID", Objects.requireNonNull(lastEventId), part, mine.size())
             : since(query.text("since"), part, mine.size()),
         query.flag("values", false),
-        query.duration("wait", Duration.ZERO, LONGEST_WAIT, Duration.ZERO),
+        Objects.requireNonNull(query.duration("wait", Duration.ZERO, LONGEST_WAIT, Duration.ZERO)),
         timeout);
   }
 
-  private static FeedPart part(String text, int usable) throws Refusal {
+  private static FeedPart part(@Nullable String text, int usable) throws Refusal {
     int least = FeedPart.minimumParts(usable);
     Matcher form = PART.matcher(text == null ? FeedPart.WHOLE.toString() : text);
     int number = form.matches() ? Integer.parseInt(form.group(1)) : 0;
@@ -79,7 +82,7 @@ record FeedQuery(
             : "parameter 'part' is invalid: " + expected);
   }
 
-  private List<FeedPosition> since(String text, FeedPart part, int count) throws Refusal {
+  private List<FeedPosition> since(@Nullable String text, FeedPart part, int count) throws Refusal {
     if (text == null || text.equals(NOW)) {
       return Collections.nCopies(count, FeedPosition.NOW);
     }

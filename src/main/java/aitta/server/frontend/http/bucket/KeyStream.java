@@ -178,7 +178,7 @@ record KeyStream(
   private static ListOutcome asOverloaded(Throwable failure) {
     Throwable cause = Stages.cause(failure);
     if (cause instanceof Refusal noRoom) {
-      return new ListOutcome.Overloaded(noRoom.getMessage());
+      return new ListOutcome.Overloaded(String.valueOf(noRoom.getMessage()));
     }
     throw new CompletionException(cause);
   }

@@ -15,6 +15,7 @@ import aitta.server.frontend.http.syntax.Query;
 import aitta.server.store.Store;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -46,7 +47,7 @@ public record ListHandlers(
     ListRequest request =
         query.page(
             sizes ? ListRequest.Show.SIZES : ListRequest.Show.BUCKETS, false, ConsistencyLevel.ONE);
-    List<String> prefixes = call.principal().readable();
+    List<String> prefixes = Objects.requireNonNull(call.principal()).readable();
     return storeCall.run(
         request.timeout(),
         () -> new PermittedBuckets(this::allBuckets, prefixes).list(admitted(call, request)),
@@ -94,7 +95,7 @@ public record ListHandlers(
         bucket == null
             ? ListQuery.ofBuckets(parameters, settings)
             : ListQuery.ofKeys(PercentText.bucket(bucket), parameters, settings);
-    List<String> prefixes = call.principal().readable();
+    List<String> prefixes = Objects.requireNonNull(call.principal()).readable();
     return answer(
         call,
         parameters,

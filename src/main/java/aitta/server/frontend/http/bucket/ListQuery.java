@@ -8,6 +8,7 @@ import aitta.server.frontend.http.settings.HttpServerSettings;
 import aitta.server.frontend.http.syntax.Cursor;
 import aitta.server.frontend.http.syntax.Query;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The row interval {@code [from, to)} that a listing request covers. A row name is the bucket name,
@@ -37,7 +38,7 @@ record ListQuery(String from, String to, int limit, Duration timeout) {
     return of(base + prefix, from, query, settings);
   }
 
-  static String key(String name, String text) throws Refusal {
+  static String key(String name, @Nullable String text) throws Refusal {
     if (text != null && text.length() > Key.MAX_NAME_BYTES) {
       throw Refusal.invalid(
           "parameter '" + name + "' exceeds the maximum key length of 1024 bytes");
@@ -55,7 +56,7 @@ record ListQuery(String from, String to, int limit, Duration timeout) {
     return of(prefix, from, query, settings);
   }
 
-  private static String bucket(String name, String text) throws Refusal {
+  private static String bucket(String name, @Nullable String text) throws Refusal {
     if (text != null && !text.matches(BUCKET_CHARACTERS)) {
       throw Refusal.invalid(
           "parameter '" + name + "' must be up to 128 characters of A-Z a-z 0-9 . _ -");

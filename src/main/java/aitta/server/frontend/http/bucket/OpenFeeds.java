@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.SharedKillSwitch;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the open change feeds, so that a feed can be aborted when its access token is revoked.
@@ -16,7 +17,7 @@ public final class OpenFeeds {
 
   private final AccessGuard guard;
   private final Map<SharedKillSwitch, OpenFeed> open = new ConcurrentHashMap<>();
-  private volatile Object tokens; // the token table at the last check
+  private volatile @Nullable Object tokens; // the token table at the last check
 
   public OpenFeeds(AccessGuard guard) {
     this.guard = guard;

@@ -22,6 +22,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -75,12 +76,12 @@ public record BackupHandlers(Administration admin, BodyReader bodies, StoreCall 
   private Supplier<CompletionStage<Started>> scheduling(String name, JsonNode body) throws Refusal {
     String setting = admin.settings().getOrDefault(RuntimeSetting.BACKUP_SCHEDULE.key(), "");
     BackupSchedule now = BackupSchedule.parse(setting);
-    boolean isRunning = now != null && now.name().equals(name);
+    BackupSchedule running = now != null && now.name().equals(name) ? now : null;
     Duration every =
-        isRunning && !body.has("every")
-            ? now.every()
+        running != null && !body.has("every")
+            ? running.every()
             : BackupSchedule.every(body.path("every").asText());
-    Duration kept = isRunning ? now.keep() : BackupSchedule.DEFAULT_KEEP;
+    Duration kept = running != null ? running.keep() : BackupSchedule.DEFAULT_KEEP;
     Duration keep = body.has("keep") ? BackupSchedule.keep(body.path("keep").asText()) : kept;
     if (every == null || keep == null || keep.compareTo(every) < 0) {
       throw Refusal.invalid(
@@ -88,7 +89,7 @@ public record BackupHandlers(Administration admin, BodyReader bodies, StoreCall 
               + " 'keep' must be at least as long as 'every', and at most 3650d");
     }
     BackupSchedule schedule = new BackupSchedule(name, every, keep);
-    if (isRunning || body.has("keep")) {
+    if (running != null || body.has("keep")) {
       return () -> admin.schedule(name, schedule);
     }
     // The retention of a stopped backup is not recorded, and the default could delete its history.
@@ -114,7 +115,7 @@ public record BackupHandlers(Administration admin, BodyReader bodies, StoreCall 
       return Problems.response(ProblemType.BACKUP_CONFLICT, begun.conflict());
     }
     List<HttpHeader> headers = Responses.headersWith("Location", "/v1/cluster/backup/" + name);
-    return Responses.json(202, headers, begun.report());
+    return Responses.json(202, headers, Objects.requireNonNull(begun.report()));
   }
 
   /** Lists the most recent backups. */

@@ -25,6 +25,7 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the web console ({@code /} and {@code /console/}) and the documentation ({@code /docs/}).
@@ -156,7 +157,7 @@ public final class ConsoleHandlers {
     return read.computeIfAbsent(name, ConsoleFile::read);
   }
 
-  private static HttpResponse answer(ApiCall call, ConsoleFile file) throws Refusal {
+  private static HttpResponse answer(ApiCall call, @Nullable ConsoleFile file) throws Refusal {
     if (file == null) {
       throw Problems.notFound("no resource exists at " + call.target().path());
     }

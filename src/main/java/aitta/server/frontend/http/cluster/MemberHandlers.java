@@ -124,7 +124,7 @@ public record MemberHandlers(Administration admin, BodyReader bodies, StoreCall 
     try {
       return ReplicationPlan.parse(body.path("plan").textValue());
     } catch (IllegalArgumentException e) {
-      throw Refusal.invalid(e.getMessage());
+      throw Refusal.invalid(String.valueOf(e.getMessage()));
     }
   }
 

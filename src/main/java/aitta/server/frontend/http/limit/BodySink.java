@@ -6,6 +6,7 @@ import aitta.server.frontend.http.response.Refusal;
 import aitta.server.support.memory.Permit;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.apache.pekko.Done;
@@ -19,6 +20,7 @@ import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects one request body into an array that grows as bytes arrive, so a declared Content-Length
@@ -41,12 +43,12 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
   private final long announced;
   private final int limit;
   private final BodyPace.Limits pace;
-  private final Permit room;
+  private final @Nullable Permit room;
   private final LongSupplier nanos;
   private final UnreadBody rest;
   private final CompletableFuture<byte[]> result = new CompletableFuture<>();
   // Receives byte counts from the socket for a chunked body. Null if the Content-Length is known.
-  private volatile AsyncCallback<Integer> arrivals;
+  private volatile @Nullable AsyncCallback<Integer> arrivals;
 
   /**
    * Creates a sink that collects one body.
@@ -56,7 +58,7 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
    * @param nanos a monotonic clock like {@link System#nanoTime}
    */
   public BodySink(
-      long announced, int limit, BodyPace.Limits pace, Permit room, LongSupplier nanos) {
+      long announced, int limit, BodyPace.Limits pace, @Nullable Permit room, LongSupplier nanos) {
     this.announced = announced;
     this.limit = limit;
     this.pace = pace;
@@ -112,12 +114,12 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
   }
 
   private final class Gathering extends TimerGraphStageLogic {
-    private byte[] gathered = new byte[0];
+    private byte @Nullable [] gathered = new byte[0];
     private int size;
     private long incomplete; // bytes received since the last complete chunk
     private long reserved;
     private BodyPace arrival = new BodyPace(pace, nanos.getAsLong());
-    private AsyncCallback<Done> resumed;
+    private @Nullable AsyncCallback<Done> resumed;
     private boolean isPaused; // whether the body waits for memory
     private long pausedNanos;
 
@@ -168,7 +170,9 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
     /** Pauses or rejects the body if the account for requests is short of memory. */
     private void checkMemory() {
       Permit.Progress progress =
-          room.continueOrWait(maxBytes(), () -> resumed.invoke(Done.getInstance()));
+          Objects.requireNonNull(room)
+              .continueOrWait(
+                  maxBytes(), () -> Objects.requireNonNull(resumed).invoke(Done.getInstance()));
       if (progress == Permit.Progress.REFUSED) {
         giveUp(BodyMemory.exhausted());
       } else if (progress == Permit.Progress.WAIT && !isPaused) {
@@ -210,7 +214,7 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
         incomplete += bytes;
         reserve(size + incomplete);
         checkMemory();
-        if (isPaused && room.account().isFull()) {
+        if (isPaused && Objects.requireNonNull(room).account().isFull()) {
           giveUp(BodyMemory.exhausted()); // Pekko cannot be stopped in the middle of a chunk.
         }
       }
@@ -218,7 +222,7 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
 
     private void reserve(long bytes) {
       if (bytes > reserved) {
-        room.forceGrow(bytes - reserved);
+        Objects.requireNonNull(room).forceGrow(bytes - reserved);
         reserved = bytes;
       }
     }
@@ -230,7 +234,7 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
       }
       incomplete = 0;
       int needed = size + bytes.size();
-      if (needed > gathered.length) {
+      if (needed > Objects.requireNonNull(gathered).length) {
         int length = Math.max(needed, Math.min(maxBytes(), Math.max(SMALL, 2 * gathered.length)));
         reserve(announced < 0 ? needed : length);
         gathered = Arrays.copyOf(gathered, length);
@@ -243,8 +247,11 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
       if (size < announced) {
         giveUp(broken(null)); // has no effect if the result has already failed
       } else if (!result.isDone()) {
-        room.completeAt(size);
-        result.complete(size == gathered.length ? gathered : Arrays.copyOf(gathered, size));
+        Objects.requireNonNull(room).completeAt(size);
+        result.complete(
+            size == Objects.requireNonNull(gathered).length
+                ? gathered
+                : Arrays.copyOf(gathered, size));
       }
       rest.ended();
       completeStage();
@@ -303,7 +310,7 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
       rest.ended();
     }
 
-    private Refusal broken(Throwable failure) {
+    private Refusal broken(@Nullable Throwable failure) {
       if (failure instanceof EntityStreamException e) {
         String summary = e.info().summary();
         return summary.startsWith("HTTP chunk of ") // a single chunk exceeds the limit

@@ -17,6 +17,7 @@ import aitta.server.support.memory.Permit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
@@ -105,6 +106,6 @@ record AtomicBatch(ApiCall call, BatchRequests requests, StoreCall storeCall) {
     if (result.etag() != null) {
       headers.add(Responses.etag(result.etag()));
     }
-    return Problems.response(result.problem().ofOperation(index), headers);
+    return Problems.response(Objects.requireNonNull(result.problem()).ofOperation(index), headers);
   }
 }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles {@code POST /v1/batch}, which executes several operations in one request, either
@@ -41,7 +42,7 @@ public record BatchHandlers(
     Query query = call.query(BatchRequests.PARAMETERS);
     RequestOptions options = RequestOptions.of(query, settings.replicas());
     BatchRequests requests = new BatchRequests(store, settings, options, fields, clock);
-    Duration timeout = query.timeout(null);
+    Duration timeout = query.timeout();
     boolean isAtomic = query.flag("atomic", false);
     if (call.ifMatch() != null || call.ifNoneMatch() != null) {
       throw Refusal.invalid(
@@ -53,7 +54,11 @@ public record BatchHandlers(
   }
 
   private CompletionStage<HttpResponse> run(
-      ApiCall call, BatchRequests requests, Duration wanted, boolean isAtomic, byte[] body)
+      ApiCall call,
+      BatchRequests requests,
+      @Nullable Duration wanted,
+      boolean isAtomic,
+      byte[] body)
       throws Refusal {
     List<BatchItem> operations =
         IdempotencyKey.forEach(call.idempotencyKey(), BatchParser.parse(body));

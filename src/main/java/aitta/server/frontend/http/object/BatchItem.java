@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One parsed operation of a batch, whose values have not been validated yet.
@@ -14,7 +15,7 @@ import java.util.Map;
  *     element; null if it targets the whole object
  * @param fields the operation's JSON fields; see {@link aitta.api.BatchRequest.Operation}
  */
-record BatchItem(Kind kind, PartKind part, Map<String, String> fields) {
+record BatchItem(Kind kind, @Nullable PartKind part, Map<String, String> fields) {
   BatchItem {
     fields = Collections.unmodifiableMap(fields); // Map.copyOf would reject the null values.
   }
@@ -44,8 +45,7 @@ record BatchItem(Kind kind, PartKind part, Map<String, String> fields) {
     }
   }
 
-  /** Returns the value of a JSON field, or null if it is absent. */
-  String get(String field) {
+  @Nullable String get(String field) {
     return fields.get(field);
   }
 

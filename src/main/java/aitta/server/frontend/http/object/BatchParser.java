@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parses a batch request with Jackson's streaming API, to avoid building a JSON tree from up to 16
@@ -123,7 +124,7 @@ final class BatchParser {
    * Returns the type of container (map, set, list and so on) if the operation targets a single
    * element. Returns null if the operation targets the whole object.
    */
-  private static PartKind part(String at, Map<String, String> fields) throws Refusal {
+  private static @Nullable PartKind part(String at, Map<String, String> fields) throws Refusal {
     PartKind found = null;
     for (PartKind kind : PartKind.values()) {
       if (fields.get(kind.label()) != null) {

@@ -21,9 +21,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Translates the operations of a batch into store requests.
@@ -41,11 +43,16 @@ record BatchRequests(
 
   static Key key(BatchItem operation) throws Refusal {
     Key object =
-        PercentText.key(operation.get("bucket"), PercentText.decodeJson(operation.get("key")));
+        PercentText.key(
+            Objects.requireNonNull(operation.get("bucket")),
+            PercentText.decodeJson(Objects.requireNonNull(operation.get("key"))));
     PartKind part = operation.part();
     return part == null
         ? object
-        : FieldText.fieldKey(object, part, PercentText.decodeJson(operation.get(part.label())));
+        : FieldText.fieldKey(
+            object,
+            part,
+            PercentText.decodeJson(Objects.requireNonNull(operation.get(part.label()))));
   }
 
   /**
@@ -90,7 +97,7 @@ record BatchRequests(
   }
 
   /** Returns the content that an operation writes, or null for a delete. */
-  private Request.Content content(BatchItem operation, Key key) throws Refusal {
+  private Request.@Nullable Content content(BatchItem operation, Key key) throws Refusal {
     if (operation.kind() == BatchItem.Kind.DELETE) {
       return null;
     }
@@ -98,7 +105,8 @@ record BatchRequests(
     Request.Content content =
         operation.kind() == BatchItem.Kind.ADD
             ? FieldValues.increment(
-                "number", operation.get("number").getBytes(StandardCharsets.UTF_8))
+                "number",
+                Objects.requireNonNull(operation.get("number")).getBytes(StandardCharsets.UTF_8))
             : value(operation, key);
     return content.withTtl(ttl, clock.getAsLong());
   }
@@ -119,7 +127,7 @@ record BatchRequests(
    * Adds quotes to an entity tag that has none. Clients may copy entity tags from JSON responses,
    * which omit the quotes.
    */
-  private static String tags(String sent) {
+  private static @Nullable String tags(@Nullable String sent) {
     boolean bare = sent != null && !sent.equals("*") && sent.indexOf('"') < 0;
     return bare ? '"' + sent + '"' : sent;
   }
@@ -140,7 +148,8 @@ record BatchRequests(
     byte[] stored = FieldText.stored(key, value);
     String type =
         operation.get("contentType") == null ? Version.DEFAULT_TYPE : operation.get("contentType");
-    ContentTypeText.checked("contentType", checkedLength("contentType", type));
+    ContentTypeText.checked(
+        "contentType", Objects.requireNonNull(checkedLength("contentType", type)));
     String encoding =
         ContentTypeText.checkedEncoding(
             "contentEncoding", checkedLength("contentEncoding", operation.get("contentEncoding")));
@@ -149,7 +158,7 @@ record BatchRequests(
   }
 
   /** Refuses text that is too long to be returned later in a response header. */
-  private static String checkedLength(String name, String text) throws Refusal {
+  private static @Nullable String checkedLength(String name, @Nullable String text) throws Refusal {
     if (text != null && text.length() > MAX_HEADER) {
       throw Refusal.invalid(name + " is longer than " + MAX_HEADER + " characters");
     }
@@ -160,7 +169,7 @@ record BatchRequests(
    * Returns the operation's TTL, or the bucket's default if the operation has none. Null means no
    * expiry.
    */
-  private Duration ttl(BatchItem operation, Key key) throws Refusal {
+  private @Nullable Duration ttl(BatchItem operation, Key key) throws Refusal {
     if (operation.get("ttl") == null) {
       return store.properties(key.bucket()).ttl();
     }

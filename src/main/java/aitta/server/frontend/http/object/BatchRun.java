@@ -7,6 +7,7 @@ import aitta.api.SiblingList;
 import aitta.core.model.Key;
 import aitta.core.model.Token;
 import aitta.core.request.Outcome;
+import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.http.limit.BodyMemory;
 import aitta.server.frontend.http.limit.StoreCall;
 import aitta.server.frontend.http.request.AccessGuard;
@@ -26,10 +27,12 @@ import java.util.HashSet;
 import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a non-atomic batch. Operations run concurrently. They are started in the order of their keys
@@ -62,6 +65,7 @@ final class BatchRun {
   private record Step(int index, BatchItem operation, Key key, Key orderingKey, Token token) {}
 
   private final ApiCall call;
+  private final AdmissionQueue.Slot slot;
   private final BatchRequests requests;
   private final StoreCall storeCall;
   private final Duration timeout;
@@ -92,7 +96,8 @@ final class BatchRun {
     this.storeCall = storeCall;
     this.timeout = timeout;
     this.maxResponseBytes = maxResponseBytes;
-    this.maxSlots = Math.max(MIN_CONCURRENCY, call.slot().freeSlots() / FREE_SLOTS_DIVISOR);
+    this.slot = Objects.requireNonNull(call.slot());
+    this.maxSlots = Math.max(MIN_CONCURRENCY, slot.freeSlots() / FREE_SLOTS_DIVISOR);
     this.room = storeCall.memory().forRequest();
     this.results = new BatchResponse.Result[operations.size()];
     this.left = operations.size();
@@ -146,7 +151,7 @@ final class BatchRun {
 
   private synchronized boolean tryAddSlot() {
     // A ready operation implies that the response is pending, so the slot is released with it.
-    boolean isAdded = slots < maxSlots && !ready.isEmpty() && call.slot().tryAddSlot();
+    boolean isAdded = slots < maxSlots && !ready.isEmpty() && slot.tryAddSlot();
     slots += isAdded ? 1 : 0;
     return isAdded;
   }
@@ -173,12 +178,12 @@ final class BatchRun {
     }
   }
 
-  private synchronized Step next() {
+  private synchronized @Nullable Step next() {
     return ready.poll();
   }
 
   private CompletableFuture<BatchResponse.Result> submit(Step step) {
-    if (call.slot().ageNanos() >= timeout.toNanos()) {
+    if (slot.ageNanos() >= timeout.toNanos()) {
       return CompletableFuture.completedFuture(BatchResponse.Result.of(tooLate()));
     }
     try {
@@ -201,8 +206,9 @@ final class BatchRun {
         1, 0, "the batch timed out before this operation began; nothing was done");
   }
 
-  private synchronized void completed(Step step, BatchResponse.Result result, Throwable failure) {
-    Deque<Step> others = waiting.get(step.orderingKey());
+  private synchronized void completed(
+      Step step, BatchResponse.Result result, @Nullable Throwable failure) {
+    Deque<Step> others = Objects.requireNonNull(waiting.get(step.orderingKey()));
     if (!others.isEmpty()) {
       ready.addFirst(others.poll());
     }
@@ -277,7 +283,7 @@ final class BatchRun {
     return size + (result.problem() == null ? 0 : length(result.problem().detail()));
   }
 
-  private static long size(List<SiblingList.Sibling> siblings) {
+  private static long size(@Nullable List<SiblingList.Sibling> siblings) {
     long size = 0;
     if (siblings != null) {
       for (SiblingList.Sibling sibling : siblings) {
@@ -288,11 +294,11 @@ final class BatchRun {
     return size;
   }
 
-  private static long base64(byte[] value) {
+  private static long base64(byte @Nullable [] value) {
     return value == null ? 0 : (value.length + 2) / 3 * 4L;
   }
 
-  private static int length(String text) {
+  private static int length(@Nullable String text) {
     return text == null ? 0 : text.length();
   }
 }

@@ -22,6 +22,7 @@ import aitta.server.store.Store;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.DoubleFunction;
@@ -111,7 +112,7 @@ public record FieldHandlers(Store store, HttpServerSettings settings, StoreCall 
     }
     byte[] number = PercentText.bytes(text);
     FieldValues.checkNumber("parameter '" + name + "'", number);
-    return position.apply(DecimalText.parse(number).doubleValue());
+    return position.apply(Objects.requireNonNull(DecimalText.parse(number)).doubleValue());
   }
 
   private static String text(byte[] position) {
@@ -165,7 +166,7 @@ public record FieldHandlers(Store store, HttpServerSettings settings, StoreCall 
     try {
       return object.part(kind, name);
     } catch (IllegalArgumentException e) {
-      throw Refusal.invalid(e.getMessage());
+      throw Refusal.invalid(String.valueOf(e.getMessage()));
     }
   }
 }

@@ -72,7 +72,7 @@ final class FieldResponses {
   }
 
   private static PartKind kindOf(StoredFieldPage page) {
-    return page.fields().get(0).key().kind();
+    return page.fields().get(0).key().partKind();
   }
 
   /**

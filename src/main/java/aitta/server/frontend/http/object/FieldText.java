@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the elements of lists and streams between their stored form and their text form in the
@@ -83,7 +84,7 @@ public final class FieldText {
    * Parses a stream entry id such as {@code 1700000000000-0}. Returns null if the text is
    * malformed.
    */
-  static StreamId id(String text) {
+  static @Nullable StreamId id(String text) {
     int dash = text.indexOf('-');
     try {
       return dash < 0 || text.indexOf('+') >= 0

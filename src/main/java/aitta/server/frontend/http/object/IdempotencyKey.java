@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles the {@code Idempotency-Key} header, with which a strong bucket deduplicates retried
@@ -20,10 +21,9 @@ final class IdempotencyKey {
   /**
    * Validates the header for a write to the given bucket.
    *
-   * @param sent the header value, or null if it is absent
    * @return the idempotency key, or an empty string if there is none
    */
-  static String of(String sent, BucketProperties bucket) throws Refusal {
+  static String of(@Nullable String sent, BucketProperties bucket) throws Refusal {
     if (sent == null) {
       return "";
     }
@@ -38,10 +38,8 @@ final class IdempotencyKey {
   /**
    * Gives each batch operation that has no idempotency key a key derived from the header value and
    * the operation's index.
-   *
-   * @param sent the value of the Idempotency-Key header, or null if it is absent
    */
-  static List<BatchItem> forEach(String sent, List<BatchItem> operations) throws Refusal {
+  static List<BatchItem> forEach(@Nullable String sent, List<BatchItem> operations) throws Refusal {
     if (sent == null) {
       return operations;
     }

@@ -19,11 +19,13 @@ import aitta.server.frontend.http.response.SiblingsJson;
 import aitta.server.frontend.http.syntax.MediaRanges;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the HTTP responses and batch results for operations on one key.
@@ -37,7 +39,11 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
    * @param sibling the unquoted ETag of the single version to return, or null to return all
    *     versions
    */
-  HttpResponse toRead(Outcome outcome, String sibling, ReadConditions conditions, String accept) {
+  HttpResponse toRead(
+      Outcome outcome,
+      @Nullable String sibling,
+      ReadConditions conditions,
+      @Nullable String accept) {
     if (!(outcome instanceof Outcome.ReadDone done)) {
       return other(outcome);
     }
@@ -68,7 +74,8 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
     return switch (conditions.evaluate(view, now)) {
       case FAILED -> failed(seen, view);
       case NOT_MODIFIED ->
-          Responses.notModified(view.currentEtag(), Responses.headers(token(seen), quorum));
+          Responses.notModified(
+              Objects.requireNonNull(view.currentEtag()), Responses.headers(token(seen), quorum));
       default -> shown(view, seen, quorum, () -> SiblingsFormat.of(accept), now);
     };
   }
@@ -77,7 +84,7 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
     return ClientView.of(siblings, bucket.latest(), bucket.expiryMillis(clock.getAsLong()));
   }
 
-  private static Version find(ClientView view, String etag) {
+  private static @Nullable Version find(ClientView view, String etag) {
     List<Version> versions =
         view instanceof ClientView.One one
             ? List.of(one.version())
@@ -91,7 +98,7 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
    * @param accept the Accept header, which selects the format of siblings. If it allows neither
    *     format, JSON is used, because a successful write must not be reported as a 406.
    */
-  HttpResponse toWrite(Outcome outcome, boolean wantsBody, String accept) {
+  HttpResponse toWrite(Outcome outcome, boolean wantsBody, @Nullable String accept) {
     if (!(outcome instanceof Outcome.WriteDone done)) {
       return other(outcome);
     }
@@ -187,7 +194,7 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
     };
   }
 
-  private HttpResponse nothing(Siblings siblings, String quorum) {
+  private HttpResponse nothing(Siblings siblings, @Nullable String quorum) {
     return absent(siblings.seen(), quorum, "key " + key.encodedName() + " has no live version");
   }
 
@@ -196,7 +203,7 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
    *
    * @param quorum the value of the Aitta-Quorum header, or null to omit it
    */
-  private HttpResponse absent(ClientContext seen, String quorum, String detail) {
+  private HttpResponse absent(ClientContext seen, @Nullable String quorum, String detail) {
     List<HttpHeader> headers = new ArrayList<>(2);
     headers.add(RawHeader.create("Aitta-Context", token(seen)));
     if (quorum != null) {
@@ -249,7 +256,7 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
     private static final String MIXED = "multipart/mixed";
 
     /** Returns the format that the Accept header prefers. JSON wins a tie. */
-    static SiblingsFormat of(String accept) {
+    static SiblingsFormat of(@Nullable String accept) {
       double json = MediaRanges.weight(accept, MediaRanges.JSON);
       double multipart = MediaRanges.weight(accept, MIXED);
       if (json <= 0 && multipart <= 0) {
@@ -259,7 +266,7 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
     }
 
     /** Returns the format that the Accept header prefers, or JSON if it accepts neither format. */
-    static SiblingsFormat orJson(String accept) {
+    static SiblingsFormat orJson(@Nullable String accept) {
       SiblingsFormat form = of(accept);
       return form == NONE ? JSON : form;
     }

@@ -5,13 +5,17 @@ import aitta.server.frontend.http.request.ApiCall;
 import aitta.server.frontend.http.response.HttpDates;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.syntax.EntityTags;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The conditional request headers of a read (RFC 9110, sections 13.1 and 13.2.2). A date condition
  * is ignored if it is malformed or if the key has siblings.
  */
 record ReadConditions(
-    EntityTags ifMatch, EntityTags ifNoneMatch, Long ifModifiedSince, Long ifUnmodifiedSince) {
+    @Nullable EntityTags ifMatch,
+    @Nullable EntityTags ifNoneMatch,
+    @Nullable Long ifModifiedSince,
+    @Nullable Long ifUnmodifiedSince) {
   private static final ReadConditions NONE = new ReadConditions(null, null, null, null);
 
   enum Verdict {
@@ -34,7 +38,7 @@ record ReadConditions(
         call.ifUnmodifiedSince() == null ? null : HttpDates.parse(call.ifUnmodifiedSince()));
   }
 
-  private static EntityTags tags(String header, String value) throws Refusal {
+  private static @Nullable EntityTags tags(String header, @Nullable String value) throws Refusal {
     return value == null ? null : EntityTags.parse(header, value);
   }
 
@@ -55,7 +59,7 @@ record ReadConditions(
     return evaluate("", -1);
   }
 
-  private Verdict evaluate(String etag, long modified) {
+  private Verdict evaluate(@Nullable String etag, long modified) {
     if (ifMatch != null) {
       if (!ifMatch.hasStrongly(etag)) {
         return Verdict.FAILED;

@@ -7,12 +7,14 @@ import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.syntax.Query;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The quorum parameters of a request or a whole batch. A null component means that the bucket's
  * default applies.
  */
-record RequestOptions(ConsistencyLevel r, ConsistencyLevel w, Boolean strict) {
+record RequestOptions(
+    @Nullable ConsistencyLevel r, @Nullable ConsistencyLevel w, @Nullable Boolean strict) {
   static RequestOptions of(Query query, int replicas) throws Refusal {
     return new RequestOptions(
         query.level("r", replicas, null),
@@ -32,14 +34,13 @@ record RequestOptions(ConsistencyLevel r, ConsistencyLevel w, Boolean strict) {
    * Builds a write request, or refuses one that the bucket does not support.
    *
    * @param content the content to write, or null for a delete
-   * @param idempotencyKey the client's idempotency key, or null
    */
   Request.Write write(
       Key key,
       BucketProperties bucket,
       WriteConditions conditions,
-      Request.Content content,
-      String idempotencyKey,
+      Request.@Nullable Content content,
+      @Nullable String idempotencyKey,
       Duration timeout)
       throws Refusal {
     Request.Write write =

@@ -8,13 +8,10 @@ import aitta.core.version.Precondition;
 import aitta.server.frontend.http.request.ApiCall;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.syntax.EntityTags;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Specifies which versions a write supersedes and under which precondition it is applied.
- *
- * @param precondition null for an unconditional write
- */
-record WriteConditions(Supersedes supersedes, Precondition precondition) {
+/** Specifies which versions a write supersedes and under which precondition it is applied. */
+record WriteConditions(Supersedes supersedes, @Nullable Precondition precondition) {
   /** Conditions of an increment, which takes neither a context nor a precondition. */
   static final WriteConditions INCREMENT = new WriteConditions(Supersedes.Increment.INSTANCE, null);
 
@@ -39,7 +36,11 @@ record WriteConditions(Supersedes supersedes, Precondition precondition) {
    * {@code If-None-Match}. Each value is null if the header is absent.
    */
   static WriteConditions of(
-      String context, String ifMatch, String ifNoneMatch, Key key, ContextTokens tokens)
+      @Nullable String context,
+      @Nullable String ifMatch,
+      @Nullable String ifNoneMatch,
+      Key key,
+      ContextTokens tokens)
       throws Refusal {
     Precondition precondition = precondition(ifMatch, ifNoneMatch);
     if (context == null) {
@@ -63,7 +64,7 @@ record WriteConditions(Supersedes supersedes, Precondition precondition) {
     try {
       return new Supersedes.Exactly(tokens.decode(key, context));
     } catch (InvalidContextException e) {
-      throw invalidContext(e.getMessage());
+      throw invalidContext(String.valueOf(e.getMessage()));
     }
   }
 
@@ -80,7 +81,8 @@ record WriteConditions(Supersedes supersedes, Precondition precondition) {
             + " header");
   }
 
-  private static Precondition precondition(String ifMatch, String ifNoneMatch) throws Refusal {
+  private static @Nullable Precondition precondition(
+      @Nullable String ifMatch, @Nullable String ifNoneMatch) throws Refusal {
     if (ifMatch != null && ifNoneMatch != null) {
       throw Refusal.invalid(
           "headers If-Match and If-None-Match are mutually exclusive; send only one of" + " them");

@@ -14,10 +14,12 @@ import aitta.server.support.security.Role;
 import aitta.server.support.security.TokenTable;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Authenticates and authorizes a request before its body is read, using the rules in {@link
@@ -31,12 +33,12 @@ public final class AccessGuard {
   private static final HttpHeader INVALID_TOKEN_CHALLENGE =
       RawHeader.create("WWW-Authenticate", "Bearer realm=\"aitta\", error=\"invalid_token\"");
 
-  private final Supplier<TokenTable> tokens; // null while access control is off
+  private final @Nullable Supplier<TokenTable> tokens; // null while access control is off
   private final AuditSink audit;
   private final ServerNames names;
   private final Set<String> allowedOrigins;
   // The last Host header that passed the check. Caching it lets nearly all requests skip the check.
-  private volatile String knownHost;
+  private volatile @Nullable String knownHost;
 
   public AccessGuard(Protection protection, ServerNames names, Set<String> allowedOrigins) {
     this.tokens = protection.tokens();
@@ -56,7 +58,8 @@ public final class AccessGuard {
    * @param encodedBucket the percent-encoded bucket name from the path, or null if the path has
    *     none
    */
-  public void admit(ApiCall call, RequiredAccess need, String encodedBucket) throws Refusal {
+  public void admit(ApiCall call, RequiredAccess need, @Nullable String encodedBucket)
+      throws Refusal {
     call.isAdministration(need.isAdministration());
     if (tokens == null) {
       call.authenticatedAs(Principal.ANYONE);
@@ -84,7 +87,7 @@ public final class AccessGuard {
    * Returns the currently valid access tokens, or null while access control is off. The same
    * instance is returned until the tokens change.
    */
-  public TokenTable tokens() {
+  public @Nullable TokenTable tokens() {
     return tokens == null ? null : tokens.get();
   }
 
@@ -96,7 +99,7 @@ public final class AccessGuard {
     return principal != null && principal.may(Role.READER, bucket);
   }
 
-  private void checkNames(String host, String origin) throws Refusal {
+  private void checkNames(@Nullable String host, @Nullable String origin) throws Refusal {
     if (origin != null || host == null || !host.equals(knownHost)) {
       // An allowed origin passes the Origin check, but never the Host check.
       names.check(host, origin != null && allowedOrigins.contains(origin) ? null : origin);
@@ -104,10 +107,10 @@ public final class AccessGuard {
     }
   }
 
-  private Principal principal(ApiCall call) {
+  private @Nullable Principal principal(ApiCall call) {
     String sent = call.authorization();
     return sent != null && sent.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
-        ? tokens.get().authenticate(sent.substring(SCHEME.length()).strip())
+        ? Objects.requireNonNull(tokens).get().authenticate(sent.substring(SCHEME.length()).strip())
         : null;
   }
 
@@ -124,7 +127,8 @@ public final class AccessGuard {
             INVALID_TOKEN_CHALLENGE);
   }
 
-  private static Refusal forbidden(Principal principal, RequiredAccess need, String bucket) {
+  private static Refusal forbidden(
+      Principal principal, RequiredAccess need, @Nullable String bucket) {
     return need instanceof RequiredAccess.OnBucket onBucket
         ? forbidden(principal, onBucket.role(), bucket)
         : new Refusal(
@@ -132,7 +136,7 @@ public final class AccessGuard {
             "token '" + principal.id() + "' lacks the role admin on all buckets; nothing was done");
   }
 
-  private static Refusal forbidden(Principal principal, Role role, String bucket) {
+  private static Refusal forbidden(Principal principal, Role role, @Nullable String bucket) {
     return new Refusal(
         ProblemType.FORBIDDEN,
         String.format(
@@ -147,7 +151,7 @@ public final class AccessGuard {
    */
   public static void admitOperation(ApiCall call, Role role, String bucket) throws Refusal {
 
-    if (!call.principal().may(role, bucket)) {
+    if (!Objects.requireNonNull(call.principal()).may(role, bucket)) {
       call.refusedIn(bucket);
       throw forbidden(call.principal(), role, bucket);
     }

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
@@ -26,6 +27,7 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpProtocols;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of one HTTP request while it is being handled, including its target and the headers
@@ -61,16 +63,17 @@ public final class ApiCall {
   private RawTarget target;
   private final Map<String, String> headers = new HashMap<>(); // keyed by lower-case header name
   private final Set<String> repeated = new HashSet<>(); // single-valued headers sent twice
-  private RequestId id;
+  private @Nullable RequestId id;
   private RequestKind kind = RequestKind.OTHER;
   private RequestTrace trace = RequestTrace.NONE;
-  private Key key;
-  private volatile AdmissionQueue.Slot slot; // null if the request bypasses admission control
+  private @Nullable Key key;
+  private volatile AdmissionQueue.@Nullable Slot
+      slot; // null if the request bypasses admission control
   private long waitedNanos;
-  private BodySink bodySink;
-  private Principal principal;
+  private @Nullable BodySink bodySink;
+  private @Nullable Principal principal;
   private boolean administration;
-  private Set<String> refusedBuckets; // null until a batch operation is denied
+  private @Nullable Set<String> refusedBuckets; // null until a batch operation is denied
 
   public ApiCall(HttpRequest request, ClientConnection client, Permit response) {
     this.response = response;
@@ -118,32 +121,31 @@ public final class ApiCall {
    * Returns the Authorization header: null if it is absent, and empty if it was sent more than
    * once.
    */
-  String authorization() {
+  @Nullable String authorization() {
     return repeated.contains("authorization") ? "" : headers.get("authorization");
   }
 
   /** Returns the id of the cluster that the client means to reach, or null if it names none. */
-  public String cluster() {
+  public @Nullable String cluster() {
     return repeated.contains("aitta-cluster") ? "" : headers.get("aitta-cluster");
   }
 
   /** Returns the Host header. */
-  String host() {
+  @Nullable String host() {
     return headers.get("host");
   }
 
   /** Returns the Origin header, which a browser sets to the origin of the requesting web page. */
-  String origin() {
+  @Nullable String origin() {
     return headers.get("origin");
   }
 
   /** Records the client once it is authenticated. */
-  void authenticatedAs(Principal known) {
+  void authenticatedAs(@Nullable Principal known) {
     principal = known;
   }
 
-  /** Returns the authenticated client, or null if the request has not been authenticated. */
-  public Principal principal() {
+  public @Nullable Principal principal() {
     return principal;
   }
 
@@ -212,7 +214,8 @@ public final class ApiCall {
 
   /** Returns the scope to pass to the store. */
   public RequestScope scope() {
-    return new RequestScope(trace, this::clientName).since(slot.arrivalNanos());
+    return new RequestScope(trace, this::clientName)
+        .since(Objects.requireNonNull(slot).arrivalNanos());
   }
 
   /**
@@ -233,7 +236,7 @@ public final class ApiCall {
   }
 
   /** Returns the key that was passed to {@link #beginTrace}, or null. */
-  public Key key() {
+  public @Nullable Key key() {
     return key;
   }
 
@@ -292,7 +295,7 @@ public final class ApiCall {
 
   /** Acts like {@link #enter} for a request that has released its slot to wait for its body. */
   CompletionStage<Boolean> regainSlot() {
-    return await(slot.resume(waitedNanos));
+    return await(Objects.requireNonNull(slot).resume(waitedNanos));
   }
 
   private CompletionStage<Boolean> await(AdmissionQueue.Slot entered) {
@@ -302,7 +305,7 @@ public final class ApiCall {
   }
 
   /** Returns the admission slot. Every request under /v1/ has one when it reaches its route. */
-  public AdmissionQueue.Slot slot() {
+  public AdmissionQueue.@Nullable Slot slot() {
     return slot;
   }
 
@@ -320,7 +323,7 @@ public final class ApiCall {
    * Returns the Idempotency-Key header, which identifies retries of a write, or null if it is
    * absent.
    */
-  public String idempotencyKey() throws Refusal {
+  public @Nullable String idempotencyKey() throws Refusal {
     return once("Idempotency-Key", "idempotency-key");
   }
 
@@ -328,55 +331,54 @@ public final class ApiCall {
    * Returns the causal context token from the Aitta-Context header. An empty value or {@code none}
    * means that the client has seen no version of the key.
    */
-  public String context() throws Refusal {
+  public @Nullable String context() throws Refusal {
     return once("Aitta-Context", "aitta-context");
   }
 
-  private String once(String header, String lowerCase) throws Refusal {
+  private @Nullable String once(String header, String lowerCase) throws Refusal {
     if (repeated.contains(lowerCase)) {
       throw Refusal.invalid("header " + header + " is given twice; give it once");
     }
     return headers.get(lowerCase);
   }
 
-  public String ifMatch() {
+  public @Nullable String ifMatch() {
     return headers.get("if-match");
   }
 
-  public String ifNoneMatch() {
+  public @Nullable String ifNoneMatch() {
     return headers.get("if-none-match");
   }
 
-  public String ifModifiedSince() {
+  public @Nullable String ifModifiedSince() {
     return headers.get("if-modified-since");
   }
 
-  public String ifUnmodifiedSince() {
+  public @Nullable String ifUnmodifiedSince() {
     return headers.get("if-unmodified-since");
   }
 
   /**
    * Returns the Last-Event-ID header: the feed cursor from which a reconnecting browser resumes.
    */
-  public String lastEventId() {
+  public @Nullable String lastEventId() {
     return headers.get("last-event-id");
   }
 
-  public String accept() {
+  public @Nullable String accept() {
     return headers.get("accept");
   }
 
-  String contentEncoding() {
+  @Nullable String contentEncoding() {
     return headers.get("content-encoding");
   }
 
   /** Returns the raw Content-Type header, or null if it is absent or names a multipart type. */
-  String contentType() throws Refusal {
+  @Nullable String contentType() throws Refusal {
     return once("Content-Type", "content-type");
   }
 
-  /** Returns the Content-Range header, or null if it is absent. */
-  public String contentRange() {
+  public @Nullable String contentRange() {
     return headers.get("content-range");
   }
 
@@ -392,7 +394,7 @@ public final class ApiCall {
   }
 
   /** Returns the sink that consumes the request body, or null if reading has not started. */
-  BodySink bodySink() {
+  @Nullable BodySink bodySink() {
     return bodySink;
   }
 

@@ -4,6 +4,7 @@ import aitta.core.version.Version;
 import aitta.server.frontend.http.response.Refusal;
 import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.ContentType;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Validates Content-Type and Content-Encoding values against the HTTP grammar without normalizing
@@ -62,7 +63,7 @@ public final class ContentTypeText {
    *
    * @param name the name of the header or JSON field, for the error message
    */
-  public static String checkedEncoding(String name, String encoding) throws Refusal {
+  public static String checkedEncoding(String name, @Nullable String encoding) throws Refusal {
     if (encoding == null || encoding.isBlank()) {
       return "";
     }

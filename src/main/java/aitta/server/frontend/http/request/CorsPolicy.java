@@ -3,6 +3,7 @@ package aitta.server.frontend.http.request;
 import aitta.server.frontend.http.response.Responses;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
@@ -87,7 +88,7 @@ public final class CorsPolicy {
     if (!isEnabled()) {
       return List.of();
     }
-    return allows(origin) ? headersByOrigin.get(origin) : OTHER_ORIGIN;
+    return allows(origin) ? Objects.requireNonNull(headersByOrigin.get(origin)) : OTHER_ORIGIN;
   }
 
   /** Returns the response with the {@link #headers} for the request's origin. */

@@ -7,6 +7,7 @@ import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reports temporary failures to clients that read a feed as server-sent events. A browser's {@code
@@ -24,17 +25,13 @@ public final class EventStreams {
 
   private EventStreams() {}
 
-  /**
-   * Returns whether a request asks for a change feed in the server-sent events format.
-   *
-   * @param accept the Accept header, or null if it is absent
-   */
-  private static boolean isRequested(String method, String path, String accept) {
+  /** Returns whether a request asks for a change feed in the server-sent events format. */
+  private static boolean isRequested(String method, String path, @Nullable String accept) {
     return method.equals("GET") && FEED.matcher(path).matches() && isPreferred(accept);
   }
 
   /** Returns whether an Accept header prefers server-sent events to newline-delimited JSON. */
-  public static boolean isPreferred(String accept) {
+  public static boolean isPreferred(@Nullable String accept) {
     return MediaRanges.weight(accept, TYPE) > MediaRanges.weight(accept, LINES);
   }
 

@@ -10,6 +10,7 @@ import java.time.format.ResolverStyle;
 import java.time.temporal.ChronoField;
 import java.util.Locale;
 import org.apache.pekko.http.javadsl.model.DateTime;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes times in headers (RFC 9110, section 5.6.7) and JSON (RFC 3339). Both formats
@@ -39,7 +40,7 @@ public final class HttpDates {
    * @return milliseconds since the epoch, or null if {@code text} is not an HTTP date, in which
    *     case the caller should ignore the header
    */
-  public static Long parse(String text) {
+  public static @Nullable Long parse(String text) {
     int comma = text.indexOf(',');
     DateTimeFormatter form = comma < 0 ? ASCTIME : comma == 3 ? FIXED : RFC_850;
     try {

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The host names that a node accepts while access control is off. Checking them protects the node
@@ -40,7 +41,7 @@ public record ServerNames(Set<String> own, Set<String> added) {
      *
      * @param scheme determines the default port if {@code text} has no scheme of its own
      */
-    static Server of(String text, String scheme) {
+    static @Nullable Server of(@Nullable String text, String scheme) {
       Matcher parts = AUTHORITY.matcher(text == null ? "" : text.strip().toLowerCase(Locale.ROOT));
       if (!parts.matches() || parts.group(2).isEmpty()) {
         return null;
@@ -59,7 +60,7 @@ public record ServerNames(Set<String> own, Set<String> added) {
    *
    * @throws Refusal if a web page from another origin may have sent the request
    */
-  public void check(String host, String origin) throws Refusal {
+  public void check(@Nullable String host, @Nullable String origin) throws Refusal {
     String scheme = origin != null && origin.startsWith("https:") ? "https" : "http";
     Server here = Server.of(host, scheme);
     if (host != null && !host.isBlank() && (here == null || !isKnown(here.name()))) {

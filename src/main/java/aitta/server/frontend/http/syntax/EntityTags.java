@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The value of {@code If-Match} or {@code If-None-Match}. RFC 9110, sections 8.8.3 and 13.1.
@@ -25,12 +26,12 @@ public record EntityTags(boolean any, Set<String> strong, Set<String> weak) {
   /**
    * Returns whether {@code etag} matches under weak comparison, which {@code If-None-Match} uses.
    */
-  public boolean hasWeakly(String etag) {
+  public boolean hasWeakly(@Nullable String etag) {
     return any || strong.contains(etag) || weak.contains(etag);
   }
 
   /** Returns whether {@code etag} matches under strong comparison, which {@code If-Match} uses. */
-  public boolean hasStrongly(String etag) {
+  public boolean hasStrongly(@Nullable String etag) {
     return any || strong.contains(etag);
   }
 

@@ -2,6 +2,7 @@ package aitta.server.frontend.http.syntax;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Content negotiation: computes the quality value that an {@code Accept} header gives a media type.
@@ -20,12 +21,8 @@ public final class MediaRanges {
 
   private MediaRanges() {}
 
-  /**
-   * Returns whether the client accepts JSON.
-   *
-   * @param accept the Accept header, or null if it is absent
-   */
-  public static boolean acceptsJson(String accept) {
+  /** Returns whether the client accepts JSON. */
+  public static boolean acceptsJson(@Nullable String accept) {
     return weight(accept, JSON) > 0;
   }
 
@@ -33,10 +30,9 @@ public final class MediaRanges {
    * Returns the quality value of a media type, from 0 (not acceptable) to 1. The most specific
    * matching range decides.
    *
-   * @param accept the Accept header, or null if it is absent
    * @param type a lower-case media type such as {@code application/json}
    */
-  public static double weight(String accept, String type) {
+  public static double weight(@Nullable String accept, String type) {
     if (accept == null) {
       return 1;
     }

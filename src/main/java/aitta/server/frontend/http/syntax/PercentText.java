@@ -31,7 +31,7 @@ public final class PercentText {
     try {
       return new Key(bucket, name);
     } catch (IllegalArgumentException e) {
-      throw Refusal.invalid(e.getMessage());
+      throw Refusal.invalid(String.valueOf(e.getMessage()));
     }
   }
 
@@ -59,7 +59,7 @@ public final class PercentText {
     try {
       return KeyText.decode(text);
     } catch (IllegalArgumentException e) {
-      throw Refusal.invalid(e.getMessage());
+      throw Refusal.invalid(String.valueOf(e.getMessage()));
     }
   }
 

@@ -9,8 +9,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parsed query parameters of a request. An unknown, repeated or malformed parameter is refused
@@ -29,7 +31,7 @@ public final class Query {
    * Extracts the {@code timeout} parameter from a raw query string without validating the rest.
    * Returns {@code otherwise} if it is absent or malformed.
    */
-  public static Duration timeoutIn(String raw, Duration otherwise) {
+  public static Duration timeoutIn(@Nullable String raw, Duration otherwise) {
     if (raw == null) {
       return otherwise;
     }
@@ -44,7 +46,7 @@ public final class Query {
    * @param raw the undecoded query, or null if there is none
    * @param known the parameter names that the endpoint accepts
    */
-  public static Query parse(String raw, List<String> known) throws Refusal {
+  public static Query parse(@Nullable String raw, List<String> known) throws Refusal {
     if (raw == null || raw.isEmpty()) {
       return NONE;
     }
@@ -76,7 +78,7 @@ public final class Query {
   }
 
   /** Returns the value of a parameter with one character per byte, or null if it is absent. */
-  public String text(String name) {
+  public @Nullable String text(String name) {
     return values.get(name);
   }
 
@@ -89,8 +91,8 @@ public final class Query {
     return text;
   }
 
-  public ConsistencyLevel level(String name, int replicas, ConsistencyLevel otherwise)
-      throws Refusal {
+  public @Nullable ConsistencyLevel level(
+      String name, int replicas, @Nullable ConsistencyLevel otherwise) throws Refusal {
     String text = text(name);
     if (text == null) {
       return otherwise;
@@ -129,7 +131,7 @@ public final class Query {
   /**
    * Returns the value of a parameter that must be one of {@code words}, or null if it is absent.
    */
-  public String choice(String name, List<String> words) throws Refusal {
+  public @Nullable String choice(String name, List<String> words) throws Refusal {
     String text = text(name);
     if (text != null && !words.contains(text)) {
       throw illFormed(name, text, String.join(" or ", words));
@@ -141,7 +143,7 @@ public final class Query {
    * Returns the unquoted entity tag in a parameter, or null if it is absent. The client may omit
    * the quotes.
    */
-  public String etag(String name) throws Refusal {
+  public @Nullable String etag(String name) throws Refusal {
     String text = text(name);
     if (text == null) {
       return null;
@@ -154,8 +156,8 @@ public final class Query {
     return etag;
   }
 
-  public Duration duration(String name, Duration least, Duration most, Duration otherwise)
-      throws Refusal {
+  public @Nullable Duration duration(
+      String name, Duration least, Duration most, @Nullable Duration otherwise) throws Refusal {
     String text = text(name);
     if (text == null) {
       return otherwise;
@@ -169,14 +171,14 @@ public final class Query {
     return duration;
   }
 
-  /**
-   * Returns the {@code timeout} parameter, which counts from the arrival of the request.
-   *
-   * @param otherwise the default timeout, which may be null
-   */
+  /** Returns the {@code timeout} parameter, which counts from the arrival of the request. */
   public Duration timeout(Duration otherwise) throws Refusal {
+    return Objects.requireNonNullElse(timeout(), otherwise);
+  }
+
+  public @Nullable Duration timeout() throws Refusal {
     return duration(
-        "timeout", HttpServerSettings.MIN_TIMEOUT, HttpServerSettings.MAX_TIMEOUT, otherwise);
+        "timeout", HttpServerSettings.MIN_TIMEOUT, HttpServerSettings.MAX_TIMEOUT, null);
   }
 
   private static Refusal illFormed(String name, String value, String right) {

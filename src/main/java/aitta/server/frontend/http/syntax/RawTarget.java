@@ -1,12 +1,14 @@
 package aitta.server.frontend.http.syntax;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The raw request target, split into path and query. Nothing is decoded or normalized, because
  * {@code ..} is a valid key and {@code %2F} is not a path separator.
  *
  * @param query the text after the question mark, or null if there is none
  */
-public record RawTarget(String path, String query) {
+public record RawTarget(String path, @Nullable String query) {
 
   /**
    * Splits a request target.

@@ -5,12 +5,13 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies a request in logs. The id is the client's {@code X-Request-Id} if that is short and
  * printable, and a random id otherwise. The record also holds the client's W3C trace context.
  */
-public record RequestId(String id, String traceparent) {
+public record RequestId(String id, @Nullable String traceparent) {
   private static final int LONGEST = 128;
   private static final Pattern TRACEPARENT =
       Pattern.compile("[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}(-[!-~]{0,64})?");
@@ -19,7 +20,7 @@ public record RequestId(String id, String traceparent) {
    * Creates the id from the X-Request-Id and traceparent headers, each of which may be null. An
    * invalid value is treated as absent.
    */
-  public static RequestId of(String id, String traceparent) {
+  public static RequestId of(@Nullable String id, @Nullable String traceparent) {
     return new RequestId(
         id != null && isPrintable(id) ? id : fresh(),
         traceparent != null && TRACEPARENT.matcher(traceparent).matches() ? traceparent : null);
@@ -39,8 +40,7 @@ public record RequestId(String id, String traceparent) {
     return RawHeader.create("X-Request-Id", id);
   }
 
-  /** Returns the traceparent header to echo in the response, or null if the client sent none. */
-  public HttpHeader traceHeader() {
+  public @Nullable HttpHeader traceHeader() {
     return traceparent == null ? null : RawHeader.create("traceparent", traceparent);
   }
 

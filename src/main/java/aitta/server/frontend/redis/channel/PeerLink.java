@@ -13,6 +13,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards published messages to one other node, in batches. Only one batch is in flight at a time,
@@ -117,7 +118,7 @@ final class PeerLink {
         node, new ChannelMessage.Deliver(id, messages), timeFactor.dilateMillis(MAX_DELAY_MILLIS));
   }
 
-  private void answered(List<OutgoingMessage> batch, PeerMessage.PeerResponse reply) {
+  private void answered(List<OutgoingMessage> batch, PeerMessage.@Nullable PeerResponse reply) {
     List<OutgoingMessage> unconfirmed;
     synchronized (this) {
       isUnresponsive = reply == null;
@@ -125,11 +126,8 @@ final class PeerLink {
     }
     unconfirmed.forEach(one -> one.listeners().complete(0L));
     for (int i = 0; i < batch.size(); i++) {
-      boolean isKnown = reply instanceof ChannelMessage.Delivered;
-      batch
-          .get(i)
-          .listeners()
-          .complete(isKnown ? ((ChannelMessage.Delivered) reply).listeners()[i] : 0L);
+      long count = reply instanceof ChannelMessage.Delivered known ? known.listeners()[i] : 0;
+      batch.get(i).listeners().complete(count);
     }
   }
 }

@@ -31,6 +31,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One execution of a data command on the leader of its key range. This class gives the command its
@@ -163,7 +164,7 @@ public final class CommandCall extends Arguments {
    * <p>A key of the wrong type is an error on the first attempt, but is skipped once the client has
    * blocked.
    */
-  public Key firstExisting(List<Key> keys, ObjectType kind) {
+  public @Nullable Key firstExisting(List<Key> keys, ObjectType kind) {
     for (Key key : keys) {
       StoredObject found = objects.find(key);
       if (found != null && (found.kind() == kind || !hasWaited)) {
@@ -245,8 +246,7 @@ public final class CommandCall extends Arguments {
     return arguments().subList(at + 1, at + 1 + (int) count).stream().map(this::key).toList();
   }
 
-  /** Returns the string stored under the key, or null if the key does not exist. */
-  public byte[] value(Key key) {
+  public byte @Nullable [] value(Key key) {
     return objects.value(key);
   }
 
@@ -399,7 +399,8 @@ public final class CommandCall extends Arguments {
     long mark = meter().mark();
     RespWriter out = new RespWriter();
     part.writeTo(out);
-    byte[] bytes = meter().keep(out.takeAll());
+    byte[] bytes = out.takeAll();
+    meter().keep(bytes);
     meter().discardSince(mark);
     meter().keep(REPLY_BYTES);
     return writer -> writer.encoded(bytes);

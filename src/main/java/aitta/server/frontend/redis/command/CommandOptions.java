@@ -3,6 +3,7 @@ package aitta.server.frontend.redis.command;
 import aitta.server.frontend.redis.protocol.RedisError;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * The parsed options of a command: case-insensitive keywords, some of which are followed by values.
@@ -57,6 +58,6 @@ public record CommandOptions(Map<String, Integer> indexes) {
 
   /** Returns the argument index of the option's first value. The option must be present. */
   public int at(String name) {
-    return indexes.get(name);
+    return Objects.requireNonNull(indexes.get(name));
   }
 }

@@ -3,12 +3,14 @@ package aitta.server.frontend.redis.command;
 import aitta.server.frontend.redis.command.DataCommand.Handler;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Collects the definitions of the data commands at startup. Not thread-safe. */
 public final class DataCommandTable {
   private final Map<String, DataCommand> byName = new TreeMap<>();
-  private CommandFamily family;
+  private @Nullable CommandFamily family;
 
   /** Sets the family of the commands that are added after this call. */
   public void beginFamily(CommandFamily family) {
@@ -63,7 +65,7 @@ public final class DataCommandTable {
     return switch (isMixed ? name.charAt(0) : ' ') {
       case 'H' -> CommandFamily.HASH;
       case 'S' -> CommandFamily.SET;
-      default -> family;
+      default -> Objects.requireNonNull(family);
     };
   }
 }

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Map;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Maps the numeric cursors of SCAN, HSCAN, SSCAN and ZSCAN to the key or field name at which the
@@ -35,7 +36,7 @@ public final class ScanCursors {
    *
    * @param owner the object whose fields are scanned; null when scanning the keys of a bucket
    */
-  public long at(String bucket, Key owner, byte[] name) {
+  public long at(String bucket, @Nullable Key owner, byte[] name) {
     long cursor = cursorOf(bucket, owner, name);
     synchronized (names) {
       names.remove(cursor); // reinserting the cursor makes it the last to be evicted
@@ -44,7 +45,7 @@ public final class ScanCursors {
     return cursor;
   }
 
-  private static long cursorOf(String bucket, Key owner, byte[] name) {
+  private static long cursorOf(String bucket, @Nullable Key owner, byte[] name) {
     MessageDigest digest = Md5.start();
     digest.update(bucket.getBytes(StandardCharsets.US_ASCII));
     if (owner != null) {
@@ -58,7 +59,11 @@ public final class ScanCursors {
 
   /** Returns the name at which a scan resumes, or an empty array to scan from the beginning. */
   public <T> byte[] find(
-      long cursor, String bucket, Key owner, Iterable<T> all, Function<T, byte[]> nameOf) {
+      long cursor,
+      String bucket,
+      @Nullable Key owner,
+      Iterable<T> all,
+      Function<T, byte[]> nameOf) {
     if (cursor == 0) {
       return CommandCall.EMPTY;
     }

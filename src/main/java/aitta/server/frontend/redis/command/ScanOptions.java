@@ -3,6 +3,7 @@ package aitta.server.frontend.redis.command;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The options of SCAN, HSCAN, SSCAN and ZSCAN.
@@ -11,7 +12,7 @@ import java.util.List;
  * @param type the key type to filter by; null for all types
  * @param namesOnly whether to return only names (NOVALUES or NOSCORES)
  */
-public record ScanOptions(Glob pattern, int count, String type, boolean namesOnly) {
+public record ScanOptions(Glob pattern, int count, @Nullable String type, boolean namesOnly) {
   /**
    * The lower bound for COUNT. Smaller pages would make a scan slower through extra round trips.
    */
@@ -25,7 +26,7 @@ public record ScanOptions(Glob pattern, int count, String type, boolean namesOnl
    * @param extraOption the option that this command accepts in addition to MATCH and COUNT; null if
    *     there is none
    */
-  public static ScanOptions of(CommandCall call, int from, String extraOption) {
+  public static ScanOptions of(CommandCall call, int from, @Nullable String extraOption) {
     Glob pattern = Glob.ALL;
     long count = MIN_COUNT;
     String type = null;

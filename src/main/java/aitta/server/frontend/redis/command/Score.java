@@ -10,6 +10,7 @@ import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Parses and formats the scores of sorted sets, which are doubles, as Redis does. */
 public final class Score {
@@ -58,7 +59,7 @@ public final class Score {
   }
 
   /** Returns the score as a reply, or the nil reply if the score is null. */
-  public static Reply reply(Double score) {
+  public static Reply reply(@Nullable Double score) {
     return score == null ? Reply.NIL : out -> out.decimal(format(score));
   }
 

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntBinaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * BITFIELD, which treats a string as an array of small integers, and BITOP, which combines strings
@@ -97,18 +98,18 @@ final class BitFieldCommands {
     /**
      * Applies the overflow policy to a number that is set. An unsigned field reads it as unsigned.
      */
-    Long fitted(long number, Overflow overflow) {
+    @Nullable Long fitted(long number, Overflow overflow) {
       BigInteger exact =
           isSigned ? BigInteger.valueOf(number) : new BigInteger(Long.toUnsignedString(number));
       return fitted(exact, overflow);
     }
 
-    Long sum(long number, long added, Overflow overflow) {
+    @Nullable Long sum(long number, long added, Overflow overflow) {
       return fitted(BigInteger.valueOf(number).add(BigInteger.valueOf(added)), overflow);
     }
 
     /** Returns null if the number does not fit the field and the policy is FAIL. */
-    private Long fitted(BigInteger exact, Overflow overflow) {
+    private @Nullable Long fitted(BigInteger exact, Overflow overflow) {
       long wrapped = wrapped(exact.longValue());
       if (overflow == Overflow.WRAP || exact.equals(BigInteger.valueOf(wrapped))) {
         return wrapped;

@@ -18,6 +18,7 @@ import aitta.server.frontend.redis.protocol.Reply;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The registry of all Redis commands that read or write stored data, and the entry point for
@@ -77,7 +78,7 @@ public final class DataCommands {
   }
 
   /** Returns the command with the given upper-case name, or null if there is none. */
-  public static DataCommand find(String name) {
+  public static @Nullable DataCommand find(String name) {
     return BY_NAME.get(name);
   }
 
@@ -124,7 +125,7 @@ public final class DataCommands {
     } catch (UnstorableKeyException e) {
       return Reply.error("ERR " + e.getMessage());
     } catch (RedisError e) {
-      return Reply.error(e.getMessage());
+      return Reply.error(String.valueOf(e.getMessage()));
     }
   }
 }

@@ -24,6 +24,7 @@ import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * DUMP and RESTORE, which move keys between servers. Some Redis Cluster clients also use them to
@@ -44,7 +45,7 @@ final class DumpCommands {
       return Reply.NIL;
     }
     if (found.kind() == ObjectType.VALUE) {
-      return Reply.of(Dump.of(call.value(call.key())).bytes(call.meter()));
+      return Reply.of(Dump.of(Objects.requireNonNull(call.value(call.key()))).bytes(call.meter()));
     }
     if (found.kind() == ObjectType.LIST) {
       return Reply.of(

@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Commands that pick random elements of a hash, set or sorted set, or scan its elements page by
@@ -59,7 +60,7 @@ final class FieldCommands {
       String name,
       ObjectType kind,
       String option,
-      Function<Field, Reply> value) {
+      @Nullable Function<Field, Reply> value) {
     table.read(
         name,
         -2,
@@ -147,7 +148,10 @@ final class FieldCommands {
    * @param value produces the value or score that follows each name; null for sets
    */
   private static Reply scan(
-      CommandCall call, ObjectType kind, String namesOnlyOption, Function<Field, Reply> value) {
+      CommandCall call,
+      ObjectType kind,
+      @Nullable String namesOnlyOption,
+      @Nullable Function<Field, Reply> value) {
     ScanOptions options = ScanOptions.of(call, 3, namesOnlyOption);
     Key key = call.key();
     Fields fields = call.fields(kind);

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /** Commands that apply to keys of any type, such as DEL, EXISTS, TYPE and EXPIRE. */
 final class KeyCommands {
@@ -58,7 +59,7 @@ final class KeyCommands {
     return Reply.of(call.keysFrom(1).stream().filter(call.objects()::has).count());
   }
 
-  private static String type(CommandCall call, StoredObject found) {
+  private static String type(CommandCall call, @Nullable StoredObject found) {
     return found == null ? "none" : call.typeOf(found);
   }
 

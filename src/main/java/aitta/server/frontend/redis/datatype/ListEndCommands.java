@@ -12,6 +12,8 @@ import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Commands that push and pop elements at the ends of lists, including the blocking variants. */
 final class ListEndCommands {
@@ -81,7 +83,7 @@ final class ListEndCommands {
         : Reply.values(take(call, call.key(), fromLeft, count));
   }
 
-  private static byte[] take(CommandCall call, StoredList list, boolean fromLeft) {
+  private static byte @Nullable [] take(CommandCall call, StoredList list, boolean fromLeft) {
     return call.meter()
         .keep(call.meter().discarding(fromLeft ? list::removeFirst : list::removeLast));
   }
@@ -90,7 +92,7 @@ final class ListEndCommands {
    * Pops one element from the list under the command's first key. Returns null if the list is
    * empty.
    */
-  private static byte[] takeOne(CommandCall call, StoredList list, boolean fromLeft) {
+  private static byte @Nullable [] takeOne(CommandCall call, StoredList list, boolean fromLeft) {
     byte[] taken = take(call, list, fromLeft);
     if (taken != null) {
       call.emitRemovalEvent(call.key(), 'l', fromLeft ? "lpop" : "rpop");
@@ -116,7 +118,7 @@ final class ListEndCommands {
       return Reply.NIL;
     }
     StoredList to = call.objects().list(call.key(2));
-    byte[] moved = from.get(fromLeft ? 0 : from.count() - 1);
+    byte[] moved = Objects.requireNonNull(from.get(fromLeft ? 0 : from.count() - 1));
     // Push before popping. If source and destination are the same list, popping its only element
     // first would delete the list and lose its TTL.
     add(to, moved, toLeft);

@@ -10,6 +10,7 @@ import aitta.server.frontend.redis.protocol.Reply;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -38,7 +39,7 @@ final class MissAndNewEvents {
     }
     List<Key> keys = List.copyOf(before.keySet());
     for (int i = 0; i < keys.size(); i++) {
-      if (before.get(keys.get(i)) == 0 && reads(command, call, i)) {
+      if (Objects.requireNonNull(before.get(keys.get(i))) == 0 && reads(command, call, i)) {
         call.emitEvent(keys.get(i), 'm', "keymiss");
       }
     }
@@ -47,7 +48,9 @@ final class MissAndNewEvents {
     for (Key key : keys) {
       boolean isReplaced = REPLACING.contains(command.name()) && keys.indexOf(key) == 1;
       long change = changeOf(call, key);
-      if (change != 0 && change != before.get(key) && (before.get(key) == 0 || isReplaced)) {
+      if (change != 0
+          && change != Objects.requireNonNull(before.get(key))
+          && (before.get(key) == 0 || isReplaced)) {
         call.objects().addNotice(index++, new Notice.Changed(key, 'n', "new"));
       }
     }

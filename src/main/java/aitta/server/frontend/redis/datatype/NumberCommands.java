@@ -12,6 +12,7 @@ import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /** Commands that increment or decrement a number stored in a string or a hash field. */
 final class NumberCommands {
@@ -33,7 +34,7 @@ final class NumberCommands {
     return Reply.of(sum);
   }
 
-  private static long sum(byte[] before, long number, String notAnInteger) {
+  private static long sum(byte @Nullable [] before, long number, String notAnInteger) {
     try {
       return Math.addExact(before == null ? 0 : Arguments.integer(before, notAnInteger), number);
     } catch (ArithmeticException e) {
@@ -71,7 +72,7 @@ final class NumberCommands {
     return Reply.of(sum);
   }
 
-  private static byte[] sum(byte[] before, byte[] added, String notANumber) {
+  private static byte[] sum(byte @Nullable [] before, byte[] added, String notANumber) {
     BigDecimal number = CommandCall.decimal(added, RedisError.NO_NUMBER);
     BigDecimal first = before == null ? BigDecimal.ZERO : CommandCall.decimal(before, notANumber);
     return DecimalText.format(CommandCall.sum(first, number));

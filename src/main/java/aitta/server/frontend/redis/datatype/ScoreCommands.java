@@ -9,6 +9,7 @@ import aitta.server.frontend.redis.protocol.Reply;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** ZADD and ZINCRBY, which add members to sorted sets and change their scores. */
 final class ScoreCommands {
@@ -88,7 +89,7 @@ final class ScoreCommands {
     return Score.reply(sum);
   }
 
-  private static boolean allow(Set<String> options, Double before, double after) {
+  private static boolean allow(Set<String> options, @Nullable Double before, double after) {
     if (before == null) {
       return !options.contains("XX");
     }

@@ -20,6 +20,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.DoubleBinaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Commands that compute the union, intersection or difference of sets and sorted sets. */
 final class SetOperationCommands {
@@ -39,7 +40,7 @@ final class SetOperationCommands {
      * Returns the member's weighted score, or null if this input does not contain the member. As in
      * Redis, a product of infinity and zero stays NaN here, and is left to the aggregate function.
      */
-    Double score(byte[] name) {
+    @Nullable Double score(byte[] name) {
       if (members instanceof StoredSortedSet sortedSet) {
         Double score = sortedSet.score(name);
         return score == null ? null : score * weight;
@@ -94,7 +95,7 @@ final class SetOperationCommands {
    * @param kind {@code SET} to accept only sets; null to accept sorted sets as well
    */
   private static List<Source> sources(
-      CommandCall call, ObjectType kind, List<Key> keys, double[] weights) {
+      CommandCall call, @Nullable ObjectType kind, List<Key> keys, double @Nullable [] weights) {
     List<Source> sources = new ArrayList<>();
     for (Key key : call.meter().discardingEach(keys)) {
       call.meter().keep(SOURCE_BYTES);
@@ -215,7 +216,7 @@ final class SetOperationCommands {
   /**
    * Returns the member's aggregated score over all inputs, or null if any input lacks the member.
    */
-  private static Double common(
+  private static @Nullable Double common(
       byte[] name, double score, List<Source> others, DoubleBinaryOperator aggregate) {
     double common = score;
     for (Source other : others) {
@@ -268,7 +269,7 @@ final class SetOperationCommands {
    * Executes SINTERCARD, or ZINTERCARD if {@code kind} is null: returns the size of the
    * intersection.
    */
-  private static Reply count(CommandCall call, ObjectType kind) {
+  private static Reply count(CommandCall call, @Nullable ObjectType kind) {
     List<Key> keys =
         kind == null
             ? keys(call, 1)

@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * SORT and SORT_RO, which sort a list, set or sorted set by its elements or by the values of other
@@ -28,7 +29,7 @@ final class SortCommands {
    * An element and its sort key. The weight is null if the key that the BY pattern names does not
    * exist.
    */
-  private record WeightedElement(byte[] element, byte[] weight, double number) {}
+  private record WeightedElement(byte[] element, byte @Nullable [] weight, double number) {}
 
   static void addTo(DataCommandTable table) {
     table.write("SORT", -2, KeySpec.ONE.andAfterOption("STORE"), call -> sort(call, true));
@@ -95,7 +96,7 @@ final class SortCommands {
    *     A pattern without {@code *} keeps the stored order
    */
   private static Stream<byte[]> sorted(
-      CommandCall call, byte[] by, boolean isAlpha, boolean isDescending) {
+      CommandCall call, byte @Nullable [] by, boolean isAlpha, boolean isDescending) {
     boolean isSorted = by == null || isPattern(by);
     List<byte[]> elements = elements(call, !isSorted && isDescending);
     if (!isSorted) {
@@ -157,13 +158,15 @@ final class SortCommands {
    *
    * @param option {@code BY} or {@code GET}, for the error message
    */
-  private static byte[] lookUp(CommandCall call, String option, byte[] pattern, byte[] element) {
+  private static byte @Nullable [] lookUp(
+      CommandCall call, String option, byte[] pattern, byte[] element) {
     call.meter().poll(pattern.length);
     byte[] value = call.meter().discarding(() -> find(call, option, pattern, element));
     return value == null || value == element ? value : call.meter().keep(value);
   }
 
-  private static byte[] find(CommandCall call, String option, byte[] pattern, byte[] element) {
+  private static byte @Nullable [] find(
+      CommandCall call, String option, byte[] pattern, byte[] element) {
     String name = text(pattern);
     if (name.equals("#")) {
       return element;
@@ -192,7 +195,7 @@ final class SortCommands {
   }
 
   /** Parses a weight. Adding zero turns -0 into 0, so that the two are a tie. */
-  private static double number(byte[] weight) {
+  private static double number(byte @Nullable [] weight) {
     return weight == null || weight.length == 0
         ? 0
         : Score.parse(weight, "ERR One or more scores can't be converted into double") + 0.0;

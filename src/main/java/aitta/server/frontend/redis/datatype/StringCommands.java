@@ -13,8 +13,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Redis's string commands, such as GET, SET and APPEND. */
 final class StringCommands {
@@ -157,7 +159,8 @@ final class StringCommands {
             && !(options.contains("IFEQ") && !Arrays.equals(wanted, before));
     if (isDone) {
       boolean keeps = options.contains("KEEPTTL") && found != null;
-      call.objects().setValue(key, value, keeps ? found.expiresAtMillis() : expires);
+      call.objects()
+          .setValue(key, value, keeps ? Objects.requireNonNull(found).expiresAtMillis() : expires);
       call.emitEvent(key, '$', "set");
       if (options.contains("EX")) {
         call.emitEvent(key, 'g', "expire");
@@ -235,7 +238,7 @@ final class StringCommands {
    * Writes {@code part} into the string at offset {@code from}, padding with zeros if necessary,
    * and replies with the new length.
    */
-  private static Reply write(CommandCall call, byte[] found, long from, byte[] part) {
+  private static Reply write(CommandCall call, byte @Nullable [] found, long from, byte[] part) {
     call.checkSize(Math.min(from, Integer.MAX_VALUE) + part.length);
     byte[] before = found == null ? CommandCall.EMPTY : found;
     byte[] after = Arrays.copyOf(before, Math.max(before.length, (int) from + part.length));

@@ -9,6 +9,7 @@ import aitta.core.strong.row.Meter;
 import aitta.core.strong.row.Notice;
 import aitta.server.frontend.redis.channel.Channels;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The Raft state machine of strong buckets, with support for Redis commands. It passes Redis
@@ -30,7 +31,7 @@ public record CombinedExecutor(RedisCommandExecutor commands, Channels channels)
   }
 
   @Override
-  public Outcome respondDuring(Request running, Meter meter, Request other) {
+  public @Nullable Outcome respondDuring(Request running, Meter meter, Request other) {
     return RedisCommandExecutor.respondDuring(running, meter, other);
   }
 

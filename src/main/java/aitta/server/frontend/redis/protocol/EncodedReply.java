@@ -2,6 +2,7 @@ package aitta.server.frontend.redis.protocol;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /** Parses the RESP-encoded replies of a range leader, reading from front to back. */
 public final class EncodedReply {
@@ -28,7 +29,7 @@ public final class EncodedReply {
   }
 
   /** Reads a RESP2 bulk string. Returns null for a null reply. */
-  public byte[] bulk() {
+  public byte @Nullable [] bulk() {
     int length = (int) number();
     if (length < 0) {
       return null;

@@ -3,6 +3,7 @@ package aitta.server.frontend.redis.protocol;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parses inline commands, as typed into a terminal or sent by {@code redis-cli --pipe}. Arguments
@@ -22,7 +23,7 @@ public final class InlineCommand {
    * @param line the command, with one character per byte
    * @return null if a quote is not closed, or if a closing quote is not followed by a space
    */
-  public static List<byte[]> words(String line) {
+  public static @Nullable List<byte[]> words(String line) {
     List<byte[]> words = new ArrayList<>();
     StringBuilder word = null; // null between arguments
     char quote = 0; // the open quote character, or 0 outside quotes

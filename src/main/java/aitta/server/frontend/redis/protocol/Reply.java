@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The reply to a command. A reply is encoded only after all earlier replies on its connection have
@@ -28,7 +29,7 @@ public interface Reply {
   }
 
   /** Returns a bulk string reply, or a null reply if the value is null. */
-  static Reply of(byte[] value) {
+  static Reply of(byte @Nullable [] value) {
     return out -> out.bulk(value);
   }
 

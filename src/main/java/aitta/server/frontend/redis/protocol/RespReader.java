@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An incremental parser for client commands: RESP arrays, and inline commands as typed into a
@@ -126,7 +127,7 @@ public final class RespReader {
   /**
    * Returns the next command as its name followed by its arguments, or null if it is incomplete.
    */
-  public List<byte[]> next() throws MalformedException, TooLongException {
+  public @Nullable List<byte[]> next() throws MalformedException, TooLongException {
     try {
       return read();
     } finally {
@@ -140,7 +141,7 @@ public final class RespReader {
     }
   }
 
-  private List<byte[]> read() throws MalformedException, TooLongException {
+  private @Nullable List<byte[]> read() throws MalformedException, TooLongException {
     while (from < to) {
       if (missing == 0 && buffer[from] != '*') {
         String line = line("inline request");
@@ -234,7 +235,7 @@ public final class RespReader {
   }
 
   /** Consumes a line and returns it without its line ending, or null if the line is incomplete. */
-  private String line(String what) throws MalformedException {
+  private @Nullable String line(String what) throws MalformedException {
     int limit = Math.min(to, from + MAX_LINE);
     for (int i = from + searched; i < limit; i++) {
       if (buffer[i] == '\n') {

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +54,7 @@ public final class RespWriter {
    * against the meter, which this writer must have.
    */
   public void writeResultOf(Supplier<Reply> command) {
-    long start = meter.mark();
+    long start = Objects.requireNonNull(meter).mark();
     long keptBesides = meter.kept() - fullSize;
     Reply reply = command.get();
     mark = meter.mark();
@@ -161,7 +162,7 @@ public final class RespWriter {
   }
 
   /** Writes a bulk string, or a null reply if the value is null. */
-  public void bulk(byte[] value) {
+  public void bulk(byte @Nullable [] value) {
     if (value == null) {
       nil();
       return;

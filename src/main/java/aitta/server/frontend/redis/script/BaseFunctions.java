@@ -1,6 +1,7 @@
 package aitta.server.frontend.redis.script;
 
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 import org.luaj.vm2.LuaClosure;
 import org.luaj.vm2.LuaError;
 import org.luaj.vm2.LuaNumber;
@@ -131,7 +132,7 @@ final class BaseFunctions {
             : error);
   }
 
-  private static Varargs attempt(LuaValue work, Varargs arguments, LuaValue handler) {
+  private static Varargs attempt(LuaValue work, Varargs arguments, @Nullable LuaValue handler) {
     ScriptExecution run = ScriptExecution.current();
     int frame = run.enter();
     try {

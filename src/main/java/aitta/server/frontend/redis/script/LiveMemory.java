@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.luaj.vm2.LuaClosure;
 import org.luaj.vm2.LuaNumber;
 import org.luaj.vm2.LuaString;
@@ -41,25 +42,22 @@ final class LiveMemory {
     this.meter = meter;
   }
 
-  /** Adds roots, or does nothing if they are null. */
-  void addAll(LuaValue[] values) {
+  void addAll(LuaValue @Nullable [] values) {
     for (int i = 0; values != null && i < values.length; i++) {
       bytes += REFERENCE_BYTES;
       add(values[i]);
     }
   }
 
-  /** Adds roots, or does nothing if they are null. */
-  void addAll(Varargs values) {
+  void addAll(@Nullable Varargs values) {
     int count = values == null ? 0 : values.narg();
-    for (int i = 1; i <= count; i++) {
+    for (int i = 1; values != null && i <= count; i++) {
       bytes += REFERENCE_BYTES;
       add(values.arg(i));
     }
   }
 
-  /** Adds a root, or does nothing if it is null. */
-  void add(LuaValue value) {
+  void add(@Nullable LuaValue value) {
     if (++steps % 1024 == 0) {
       meter.checkTime();
     }

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.luaj.vm2.LuaInteger;
 import org.luaj.vm2.LuaString;
 import org.luaj.vm2.LuaValue;
@@ -144,7 +145,7 @@ final class NumberText {
     return (number.signum() < 0 ? "-" : "") + digits + "e" + size + Math.abs(exponent);
   }
 
-  private static String special(double number) {
+  private static @Nullable String special(double number) {
     return Double.isNaN(number)
         ? "nan"
         : Double.isInfinite(number) ? number > 0 ? "inf" : "-inf" : null;

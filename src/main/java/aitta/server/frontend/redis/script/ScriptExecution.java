@@ -6,8 +6,10 @@ import aitta.server.frontend.redis.protocol.Reply;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.luaj.vm2.Lua;
 import org.luaj.vm2.LuaClosure;
 import org.luaj.vm2.LuaError;
@@ -50,7 +52,7 @@ final class ScriptExecution extends DebugLib {
 
   private static final ThreadLocal<ScriptExecution> CURRENT = new ThreadLocal<>();
 
-  private final Host host;
+  private final @Nullable Host host;
   private final Meter meter;
   private final LuaClosure[] functions = new LuaClosure[MAX_DEPTH];
   private final LuaValue[][] stacks = new LuaValue[MAX_DEPTH][];
@@ -60,9 +62,9 @@ final class ScriptExecution extends DebugLib {
   private final Varargs[] lastResults = new Varargs[MAX_DEPTH];
   private final Varargs[] tailArguments = new Varargs[MAX_DEPTH];
   private final Deque<Varargs> libraryArguments = new ArrayDeque<>();
-  private Varargs pendingTailArguments; // of a tail call whose callee has not started yet
+  private @Nullable Varargs pendingTailArguments; // of a tail call whose callee has not started yet
   private Random random = new Random();
-  private LuaValue globals;
+  private @Nullable LuaValue globals;
   private boolean allowsSparseArrays;
   private int protocol = 2;
   private int depth;
@@ -71,7 +73,7 @@ final class ScriptExecution extends DebugLib {
   private long liveBytes; // the result of the last measurement, which is declared to the meter
   private long measureAtBytes;
 
-  ScriptExecution(Host host, Meter meter) {
+  ScriptExecution(@Nullable Host host, Meter meter) {
     this.host = host;
     this.meter = meter;
     this.mark = meter.mark();
@@ -92,7 +94,7 @@ final class ScriptExecution extends DebugLib {
   }
 
   LuaValue globals() {
-    return globals;
+    return Objects.requireNonNull(globals);
   }
 
   void globals(LuaValue chosen) {
@@ -132,7 +134,7 @@ final class ScriptExecution extends DebugLib {
       throw new LuaError("stack overflow");
     }
     try {
-      return host.run(command, protocol);
+      return Objects.requireNonNull(host).run(command, protocol);
     } catch (RuntimeException e) { // rethrown as an Error, which Lua's pcall cannot catch
       throw new ScriptAbortedError(e);
     } catch (StackOverflowError e) { // The command may be half done, so the script must stop.
@@ -209,7 +211,7 @@ final class ScriptExecution extends DebugLib {
       live.addAll(tailArguments[i]);
     }
     libraryArguments.forEach(live::addAll);
-    live.add(globals.rawget("KEYS"));
+    live.add(Objects.requireNonNull(globals).rawget("KEYS"));
     live.add(globals.rawget("ARGV"));
     long bytes = live.total();
     meter.discardSince(mark);
@@ -237,7 +239,8 @@ final class ScriptExecution extends DebugLib {
   }
 
   @Override
-  public void onCall(LuaClosure function, Varargs arguments, LuaValue[] stack) {
+  public void onCall(
+      @Nullable LuaClosure function, @Nullable Varargs arguments, LuaValue @Nullable [] stack) {
     if (depth == MAX_DEPTH) {
       throw new LuaError("stack overflow");
     }

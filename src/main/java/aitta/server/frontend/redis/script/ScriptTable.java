@@ -1,5 +1,6 @@
 package aitta.server.frontend.redis.script;
 
+import org.jspecify.annotations.Nullable;
 import org.luaj.vm2.LuaInteger;
 import org.luaj.vm2.LuaTable;
 import org.luaj.vm2.LuaValue;
@@ -19,7 +20,7 @@ final class ScriptTable extends LuaTable {
   private static final int HASH_SLOT_BYTES = 48;
 
   private int constructedLength;
-  private Object lastMark;
+  private @Nullable Object lastMark;
 
   ScriptTable() {}
 

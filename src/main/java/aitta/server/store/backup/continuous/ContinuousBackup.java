@@ -31,6 +31,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,16 +68,15 @@ public final class ContinuousBackup implements AutoCloseable {
    * @param savedUntil the time of the last incremental backup, or null before the first
    * @param number the sequence number of the last incremental backup that wrote a file
    * @param bytes the size of the last incremental backup
-   * @param failure the reason why the last incremental backup failed, or null if it succeeded
    */
   private record Progress(
       String name,
       Instant begun,
-      Instant savedUntil,
+      @Nullable Instant savedUntil,
       long number,
       long bytes,
       Map<Integer, SavedPosition> places,
-      String failure) {
+      @Nullable String failure) {
     /** Returns the time after which writes may be missing from the backup. */
     Instant unsavedFrom() {
       return savedUntil == null ? begun : savedUntil;
@@ -95,14 +95,14 @@ public final class ContinuousBackup implements AutoCloseable {
 
   private final BackupStorage root;
   private final NodeIdentity identity;
-  private final Supplier<BackupSchedule> schedules;
+  private final Supplier<@Nullable BackupSchedule> schedules;
   private final Source source;
   private final Clock clock;
   private final ScheduledExecutorService backupThread = thread("aitta-backup-saving");
   private final ScheduledExecutorService compactionThread = thread("aitta-backup-compaction");
   private final ScheduledExecutorService watchdogThread = thread("aitta-backup-watchdog");
   private final Instant started;
-  private volatile Progress progress; // Null while no continuous backup is scheduled.
+  private volatile @Nullable Progress progress; // Null while no continuous backup is scheduled.
 
   /** Damage that compaction has found and the backup thread has not handled yet. */
   private final AtomicReference<BackupDamagedException> damage = new AtomicReference<>();
@@ -111,30 +111,29 @@ public final class ContinuousBackup implements AutoCloseable {
    * Describes the most recent loss of backup files for the operator, or is null if no file was
    * lost.
    */
-  private volatile String loss;
+  private volatile @Nullable String loss;
 
   private volatile boolean isCompactionFailing;
 
   // Whether tombstone garbage collection has asked for a backup ahead of the schedule.
   private volatile boolean isAwaited;
 
-  private String compactedName; // The name of the backup that was compacted last.
+  private @Nullable String compactedName; // The name of the backup that was compacted last.
   // The backup's sequence number at the last compaction. Only the compaction thread uses it.
   private long compacted;
   // Null until the folder has been read. Only the backup thread changes saver and due.
-  private volatile IncrementSaver saver;
+  private volatile @Nullable IncrementSaver saver;
   private Instant due = Instant.EPOCH;
 
   /**
    * Creates the service, which stays idle until {@link #start} is called.
    *
    * @param root the folder that holds all backups
-   * @param schedules supplies the current schedule, or null if there is none
    */
   public ContinuousBackup(
       BackupStorage root,
       NodeIdentity identity,
-      Supplier<BackupSchedule> schedules,
+      Supplier<@Nullable BackupSchedule> schedules,
       Source source,
       Clock clock) {
     this.root = root;
@@ -250,7 +249,7 @@ public final class ContinuousBackup implements AutoCloseable {
       saver.startNewBase();
     }
     saver.save();
-    source.history().continuousSaved(name, saver.savedUntil());
+    source.history().continuousSaved(name, Objects.requireNonNull(saver.savedUntil()));
   }
 
   private IncrementFolder folder(String name) {
@@ -269,9 +268,9 @@ public final class ContinuousBackup implements AutoCloseable {
       compacted = 0;
       isCompactionFailing = false;
     }
-    boolean isWorthIt =
-        now != null && now.number() >= compacted + IncrementCompaction.DEFAULT_WIDTH;
-    if (schedule != null && isWorthIt) {
+    if (schedule != null
+        && now != null
+        && now.number() >= compacted + IncrementCompaction.DEFAULT_WIDTH) {
       try {
         IncrementFolder folder = folder(now.name());
         new IncrementCompaction(
@@ -330,7 +329,7 @@ public final class ContinuousBackup implements AutoCloseable {
   }
 
   /** Returns how far the eventual data of a range is backed up, or null if that is unknown. */
-  private SavedPosition savedPosition(int range) {
+  private @Nullable SavedPosition savedPosition(int range) {
     Progress now = progress;
     return now == null ? null : now.places().get(SavedPosition.part(range, false));
   }
@@ -339,7 +338,7 @@ public final class ContinuousBackup implements AutoCloseable {
    * Returns the time since the last successful incremental backup, or null if no continuous backup
    * is scheduled.
    */
-  public Duration age() {
+  public @Nullable Duration age() {
     BackupHistory.Latest latest = source.history().latest();
     return latest.continuous() == null
         ? null
@@ -375,7 +374,7 @@ public final class ContinuousBackup implements AutoCloseable {
    * Returns this node's progress in the named backup, or null unless that is the scheduled
    * continuous backup. Never blocks.
    */
-  public BackupReport.Node report(String name) {
+  public BackupReport.@Nullable Node report(String name) {
     BackupSchedule schedule = schedules.get();
     if (schedule == null || !schedule.name().equals(name)) {
       return null;
@@ -388,13 +387,9 @@ public final class ContinuousBackup implements AutoCloseable {
     return share(folder, now.failure() == null ? State.RUNNING : State.FAILED, now);
   }
 
-  /**
-   * Builds this node's entry in the backup report.
-   *
-   * @param now the current progress, or null if it is unknown
-   */
-  private BackupReport.Node share(IncrementFolder folder, State state, Progress now) {
-    boolean isSaved = now != null && now.savedUntil() != null;
+  /** Builds this node's entry in the backup report. */
+  private BackupReport.Node share(IncrementFolder folder, State state, @Nullable Progress now) {
+
     return new BackupReport.Node(
         identity.node(),
         state,
@@ -402,7 +397,7 @@ public final class ContinuousBackup implements AutoCloseable {
         now == null ? 0 : now.bytes(),
         folder.storage().toString(),
         now == null ? null : now.failure() == null ? loss : now.failure(),
-        isSaved ? now.savedUntil().toString() : null,
+        now != null && now.savedUntil() != null ? now.savedUntil().toString() : null,
         null);
   }
 

@@ -15,9 +15,11 @@ import aitta.server.strong.table.StrongRowNames;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a chain of one node's consecutive backup files as if they were a single file. Not
@@ -98,7 +100,7 @@ final class IncrementChain implements AutoCloseable {
    *
    * @param part identifies the range and the engine; see {@link SavedPosition#part(int, boolean)}
    */
-  Replica replica(int part) throws IOException {
+  @Nullable Replica replica(int part) throws IOException {
     List<IncrementReader> found = new ArrayList<>();
     boolean isWhole = false;
     SavedRounds rounds = null;
@@ -108,20 +110,20 @@ final class IncrementChain implements AutoCloseable {
         continue;
       }
       if (rounds == null) {
-        rounds = new SavedRounds(reader.section().collections());
+        rounds = new SavedRounds(Objects.requireNonNull(reader.section()).collections());
       }
       for (Section section : sections) {
         rounds.add(section.collections(), section.forgotten());
       }
       if (!isWhole) {
         found.add(reader);
-        isWhole = reader.section().isWhole();
+        isWhole = Objects.requireNonNull(reader.section()).isWhole();
       }
     }
     if (rounds == null) {
       return null;
     }
-    long collections = found.get(0).section().collections();
+    long collections = Objects.requireNonNull(found.get(0).section()).collections();
     long era = found.get(0).section().era();
     SavedRows rows =
         new MergedRows(
@@ -187,17 +189,17 @@ final class IncrementChain implements AutoCloseable {
     private final SavedRows merged;
     private long lastChange; // The id of the current object's last change.
     // An object's row, held back until one of the object's fields turns out to be live.
-    private Found object;
+    private @Nullable Found object;
     // The field to return on the next call, after the row of its object has been returned.
-    private Found field;
-    private Found shown;
+    private @Nullable Found field;
+    private @Nullable Found shown;
 
     StrongRows(SavedRows merged) {
       this.merged = merged;
     }
 
     @Override
-    public byte[] next() throws IOException {
+    public byte @Nullable [] next() throws IOException {
       shown = field;
       field = null;
       while (shown == null) {
@@ -221,7 +223,7 @@ final class IncrementChain implements AutoCloseable {
 
     @Override
     public Siblings siblings() {
-      return shown.siblings;
+      return Objects.requireNonNull(shown).siblings;
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -73,7 +74,8 @@ record IncrementCompaction(IncrementFolder folder, int ranges, Duration keep, in
     for (long saves = width; saves <= (long) width * width; saves *= width) {
       for (long from : byStart.keySet()) {
         long to = from + saves;
-        boolean isMerged = byStart.get(from).stream().anyMatch(one -> one.to() >= to);
+        boolean isMerged =
+            Objects.requireNonNull(byStart.get(from)).stream().anyMatch(one -> one.to() >= to);
         if (from >= base && from % saves == 0 && !isMerged) {
           List<Increment> some = Increment.path(byStart, from, to, Instant.MAX);
           if (!some.isEmpty() && some.get(some.size() - 1).to() == to) {

@@ -11,9 +11,11 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The folder of one node's files in a backup: {@code <storage>/<backup>/<node>}. */
 public record IncrementFolder(BackupStorage storage) {
@@ -103,7 +105,7 @@ public record IncrementFolder(BackupStorage storage) {
    *
    * @return null if nothing can be restored
    */
-  TimeSpan span() throws IOException {
+  @Nullable TimeSpan span() throws IOException {
     List<Increment> all = new ArrayList<>();
     for (Increment one : list()) {
       if (one.isMarker() || isFinished(one)) {
@@ -117,7 +119,7 @@ public record IncrementFolder(BackupStorage storage) {
    * Like {@link #span}, but opens at most the files that restore the latest state, and assumes that
    * the others are complete. A folder can hold many thousands of files.
    */
-  TimeSpan spanByFileNames(List<Increment> files) throws IOException {
+  @Nullable TimeSpan spanByFileNames(List<Increment> files) throws IOException {
     List<Increment> all = new ArrayList<>(files);
     if (!storage.hidesUnfinishedFiles()) {
       path(all, Instant.MAX); // Removes the file that is still being written.
@@ -125,7 +127,7 @@ public record IncrementFolder(BackupStorage storage) {
     return spanOf(all);
   }
 
-  private static TimeSpan spanOf(List<Increment> all) {
+  private static @Nullable TimeSpan spanOf(List<Increment> all) {
     all.sort(Comparator.comparingLong(Increment::to));
     NavigableMap<Long, Instant> restorable = new TreeMap<>(); // Keyed by Increment.to.
     for (Increment one : all) {
@@ -147,7 +149,7 @@ public record IncrementFolder(BackupStorage storage) {
             .filter(one -> one.isMarker() && one.to() == last)
             .map(Increment::until)
             .reduce(restorable.get(last), (one, other) -> one.isAfter(other) ? one : other);
-    return new TimeSpan(restorable.get(first), until);
+    return new TimeSpan(Objects.requireNonNull(restorable.get(first)), until);
   }
 
   /** Describes the {@link #span} for an error message. */

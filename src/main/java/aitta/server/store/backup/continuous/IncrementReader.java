@@ -25,7 +25,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
+import java.util.Objects;
 import org.apache.commons.io.function.IOSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Sequentially reads a file that {@link IncrementWriter} wrote. Not thread-safe. */
 final class IncrementReader implements AutoCloseable {
@@ -42,8 +44,8 @@ final class IncrementReader implements AutoCloseable {
   private final String file; // The path or URL.
   private final InputStream raw;
   private final IncrementHeader header;
-  private DataInputStream in;
-  private Section section; // Null after the last section.
+  private @Nullable DataInputStream in;
+  private @Nullable Section section; // Null after the last section.
   private boolean isInSection;
   private int unread; // The bytes of the current block that follow the row name.
 
@@ -64,7 +66,7 @@ final class IncrementReader implements AutoCloseable {
       throw new BackupDamagedException(file + " is missing");
     }
     try {
-      header = reading(this::readHeader);
+      header = Objects.requireNonNull(reading(this::readHeader));
       nextSection();
     } catch (IOException | RuntimeException | LinkageError e) {
       (in == null ? raw : in).close();
@@ -110,7 +112,7 @@ final class IncrementReader implements AutoCloseable {
 
   private byte[] block(int length) throws IOException {
     checkLength(length);
-    byte[] block = in.readNBytes(length);
+    byte[] block = Objects.requireNonNull(in).readNBytes(length);
     if (block.length < length) {
       throw new EOFException();
     }
@@ -118,7 +120,7 @@ final class IncrementReader implements AutoCloseable {
   }
 
   /** Runs a read whose failure is reported as damage, unless the object store has failed. */
-  private <T> T reading(IOSupplier<T> reading) throws IOException {
+  private <T> @Nullable T reading(IOSupplier<T> reading) throws IOException {
     try {
       return reading.get();
     } catch (BackupDamagedException | BackupFormatException | StorageFailedException e) {
@@ -135,7 +137,7 @@ final class IncrementReader implements AutoCloseable {
   }
 
   /** Returns the current section, or null after the last one. */
-  Section section() {
+  @Nullable Section section() {
     return section;
   }
 
@@ -148,8 +150,8 @@ final class IncrementReader implements AutoCloseable {
     isInSection = section != null;
   }
 
-  private Section readSection() throws IOException {
-    int length = in.readInt();
+  private @Nullable Section readSection() throws IOException {
+    int length = Objects.requireNonNull(in).readInt();
     if (length != 0) {
       return ColdFormat.RECORDS.decode(block(length), Section.class);
     }
@@ -159,15 +161,15 @@ final class IncrementReader implements AutoCloseable {
     return null;
   }
 
-  private byte[] nextRow() throws IOException {
+  private byte @Nullable [] nextRow() throws IOException {
     return isInSection ? reading(this::readRow) : null;
   }
 
   /**
    * Reads only the name of the next row, because a merge has a current row in each of its files.
    */
-  private byte[] readRow() throws IOException {
-    in.skipNBytes(unread);
+  private byte @Nullable [] readRow() throws IOException {
+    Objects.requireNonNull(in).skipNBytes(unread);
     unread = 0;
     int length = in.readInt();
     isInSection = length != 0;
@@ -203,13 +205,13 @@ final class IncrementReader implements AutoCloseable {
     SavedRows keys =
         new SavedRows() {
           @Override
-          public byte[] next() throws IOException {
+          public byte @Nullable [] next() throws IOException {
             return nextRow();
           }
 
           @Override
           public Siblings siblings() throws IOException {
-            return reading(IncrementReader.this::readSiblings);
+            return Objects.requireNonNull(reading(IncrementReader.this::readSiblings));
           }
 
           @Override
@@ -217,11 +219,12 @@ final class IncrementReader implements AutoCloseable {
         };
     // A stored key was written after the collection or has survived it, so it comes first.
     return new MergedRows(
-        List.of(keys, MemoryRows.forgotten(section.forgotten())), MergedRows::newestFirst);
+        List.of(keys, MemoryRows.forgotten(Objects.requireNonNull(section).forgotten())),
+        MergedRows::newestFirst);
   }
 
   @Override
   public void close() throws IOException {
-    in.close();
+    Objects.requireNonNull(in).close();
   }
 }

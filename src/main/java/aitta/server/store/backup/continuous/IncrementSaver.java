@@ -23,8 +23,10 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -80,7 +82,7 @@ final class IncrementSaver {
    * @param savedRound the last round of tombstone garbage collection that earlier files record
    */
   private record Change(
-      LiveReplica replica, Section section, SavedPosition saved, long savedRound) {}
+      LiveReplica replica, Section section, @Nullable SavedPosition saved, long savedRound) {}
 
   private final IncrementFolder folder;
   private final Source source;
@@ -92,9 +94,11 @@ final class IncrementSaver {
   // The start time of the last backup. The files contain every earlier write.
   private Instant startedAt;
   private boolean hasBase; // If false, the next backup writes all data.
-  private IncrementHeader lastHeader; // The header of the last file; set if hasBase is true.
+  private @Nullable IncrementHeader
+      lastHeader; // The header of the last file; set if hasBase is true.
   private long bytes; // The size of the last backup.
-  private Increment mark; // The marker file that records that nothing has changed, or null.
+  private @Nullable Increment
+      mark; // The marker file that records that nothing has changed, or null.
 
   /**
    * The files from which the latest state is restored. The first file holds all data, and each
@@ -106,7 +110,7 @@ final class IncrementSaver {
   private int lastChecked; // The index of the file in the chain that was checked last.
 
   /** The time in the name of the last file whose writing failed, or null after a success. */
-  private Instant failedAt;
+  private @Nullable Instant failedAt;
 
   /**
    * Opens a backup folder and resumes after its last incremental backup.
@@ -207,7 +211,7 @@ final class IncrementSaver {
    * Returns the time of the last incremental backup, or null if no usable file with all data (a
    * base) exists yet.
    */
-  Instant savedUntil() {
+  @Nullable Instant savedUntil() {
     return hasBase ? savedUntil : null;
   }
 
@@ -313,7 +317,8 @@ final class IncrementSaver {
 
   /** Returns whether the last file has the current members and bucket properties. */
   private boolean isHeaderCurrent() {
-    List<String> members = source.manifest(lastHeader.fileName(), startedAt).members();
+    List<String> members =
+        source.manifest(Objects.requireNonNull(lastHeader).fileName(), startedAt).members();
     return members.equals(lastHeader.manifest().members())
         && Arrays.equals(source.secrets().settings(), lastHeader.secrets().settings());
   }
@@ -341,22 +346,20 @@ final class IncrementSaver {
   /**
    * Determines which keys of a replica to back up. All keys are needed if the replica is new, or if
    * garbage collection may have removed keys whose deletion no backup file records.
-   *
-   * @return null if the replica has not changed
    */
-  private static Change change(LiveReplica replica, SavedPosition saved) {
+  private static @Nullable Change change(LiveReplica replica, @Nullable SavedPosition saved) {
     SavedPosition now = replica.position();
     boolean isNew =
         saved == null || saved.taken() != now.taken() || saved.collections() > now.collections();
-    long savedRound = isNew ? 0 : saved.collections();
+    long savedRound = isNew ? 0 : Objects.requireNonNull(saved).collections();
     SavedRounds rounds = roundsAfter(savedRound, replica);
     List<DeadKey> forgotten = rounds.keysOf(now.collections());
     boolean isWhole = isNew || !rounds.hasAllAfter(savedRound);
-    Iterable<byte[]> names = isWhole ? null : replica.changedSince(saved);
+    Iterable<byte[]> names = isWhole ? null : replica.changedSince(Objects.requireNonNull(saved));
     if (names != null
         && !names.iterator().hasNext()
         && forgotten.isEmpty()
-        && saved.isPartial() == now.isPartial()) {
+        && Objects.requireNonNull(saved).isPartial() == now.isPartial()) {
       return null;
     }
     long state = SavedPosition.isStrong(now.part()) ? now.next() : now.collections();
@@ -409,14 +412,16 @@ final class IncrementSaver {
   /** Looks up the changes again, because those of all replicas together might not fit in memory. */
   private void write(Change change, IncrementWriter writer) throws IOException {
     LiveReplica replica = change.replica();
-    SavedRounds rounds = snapshots.read(() -> roundsAfter(change.savedRound(), replica));
+    SavedRounds rounds =
+        Objects.requireNonNull(snapshots.read(() -> roundsAfter(change.savedRound(), replica)));
     writer.begin(change.section(), rounds);
     if (change.saved() == null) {
       snapshots.visit(replica, null, writer::write);
     } else {
       CollectedKeysWriter merged =
           new CollectedKeysWriter(writer, rounds.rowsAfter(change.savedRound()));
-      Iterable<byte[]> names = snapshots.read(() -> replica.changedSince(change.saved()));
+      Iterable<byte[]> names =
+          snapshots.read(() -> replica.changedSince(Objects.requireNonNull(change.saved())));
       snapshots.visit(replica, names, merged::write);
       merged.writeCollectedBefore(null);
     }
@@ -430,7 +435,7 @@ final class IncrementSaver {
   private static final class CollectedKeysWriter {
     private final IncrementWriter writer;
     private final SavedRows collected;
-    private byte[] next; // Null after the last collected key.
+    private byte @Nullable [] next; // Null after the last collected key.
 
     CollectedKeysWriter(IncrementWriter writer, SavedRows collected) throws IOException {
       this.writer = writer;
@@ -449,7 +454,7 @@ final class IncrementSaver {
     }
 
     /** Writes the collected keys that precede a row, or all remaining ones if the row is null. */
-    void writeCollectedBefore(byte[] row) throws IOException {
+    void writeCollectedBefore(byte @Nullable [] row) throws IOException {
       while (next != null && (row == null || Arrays.compareUnsigned(next, row) < 0)) {
         writer.write(next, collected.siblings());
         next = collected.next();

@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the files that one node contributed to a backup, as of a given point in time. Not
@@ -50,7 +51,7 @@ public final class IncrementShare implements AutoCloseable {
    * @return null if the node had written no backup by then
    * @throws BackupDamagedException if a required file is missing or damaged
    */
-  public static IncrementShare open(BackupStorage share, Instant at) throws IOException {
+  public static @Nullable IncrementShare open(BackupStorage share, Instant at) throws IOException {
     IncrementFolder folder = new IncrementFolder(share);
     List<Increment> all = new ArrayList<>(folder.list());
     List<Increment> path = folder.path(all, at);
@@ -70,7 +71,7 @@ public final class IncrementShare implements AutoCloseable {
    * Returns the manifest of a node's first file in a continuous backup, or null if that file is
    * unfinished or has been compacted away.
    */
-  public static Manifest first(BackupStorage share) throws IOException {
+  public static @Nullable Manifest first(BackupStorage share) throws IOException {
     IncrementFolder folder = new IncrementFolder(share);
     for (Increment one : folder.list()) {
       if (one.isFirst() && folder.isComplete(one)) {

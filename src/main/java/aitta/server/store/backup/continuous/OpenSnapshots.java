@@ -4,6 +4,7 @@ import aitta.server.cluster.engine.LiveReplica;
 import java.io.IOException;
 import java.util.List;
 import org.apache.commons.io.function.IOSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the snapshots of replicas that an incremental backup is writing. A snapshot keeps deleted
@@ -33,7 +34,7 @@ final class OpenSnapshots {
    *
    * @throws IOException if they have been closed
    */
-  <T> T read(IOSupplier<T> read) throws IOException {
+  <T> @Nullable T read(IOSupplier<T> read) throws IOException {
     beginRead();
     try {
       return read.get();
@@ -43,7 +44,7 @@ final class OpenSnapshots {
   }
 
   /** Runs {@link LiveReplica#visit} as a series of reads, between which the visitor may block. */
-  void visit(LiveReplica replica, Iterable<byte[]> names, LiveReplica.Visitor visitor)
+  void visit(LiveReplica replica, @Nullable Iterable<byte[]> names, LiveReplica.Visitor visitor)
       throws IOException {
     beginRead();
     try {

@@ -13,8 +13,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives a continuous backup access to all replicas of a running node.
@@ -46,7 +48,8 @@ record StoredReplicas(ContinuousBackup.Source node, NodeIdentity identity, Strin
       tables(marks.keySet())
           .forEach(
               (part, table) -> {
-                LiveReplica replica = open(table, marks.get(table), saved.get(part));
+                LiveReplica replica =
+                    open(table, Objects.requireNonNull(marks.get(table)), saved.get(part));
                 if (replica != null) {
                   changed.add(replica);
                 }
@@ -58,7 +61,7 @@ record StoredReplicas(ContinuousBackup.Source node, NodeIdentity identity, Strin
     }
   }
 
-  private LiveReplica open(TableId table, TableMark mark, SavedPosition saved) {
+  private @Nullable LiveReplica open(TableId table, TableMark mark, @Nullable SavedPosition saved) {
     return table.kind() == TableId.RAFT_LOG
         ? StrongLiveReplica.open(node.rows(), table, mark, saved)
         : EventualLiveReplica.open(node.rows(), table, mark, saved);

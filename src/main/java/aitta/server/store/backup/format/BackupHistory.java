@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +27,10 @@ public final class BackupHistory {
    * @param completeMillis the start of the last complete one-time backup, or 0
    */
   public record Latest(
-      String continuous, long savedMillis, String incomplete, long completeMillis) {}
+      @Nullable String continuous,
+      long savedMillis,
+      @Nullable String incomplete,
+      long completeMillis) {}
 
   private final Path file;
   private volatile Latest latest = new Latest(null, 0, null, 0);
@@ -45,7 +49,7 @@ public final class BackupHistory {
     return latest;
   }
 
-  public synchronized void continuousSaved(String name, Instant until) {
+  public synchronized void continuousSaved(@Nullable String name, Instant until) {
     keep(new Latest(name, until.toEpochMilli(), latest.incomplete(), latest.completeMillis()));
   }
 

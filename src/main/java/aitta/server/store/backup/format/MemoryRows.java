@@ -8,12 +8,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Collects keys of eventual buckets in memory, so that they can be read once, in row order. */
 public final class MemoryRows implements SavedRows {
   private final NavigableMap<byte[], Siblings> rows = new TreeMap<>(Arrays::compareUnsigned);
-  private Map.Entry<byte[], Siblings> current;
+  private Map.@Nullable Entry<byte[], Siblings> current;
 
   /**
    * Builds rows for the keys that tombstone garbage collection has removed. Each row has a causal
@@ -34,14 +36,14 @@ public final class MemoryRows implements SavedRows {
   }
 
   @Override
-  public byte[] next() {
+  public byte @Nullable [] next() {
     current = rows.pollFirstEntry();
     return current == null ? null : current.getKey();
   }
 
   @Override
   public Siblings siblings() {
-    return current.getValue();
+    return Objects.requireNonNull(current).getValue();
   }
 
   @Override

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.BinaryOperator;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Merges several sorted sources of the same range into one iterator that returns each key once.
@@ -44,7 +45,7 @@ public final class MergedRows implements SavedRows {
   }
 
   @Override
-  public byte[] next() throws IOException {
+  public byte @Nullable [] next() throws IOException {
     for (int source : taken) {
       byte[] row = sources.get(source).next();
       if (row != null) {

@@ -6,6 +6,7 @@ import aitta.core.strong.SavedObjects;
 import aitta.core.version.Siblings;
 import java.io.IOException;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Iterates over the keys in a backup, in row order. Not thread-safe. */
 public interface SavedRows extends AutoCloseable {
@@ -14,7 +15,7 @@ public interface SavedRows extends AutoCloseable {
    *
    * @return the key's row name, or null after the last key
    */
-  byte[] next() throws IOException;
+  byte @Nullable [] next() throws IOException;
 
   /**
    * Returns the siblings of the current key. They have no versions if the backup only records that

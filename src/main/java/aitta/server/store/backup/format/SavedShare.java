@@ -22,10 +22,12 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.commons.io.function.IORunnable;
 import org.apache.commons.io.function.IOSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the RocksDB checkpoints from which a node writes its share of a one-time backup. Not
@@ -40,7 +42,7 @@ public final class SavedShare implements AutoCloseable {
     @Override
     public SavedRows rows() throws IOException {
       TableScan scan = share.reading(() -> state.scan(table, RowNames.FIRST_KEY, null));
-      return new Rows(share, scan);
+      return new Rows(share, Objects.requireNonNull(scan));
     }
 
     @Override
@@ -51,13 +53,13 @@ public final class SavedShare implements AutoCloseable {
 
   private record Rows(SavedShare share, TableScan scan) implements SavedRows {
     @Override
-    public byte[] next() throws IOException {
+    public byte @Nullable [] next() throws IOException {
       return share.reading(() -> scan.next() ? scan.row() : null);
     }
 
     @Override
     public Siblings siblings() throws IOException {
-      return share.reading(() -> SiblingsFormat.decode(scan.value()));
+      return Objects.requireNonNull(share.reading(() -> SiblingsFormat.decode(scan.value())));
     }
 
     @Override
@@ -72,7 +74,7 @@ public final class SavedShare implements AutoCloseable {
   private final List<CheckpointReader> states = new ArrayList<>();
   private final List<Replica> replicas = new ArrayList<>();
   private final Map<Integer, SavedRaftLog> logs = new TreeMap<>(); // The best log of each range.
-  private SavedHints hints;
+  private @Nullable SavedHints hints;
 
   private SavedShare(Path folder, Manifest manifest, ClusterSecrets secrets) {
     this.folder = folder;
@@ -167,7 +169,7 @@ public final class SavedShare implements AutoCloseable {
    */
   public void visitForJoin(int range, SavedObjects.Visitor<IOException> visitor)
       throws IOException {
-    read(() -> logs.get(range).visitForJoin(visitor));
+    read(() -> Objects.requireNonNull(logs.get(range)).visitForJoin(visitor));
   }
 
   /**
@@ -181,14 +183,14 @@ public final class SavedShare implements AutoCloseable {
 
   /** Visits the hints that the node stores for the keys of a range. */
   public void hints(int range, SavedHints.Visitor<IOException> visitor) throws IOException {
-    read(() -> hints.visit(range, visitor));
+    read(() -> Objects.requireNonNull(hints).visit(range, visitor));
   }
 
   /**
    * Runs a read, and reports any storage failure as a {@link BackupDamagedException} that names the
    * folder.
    */
-  private <T> T reading(IOSupplier<T> reading) throws IOException {
+  private <T> @Nullable T reading(IOSupplier<T> reading) throws IOException {
     try {
       return reading.get();
     } catch (CorruptionException e) {

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,9 +54,8 @@ public record BackupCoordinator(ControlRequests nodes, BiConsumer<Duration, Runn
    * The result of starting a backup.
    *
    * @param report the backup's initial state, or null if it did not start
-   * @param conflict the reason why the backup did not start, or null if it started
    */
-  public record Started(BackupReport report, String conflict) {}
+  public record Started(@Nullable BackupReport report, @Nullable String conflict) {}
 
   /**
    * Starts a backup on all reachable nodes. The backup contains every write acknowledged before
@@ -87,7 +87,7 @@ public record BackupCoordinator(ControlRequests nodes, BiConsumer<Duration, Runn
    * Builds the response to a start request from the backup's first progress report. A null report
    * means that no node could start the backup.
    */
-  public static Started started(String name, BackupReport report) {
+  public static Started started(String name, @Nullable BackupReport report) {
     return new Started(
         report == null ? new BackupReport(name, State.FAILED, null, 0, List.of()) : report, null);
   }
@@ -130,7 +130,8 @@ public record BackupCoordinator(ControlRequests nodes, BiConsumer<Duration, Runn
         .thenApply(result -> merge(name, members, result));
   }
 
-  static BackupReport merge(String name, Set<NodeId> members, Map<NodeId, StepResponse> result) {
+  static @Nullable BackupReport merge(
+      String name, Set<NodeId> members, Map<NodeId, StepResponse> result) {
     List<BackupReport.Node> shares = new ArrayList<>();
     boolean known = false;
     List<String> recorded =
@@ -171,7 +172,7 @@ public record BackupCoordinator(ControlRequests nodes, BiConsumer<Duration, Runn
     return new BackupReport(name, overall(shares), started, bytes, shares);
   }
 
-  private static BackupReport.Node share(NodeId node, State state, String detail) {
+  private static BackupReport.Node share(NodeId node, State state, @Nullable String detail) {
     return new BackupReport.Node(node.value(), state, null, 0, null, detail);
   }
 
@@ -230,9 +231,9 @@ public record BackupCoordinator(ControlRequests nodes, BiConsumer<Duration, Runn
     unreachableNow.removeIf(nodes::isReachable);
     unreachableNow.stream()
         .filter(unreachable::contains)
-        .forEach(node -> answers.get(node).complete(null));
+        .forEach(node -> Objects.requireNonNull(answers.get(node)).complete(null));
     Set<NodeId> atWork = new TreeSet<>(answers.keySet());
-    atWork.removeIf(node -> answers.get(node).isDone());
+    atWork.removeIf(node -> Objects.requireNonNull(answers.get(node)).isDone());
     Set<NodeId> waiting = new TreeSet<>(answers.keySet());
     waiting.removeAll(atWork);
     Step step = new Step(name, null, null);
@@ -245,7 +246,8 @@ public record BackupCoordinator(ControlRequests nodes, BiConsumer<Duration, Runn
                 report.thenAccept(
                     result -> {
                       if (result != null && hasEnded(result)) {
-                        answers.get(node).complete(outcome(result.report()));
+                        Objects.requireNonNull(answers.get(node))
+                            .complete(outcome(result.report()));
                       }
                     }));
     checkLater(name, answers, unreachableNow);
@@ -257,7 +259,7 @@ public record BackupCoordinator(ControlRequests nodes, BiConsumer<Duration, Runn
         && (answer.report() == null || answer.report().state() != State.RUNNING);
   }
 
-  private static StepResponse outcome(BackupReport.Node share) {
+  private static StepResponse outcome(BackupReport.@Nullable Node share) {
     if (share == null) {
       return BackupSteps.failed("the node no longer has a record of the backup; start it again");
     }
@@ -284,11 +286,11 @@ public record BackupCoordinator(ControlRequests nodes, BiConsumer<Duration, Runn
     return answers;
   }
 
-  private static StepResponse parse(String document) {
+  private static @Nullable StepResponse parse(@Nullable String document) {
     try {
       return document == null ? null : BackupSteps.read(document, StepResponse.class);
     } catch (IOException e) {
-      return BackupSteps.failed(e.getMessage());
+      return BackupSteps.failed(String.valueOf(e.getMessage()));
     }
   }
 }

@@ -9,9 +9,11 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Defines the requests that the coordinating node sends for each step of a backup, and executes
@@ -37,7 +39,7 @@ public final class BackupSteps {
    *     checkpoint
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
-  record Step(String name, List<String> members, List<String> missing) {}
+  record Step(String name, @Nullable List<String> members, @Nullable List<String> missing) {}
 
   /**
    * A node's response to a backup step. All fields are null if the step succeeded.
@@ -50,7 +52,10 @@ public final class BackupSteps {
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record StepResponse(
-      String conflict, String failure, BackupReport.Node report, List<String> members) {
+      @Nullable String conflict,
+      @Nullable String failure,
+      BackupReport.@Nullable Node report,
+      @Nullable List<String> members) {
     static final StepResponse DONE = new StepResponse(null, null, null, null);
   }
 
@@ -62,7 +67,7 @@ public final class BackupSteps {
      * Returns this node's progress in the named backup, or null if this node does not know the
      * backup.
      */
-    NodeBackup.Status of(String backup) throws IOException;
+    NodeBackup.@Nullable Status of(String backup) throws IOException;
   }
 
   /**
@@ -92,7 +97,10 @@ public final class BackupSteps {
       }
       case FIRST_CHECKPOINT -> backup.firstCheckpoint(step.name());
       case SECOND_CHECKPOINT ->
-          backup.secondCheckpoint(step.name(), step.members(), step.missing());
+          backup.secondCheckpoint(
+              step.name(),
+              Objects.requireNonNull(step.members()),
+              Objects.requireNonNull(step.missing()));
       case STILL_RUNNING -> backup.keepWaiting(step.name());
       case ABORT -> backup.abort(step.name(), "the coordinating node aborted the backup");
       default -> {
@@ -102,7 +110,7 @@ public final class BackupSteps {
     return StepResponse.DONE;
   }
 
-  private static StepResponse respond(NodeBackup.Status status) {
+  private static StepResponse respond(NodeBackup.@Nullable Status status) {
     return status == null
         ? StepResponse.DONE
         : new StepResponse(
@@ -145,7 +153,7 @@ public final class BackupSteps {
     return Json.text(failed("the node is still starting; try again in a moment"));
   }
 
-  static StepResponse failed(String why) {
+  static StepResponse failed(@Nullable String why) {
     return new StepResponse(null, String.valueOf(why), null, null);
   }
 

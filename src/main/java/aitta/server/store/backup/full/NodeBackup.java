@@ -26,9 +26,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.commons.io.function.IORunnable;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -109,7 +111,7 @@ public final class NodeBackup {
   private final Set<String> busy = new HashSet<>();
   private final Map<String, BackupReport.Node> failures = BoundedMap.ofLastAdded(MAX_FAILURES);
   private final Map<String, Status> finished = BoundedMap.ofLastAdded(1);
-  private volatile Running running;
+  private volatile @Nullable Running running;
 
   public NodeBackup(
       BackupStorage root,
@@ -139,7 +141,7 @@ public final class NodeBackup {
    * Returns the time since the start of the last backup in which all members took part and this
    * node wrote its share, or null if there is none. Never blocks.
    */
-  public Duration age() {
+  public @Nullable Duration age() {
     long millis = source.history().latest().completeMillis();
     return millis == 0 ? null : Duration.ofMillis(clock.millis() - millis);
   }
@@ -163,7 +165,7 @@ public final class NodeBackup {
    * @return null on success, or the reason why another backup prevents this one
    * @throws IOException if this node cannot write the backup
    */
-  public String prepare(String name) throws IOException {
+  public @Nullable String prepare(String name) throws IOException {
     abortIfStalled();
     Running mine =
         new Running(name, retryingRoot.folder(name).folder(identity.node()), clock.instant());
@@ -275,7 +277,7 @@ public final class NodeBackup {
       throw new IOException(alreadyExists(mine.name));
     }
     before.discardUnfinished();
-    Path state = mine.checkpoints.get(0).getParent();
+    Path state = Objects.requireNonNull(mine.checkpoints.get(0).getParent());
     try (SavedShare data = SavedShare.open(state, mine.checkpoints, manifest, source.secrets())) {
       BaseFile.Progress progress =
           () -> {
@@ -320,20 +322,20 @@ public final class NodeBackup {
   }
 
   /** Returns this node's progress in a backup, or null if this node does not know the backup. */
-  public BackupReport.Node report(String name) throws IOException {
+  public BackupReport.@Nullable Node report(String name) throws IOException {
     Status status = status(name);
     return status == null ? null : status.report();
   }
 
   /** Like {@link #report}, but with the members of the ring at the time of the backup. */
-  public Status status(String name) throws IOException {
+  public @Nullable Status status(String name) throws IOException {
     abortIfStalled();
     BackupReport.Node known = known(name);
     return known != null ? new Status(known) : status(name, StoredShare.list(folder(name)));
   }
 
   /** Like {@link #status(String)}, but for a folder that has already been listed. */
-  public Status status(String name, StoredShare share) throws IOException {
+  public @Nullable Status status(String name, StoredShare share) throws IOException {
     StoredShare.Kind kind = share.kind();
     BackupReport.Node known = known(name); // The backup may have started since the listing.
     if (known != null) {
@@ -392,14 +394,18 @@ public final class NodeBackup {
    * Returns the state of a running or failed backup from memory, without accessing its folder.
    * Returns null for any other backup.
    */
-  private synchronized BackupReport.Node known(String name) {
+  private synchronized BackupReport.@Nullable Node known(String name) {
     return running != null && running.name.equals(name)
         ? node(State.RUNNING, running.started.toString(), 0, running.folder, null)
         : failures.get(name);
   }
 
   private BackupReport.Node node(
-      State state, String started, long bytes, BackupStorage folder, String detail) {
+      State state,
+      @Nullable String started,
+      long bytes,
+      BackupStorage folder,
+      @Nullable String detail) {
     return new BackupReport.Node(identity.node(), state, started, bytes, folder.toString(), detail);
   }
 

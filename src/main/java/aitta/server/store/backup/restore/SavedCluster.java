@@ -25,10 +25,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Read-only access to a whole backup. The backup consists of one folder of files per node, which is
@@ -59,7 +61,8 @@ public final class SavedCluster implements AutoCloseable {
    * @throws aitta.server.store.backup.format.BackupFormatException if another version of Aitta is
    *     needed to read the backup
    */
-  public static SavedCluster open(List<BackupStorage> folders, Instant at) throws IOException {
+  public static SavedCluster open(List<BackupStorage> folders, @Nullable Instant at)
+      throws IOException {
     SavedCluster cluster = new SavedCluster();
     List<BackupStorage> unused = new ArrayList<>();
     try {
@@ -94,7 +97,8 @@ public final class SavedCluster implements AutoCloseable {
     }
   }
 
-  private static IncrementShare open(StoredShare share, Instant at) throws IOException {
+  private static @Nullable IncrementShare open(StoredShare share, @Nullable Instant at)
+      throws IOException {
     if (at != null && share.kind() instanceof StoredShare.OneTime once) {
       throw new BackupDamagedException(
           "%s is a full backup taken at %s and cannot be restored to %s; omit --at"
@@ -109,7 +113,7 @@ public final class SavedCluster implements AutoCloseable {
    *
    * @param first null if the node has no such file, so that its data counts as missing
    */
-  private void addNewcomer(Manifest first, Instant at) {
+  private void addNewcomer(@Nullable Manifest first, @Nullable Instant at) {
     if (first != null && at != null) {
       Instant begun = Instant.parse(first.started());
       newcomers.put(first.node(), begun.isBefore(at) ? begun : at);
@@ -319,7 +323,9 @@ public final class SavedCluster implements AutoCloseable {
       }
     }
     if (best != null && best.isWhole()) {
-      in.visitObjects(range, (key, version) -> visitor.visit(new RestoreBatch.Entry(key, version)));
+      Objects.requireNonNull(in)
+          .visitObjects(
+              range, (key, version) -> visitor.visit(new RestoreBatch.Entry(key, version)));
     } else if (best != null) {
       warnings.accept(
           "objects of strong buckets in range "

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -58,11 +59,13 @@ public record DirectoryStorage(Path path) implements BackupStorage {
     Path folder = path.toAbsolutePath();
     Path existing = folder;
     while (!Files.exists(existing)) {
-      existing = existing.getParent();
+      existing = Objects.requireNonNull(existing).getParent();
     }
     Folders.create(folder);
-    for (Path created = folder; !created.equals(existing); created = created.getParent()) {
-      forceFolder(created.getParent());
+    for (Path created = folder;
+        !Objects.requireNonNull(created).equals(existing);
+        created = created.getParent()) {
+      forceFolder(Objects.requireNonNull(created.getParent()));
     }
     return new LocalFile(folder.resolve(name));
   }
@@ -122,7 +125,7 @@ public record DirectoryStorage(Path path) implements BackupStorage {
       channel.close();
       isCommitted = true;
       if (hasData) {
-        forceFolder(file.getParent());
+        forceFolder(Objects.requireNonNull(file.getParent()));
       }
     }
 

@@ -144,7 +144,7 @@ final class S3Connection {
       }
     }
     if (root instanceof NoCredentials) {
-      return root.getMessage();
+      return String.valueOf(root.getMessage());
     }
     return "the request to %s failed (%s); %s"
         .formatted(

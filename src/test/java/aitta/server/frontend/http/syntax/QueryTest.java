@@ -37,7 +37,7 @@ class QueryTest {
     assertThat(query.level("r", 3, ConsistencyLevel.ALL)).isEqualTo(new ConsistencyLevel(2));
     assertThat(query.flag("strict", true)).isFalse();
     assertThat(query.word("return", "body")).isTrue();
-    assertThat(query.timeout(null)).isEqualTo(Duration.ofSeconds(60));
+    assertThat(query.timeout()).isEqualTo(Duration.ofSeconds(60));
   }
 
   @Test
@@ -67,7 +67,7 @@ class QueryTest {
   @ParameterizedTest
   @ValueSource(strings = {"0ms", "60001ms", "2", "", "61s", "2m", "1h", "-1s", "1e3ms"})
   void timeoutMustBeBetweenOneMillisecondAndOneMinute(String text) {
-    assertThatThrownBy(() -> parse("timeout=" + text).timeout(null))
+    assertThatThrownBy(() -> parse("timeout=" + text).timeout())
         .isInstanceOf(Refusal.class)
         .hasMessageContaining("'timeout'");
   }

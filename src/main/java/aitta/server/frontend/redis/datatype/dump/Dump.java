@@ -12,7 +12,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An object in the payload format of DUMP and RESTORE. Except for streams, it is written in
@@ -21,9 +23,8 @@ import java.util.TreeMap;
  *
  * @param fields the contents, keyed by name. A string has one field with an empty name, list
  *     elements are keyed by their 4-byte index, and a stream has no fields
- * @param stream the stream's contents; null for other types
  */
-public record Dump(ObjectType kind, Map<byte[], byte[]> fields, StreamDump stream) {
+public record Dump(ObjectType kind, Map<byte[], byte[]> fields, @Nullable StreamDump stream) {
   private static final byte[] VALUE = {};
   static final int STRING = 0;
   static final int LIST = 1;
@@ -84,10 +85,10 @@ public record Dump(ObjectType kind, Map<byte[], byte[]> fields, StreamDump strea
     MeteredBuffer out = new MeteredBuffer(meter);
     if (kind == ObjectType.VALUE) {
       out.write(STRING);
-      write(out, fields.get(VALUE));
+      write(out, Objects.requireNonNull(fields.get(VALUE)));
     } else if (kind == ObjectType.STREAM) {
       out.write(STREAM);
-      stream.writeTo(out, meter);
+      Objects.requireNonNull(stream).writeTo(out, meter);
     } else {
       out.write(
           switch (kind) {

@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -237,7 +238,7 @@ public final class DumpReader {
         () -> {
           byte[] consumer = text();
           GroupCommands.checkName(consumer);
-          require(groups.find(name).consumer(consumer) == null);
+          require(Objects.requireNonNull(groups.find(name)).consumer(consumer) == null);
           groups.restore(new Consumer(name, consumer, in.getLong()));
           if (type == NEW_STREAM) {
             in.getLong(); // skip the consumer's last successful read time, added in Redis 7.2
@@ -249,7 +250,12 @@ public final class DumpReader {
                 require(delivery != null);
                 long mark = call.meter().mark();
                 groups.restore(
-                    new Pending(name, id, consumer, delivery.millis(), delivery.count()));
+                    new Pending(
+                        name,
+                        id,
+                        consumer,
+                        Objects.requireNonNull(delivery).millis(),
+                        delivery.count()));
                 call.meter().discardSince(mark);
               });
         });

@@ -21,6 +21,7 @@ import aitta.server.frontend.redis.protocol.Reply;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /** Commands that read stream entries: XLEN, XRANGE, XREVRANGE, XREAD and XREADGROUP. */
 public final class StreamReads {
@@ -244,7 +245,7 @@ public final class StreamReads {
   private static Reply deliverAgain(
       CommandCall call, Read read, ConsumerGroup group, StreamId after, DeliveryBudget budget) {
     List<Reply> entries = new ArrayList<>();
-    Consumer consumer = group.consumer(call.bytes(read.groupAt() + 1));
+    Consumer consumer = Objects.requireNonNull(group.consumer(call.bytes(read.groupAt() + 1)));
     for (Pending pending :
         call.meter().discardingEach(group.pendingOf(consumer, after.next(), StreamId.MAX))) {
       Entry entry = group.stream().entry(pending.id());

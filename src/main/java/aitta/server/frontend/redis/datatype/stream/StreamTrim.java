@@ -26,7 +26,7 @@ record StreamTrim(
   private static final class Parser {
     private final CommandCall call;
     private long kept = -1;
-    private StreamId before;
+    private @Nullable StreamId before;
     private long limit = -1;
     private boolean isApproximate;
     private boolean onlyExisting;
