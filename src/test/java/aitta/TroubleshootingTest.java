@@ -96,7 +96,7 @@ class TroubleshootingTest {
 
   @Test
   void everyMentionedSubcommandExists() throws IOException {
-    try (Stream<Path> files = Files.list(Path.of("src", "main", "java", "aitta", "cli"))) {
+    try (Stream<Path> files = Files.walk(Path.of("src", "main", "java", "aitta", "cli"))) {
       StringBuilder sources = new StringBuilder();
       files.filter(Files::isRegularFile).forEach(file -> sources.append(read(file)));
       assertThat(named("`aitta ([a-z]+)")).isNotEmpty();
