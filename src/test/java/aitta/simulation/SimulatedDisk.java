@@ -8,6 +8,7 @@ import aitta.core.version.SiblingsFormat;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.eventual.hint.HintStore;
 import aitta.server.eventual.replica.RangeReplica;
+import aitta.server.eventual.replica.TombstoneProtocol;
 import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.TableId;
@@ -124,7 +125,7 @@ final class SimulatedDisk {
             .keys()
             .forEach(
                 key -> rows.put(RowNames.of(key.key()), SiblingsFormat.encode(key.siblings())));
-      } else if (event instanceof RangeReplica.TombstonesCollected collected) {
+      } else if (event instanceof TombstoneProtocol.TombstonesCollected collected) {
         for (RangeMessage.DeadKey dead : collected.collection().keys()) {
           rows.computeIfPresent(
               RowNames.of(dead.key()),

@@ -12,6 +12,7 @@ import aitta.server.cluster.membership.view.MemberDirectory;
 import aitta.server.cluster.membership.view.Peer;
 import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.SiblingLimits;
+import aitta.server.eventual.replica.TombstoneProtocol;
 import aitta.server.support.clock.NodeClock;
 import java.time.Duration;
 import java.util.HashMap;
@@ -114,7 +115,7 @@ final class SimulatedNode {
           .keys()
           .forEach(
               one -> cluster.ledger().stored(one.key(), one.siblings(), this::hasMajorityReached));
-    } else if (event instanceof RangeReplica.TombstonesCollected collected) {
+    } else if (event instanceof TombstoneProtocol.TombstonesCollected collected) {
       long number = collected.collection().number();
       collected
           .collection()

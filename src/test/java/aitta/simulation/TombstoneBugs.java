@@ -9,7 +9,7 @@ import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.ReplicaStatus;
 import aitta.server.eventual.antientropy.LocalReplicas;
-import aitta.server.eventual.replica.RangeReplica.DiscardExpired;
+import aitta.server.eventual.replica.TombstoneProtocol.DiscardExpired;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Planted bugs that remove tombstones or expired values too early. */

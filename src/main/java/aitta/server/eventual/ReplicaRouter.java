@@ -14,9 +14,11 @@ import aitta.server.eventual.hint.HintedHandoff;
 import aitta.server.eventual.replica.MemoryReads;
 import aitta.server.eventual.replica.PeerPositions;
 import aitta.server.eventual.replica.RangeReplica;
-import aitta.server.eventual.replica.RangeReplica.Verdict;
+import aitta.server.eventual.replica.RecoveryProtocol;
+import aitta.server.eventual.replica.RecoveryProtocol.Verdict;
 import aitta.server.eventual.replica.ReplicaGuardian;
 import aitta.server.eventual.replica.ReplicaStatistics;
+import aitta.server.eventual.replica.TombstoneProtocol;
 import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.persistence.state.table.Holes;
 import aitta.server.support.concurrent.StallDetector;
@@ -156,7 +158,7 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
     if (!peer.equals(owners.self())
         && replicas.containsKey(range)
         && peerPositions.record(range, peer, incarnation, seqNr)) {
-      tell(range, RangeReplica.SaveIncarnations.INSTANCE);
+      tell(range, RecoveryProtocol.SaveIncarnations.INSTANCE);
     }
   }
 
@@ -201,40 +203,41 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
 
   @Override
   public void confirmed(int range, long incarnation) {
-    tell(range, new RangeReplica.ApplyVerdict(Verdict.CONFIRMED, incarnation));
+    tell(range, new RecoveryProtocol.ApplyVerdict(Verdict.CONFIRMED, incarnation));
   }
 
   @Override
   public void denied(int range, long incarnation) {
-    tell(range, new RangeReplica.ApplyVerdict(Verdict.DENIED, incarnation));
+    tell(range, new RecoveryProtocol.ApplyVerdict(Verdict.DENIED, incarnation));
   }
 
   @Override
   public void caughtUp(int range, long incarnation) {
-    tell(range, new RangeReplica.ApplyVerdict(Verdict.CAUGHT_UP, incarnation));
+    tell(range, new RecoveryProtocol.ApplyVerdict(Verdict.CAUGHT_UP, incarnation));
   }
 
   @Override
   public void acceptLoss(int range, long incarnation) {
-    tell(range, new RangeReplica.ApplyVerdict(Verdict.LOSS_ACCEPTED, incarnation));
+    tell(range, new RecoveryProtocol.ApplyVerdict(Verdict.LOSS_ACCEPTED, incarnation));
   }
 
   @Override
   public void orphan(int range, long incarnation, long collections) {
-    tell(range, new RangeReplica.Rebuild(incarnation, collections));
+    tell(range, new TombstoneProtocol.Rebuild(incarnation, collections));
   }
 
   @Override
   public void deadKeys(
-      int range, byte @Nullable [] from, int max, ActorRef<RangeReplica.DeadKeys> replyTo) {
-    RangeReplica.FindDeadKeys request = new RangeReplica.FindDeadKeys(range, from, max, replyTo);
+      int range, byte @Nullable [] from, int max, ActorRef<TombstoneProtocol.DeadKeys> replyTo) {
+    TombstoneProtocol.FindDeadKeys request =
+        new TombstoneProtocol.FindDeadKeys(range, from, max, replyTo);
     if (!tell(range, request)) {
       request.refuse(PeerMessage.Reason.NOT_OWNER, noReplicaOf(range));
     }
   }
 
   @Override
-  public void discardExpired(RangeReplica.DiscardExpired request) {
+  public void discardExpired(TombstoneProtocol.DiscardExpired request) {
     if (!tell(request.range(), request)) {
       request.refuse(PeerMessage.Reason.NOT_OWNER, noReplicaOf(request.range()));
     }
@@ -242,7 +245,7 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
 
   @Override
   public void gathered(int range, long incarnation, Holes withoutQuorum) {
-    tell(range, new RangeReplica.Gathered(incarnation, withoutQuorum));
+    tell(range, new RecoveryProtocol.Gathered(incarnation, withoutQuorum));
   }
 
   /** Reports that a table of the range has holes. The call is idempotent. */

@@ -1,7 +1,7 @@
 package aitta.server.eventual.antientropy;
 
-import aitta.server.eventual.replica.RangeReplica.DiscardExpired;
-import aitta.server.eventual.replica.RangeReplica.ExpiredDiscarded;
+import aitta.server.eventual.replica.TombstoneProtocol.DiscardExpired;
+import aitta.server.eventual.replica.TombstoneProtocol.ExpiredDiscarded;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Iterator;

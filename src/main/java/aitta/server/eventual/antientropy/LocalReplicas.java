@@ -1,7 +1,7 @@
 package aitta.server.eventual.antientropy;
 
-import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.ReplicaStatistics;
+import aitta.server.eventual.replica.TombstoneProtocol;
 import aitta.server.persistence.state.table.Holes;
 import java.util.Optional;
 import java.util.Set;
@@ -66,12 +66,12 @@ public interface LocalReplicas {
    * Requests up to {@code max} keys that have been deleted or expired for at least the grace
    * period.
    *
-   * @param from the {@link RangeReplica.DeadKeys#next} of an earlier response, or null for the
+   * @param from the {@link TombstoneProtocol.DeadKeys#next} of an earlier response, or null for the
    *     oldest keys
    */
   void deadKeys(
-      int range, byte @Nullable [] from, int max, ActorRef<RangeReplica.DeadKeys> replyTo);
+      int range, byte @Nullable [] from, int max, ActorRef<TombstoneProtocol.DeadKeys> replyTo);
 
   /** Passes a request to discard expired values to its replica, or refuses it if there is none. */
-  void discardExpired(RangeReplica.DiscardExpired request);
+  void discardExpired(TombstoneProtocol.DiscardExpired request);
 }

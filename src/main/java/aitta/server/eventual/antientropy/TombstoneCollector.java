@@ -8,8 +8,8 @@ import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
-import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.ReplicaStatistics.ReplicaSummary;
+import aitta.server.eventual.replica.TombstoneProtocol;
 import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.support.config.TombstoneSettings;
 import java.time.Duration;
@@ -63,7 +63,7 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
     INSTANCE
   }
 
-  private record Dead(RangeReplica.DeadKeys page) implements Command {}
+  private record Dead(TombstoneProtocol.DeadKeys page) implements Command {}
 
   private record Replied(int range, NodeId from, PeerMessage.PeerResponse reply)
       implements Command {}
@@ -114,7 +114,7 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
   private final TombstoneSettings settings;
   private final Backlog backlog;
   private final TimerScheduler<Command> timers;
-  private final ActorRef<RangeReplica.DeadKeys> deadKeys;
+  private final ActorRef<TombstoneProtocol.DeadKeys> deadKeys;
   private final Map<Integer, Running> running = new HashMap<>();
   // For each range, the monotonic time at which garbage collection was last requested.
   private final Map<Integer, Long> requestedNanos = new HashMap<>();
@@ -141,7 +141,7 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
     this.settings = settings;
     this.backlog = backlog;
     this.timers = timers;
-    this.deadKeys = context.messageAdapter(RangeReplica.DeadKeys.class, Dead::new);
+    this.deadKeys = context.messageAdapter(TombstoneProtocol.DeadKeys.class, Dead::new);
     this.startNanos = shared.clock().nanos();
     timers.startTimerWithFixedDelay(CheckStewards.INSTANCE, interval(settings.grace()));
   }
@@ -236,7 +236,7 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
   }
 
   private Behavior<Command> onDead(Dead message) {
-    RangeReplica.DeadKeys page = message.page();
+    TombstoneProtocol.DeadKeys page = message.page();
     int range = page.range();
     Running one = running.get(range);
     if (looking.remove(range)) {
@@ -249,7 +249,7 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
     return this;
   }
 
-  private void startPass(RangeReplica.DeadKeys page) {
+  private void startPass(TombstoneProtocol.DeadKeys page) {
     int range = page.range();
     ReplicaSummary replica = caughtUpReplica(range);
     if (page.keys().isEmpty() || replica == null) {

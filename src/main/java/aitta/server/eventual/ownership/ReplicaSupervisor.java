@@ -14,7 +14,7 @@ import aitta.server.eventual.antientropy.ExchangeStep;
 import aitta.server.eventual.antientropy.RangeExchanger.Ended;
 import aitta.server.eventual.antientropy.RangeExchanger.Task;
 import aitta.server.eventual.antientropy.RepairScheduler;
-import aitta.server.eventual.replica.RangeReplica;
+import aitta.server.eventual.replica.OwnershipProtocol;
 import aitta.server.eventual.replica.ReplicaGuardian;
 import aitta.server.eventual.replica.ReplicaStatistics;
 import aitta.server.persistence.state.table.TableId;
@@ -186,7 +186,7 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
     int range = replicaSet.range();
     ActorRef<ReplicaGuardian.Command> replica = setup.replicas().get(range);
     if (replica != null) {
-      replica.tell(new RangeReplica.Learn(replicaSet));
+      replica.tell(new OwnershipProtocol.Learn(replicaSet));
     }
     if (!replicaSet.isOwner(owners.self())) {
       if (replica != null) {

@@ -200,13 +200,13 @@ final class PendingBatch {
         changes.addFirst(versions);
       }
     } else if (oldest instanceof Collected collected) {
-      events.add(new RangeReplica.TombstonesCollected(collected.collection()));
+      events.add(new TombstoneProtocol.TombstonesCollected(collected.collection()));
     }
     if (acceptor != null && changes.isEmpty()) {
       events.add(
           acceptor.isSealed()
-              ? new RangeReplica.ReplicaSetAccepted(acceptor)
-              : new RangeReplica.ReplicaSetPromised(acceptor));
+              ? new OwnershipProtocol.ReplicaSetAccepted(acceptor)
+              : new OwnershipProtocol.ReplicaSetPromised(acceptor));
       acceptor = null;
     }
     isMarked = false;

@@ -1,7 +1,6 @@
 package aitta.server.eventual.replica;
 
 import aitta.core.codec.MalformedException;
-import aitta.core.feed.KnownFeedPositions;
 import aitta.core.model.Invariant;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
@@ -20,14 +19,29 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.cluster.peer.message.RangeMessage;
-import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.cluster.peer.message.RangeMessage.KeySiblings;
 import aitta.server.cluster.peer.message.ReplicaStatus;
+import aitta.server.eventual.replica.OwnershipProtocol.Learn;
+import aitta.server.eventual.replica.OwnershipProtocol.ReplicaSetAccepted;
+import aitta.server.eventual.replica.OwnershipProtocol.ReplicaSetPromised;
+import aitta.server.eventual.replica.OwnershipProtocol.Vote;
 import aitta.server.eventual.replica.PeerPositions.PeerPosition;
-import aitta.server.eventual.replica.table.Completeness;
+import aitta.server.eventual.replica.RecoveryProtocol.ApplyVerdict;
+import aitta.server.eventual.replica.RecoveryProtocol.Gathered;
+import aitta.server.eventual.replica.RecoveryProtocol.PeerPositionsRecorded;
+import aitta.server.eventual.replica.RecoveryProtocol.RecoveryStateChanged;
+import aitta.server.eventual.replica.RecoveryProtocol.SaveIncarnations;
+import aitta.server.eventual.replica.RecoveryProtocol.Verdict;
+import aitta.server.eventual.replica.TombstoneProtocol.CollectionsKept;
+import aitta.server.eventual.replica.TombstoneProtocol.CollectionsSkipped;
+import aitta.server.eventual.replica.TombstoneProtocol.DeadKeys;
+import aitta.server.eventual.replica.TombstoneProtocol.DiscardExpired;
+import aitta.server.eventual.replica.TombstoneProtocol.ExpiredDiscarded;
+import aitta.server.eventual.replica.TombstoneProtocol.FindDeadKeys;
+import aitta.server.eventual.replica.TombstoneProtocol.Rebuild;
+import aitta.server.eventual.replica.TombstoneProtocol.TombstonesCollected;
 import aitta.server.eventual.replica.table.KeyChecksum;
 import aitta.server.eventual.replica.table.RangeStatistics;
-import aitta.server.eventual.replica.table.RecoverySources;
 import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.eventual.replica.table.ReplicaTable;
 import aitta.server.eventual.replica.table.RowCache;
@@ -38,9 +52,7 @@ import aitta.server.persistence.Damage;
 import aitta.server.persistence.EventSourcedTable;
 import aitta.server.persistence.RequestGuard;
 import aitta.server.persistence.journal.OfflineJournal;
-import aitta.server.persistence.journal.SyncedEvent;
 import aitta.server.persistence.state.table.DiskFullException;
-import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.StorageException;
@@ -81,53 +93,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Other actors send their commands through the parent, {@link ReplicaGuardian}, which also
  * serves the reads of single keys. After a {@code Flush}, the parent sends nothing until it
  * receives {@link Ready}.
+ *
+ * <p>The messages for background work are in {@link OwnershipProtocol}, {@link TombstoneProtocol}
+ * and {@link RecoveryProtocol}.
  */
 public final class RangeReplica
     extends EventSourcedBehavior<RangeReplica.Command, RangeReplica.Event, RangeReplica.State> {
 
   // Commands
 
-  public sealed interface Command extends ReplicaGuardian.Command {}
-
-  /** A command whose sender waits for a response. */
-  sealed interface Refusable extends Command {
-    void refuse(Reason reason, String detail);
-
-    /** Returns whether the sender has stopped waiting, by this node's monotonic clock. */
-    boolean isLate(long nowNanos);
-
-    /** Returns the approximate size of the data that the command adds, or 0 if it adds none. */
-    default long addedBytes() {
-      return 0;
-    }
-
-    /** Returns whether the command only deletes, so that a full disk accepts it. */
-    default boolean isDelete() {
-      return false;
-    }
-  }
-
-  /**
-   * A command that wraps a request of the inter-node protocol. The response carries the request's
-   * id.
-   */
-  sealed interface PeerCommand extends Refusable {
-    PeerMessage.PeerRequest request();
-
-    long deadlineNanos();
-
-    ActorRef<PeerResponse> replyTo();
-
-    @Override
-    default void refuse(Reason reason, String detail) {
-      replyTo().tell(new PeerMessage.Refused(request().id(), reason, detail));
-    }
-
-    @Override
-    default boolean isLate(long nowNanos) {
-      return deadlineNanos() - nowNanos < 0;
-    }
-  }
+  public sealed interface Command extends ReplicaGuardian.Command
+      permits Refusable, Flush, Learn, Rebuild, ApplyVerdict, Gathered, SaveIncarnations {}
 
   /** Merges a key's siblings into the replica. Responds with {@link EventualMessage.Stored}. */
   record Put(
@@ -146,6 +122,179 @@ public final class RangeReplica
       return request.siblings().endsWithDelete();
     }
   }
+
+  /** Persists the pending batch, sends its responses, and reports {@link Ready}. */
+  enum Flush implements Command {
+    INSTANCE
+  }
+
+  // Events
+
+  public sealed interface Event
+      permits VersionsStored,
+          TombstonesCollected,
+          CollectionsSkipped,
+          CollectionsKept,
+          ReplicaSetPromised,
+          ReplicaSetAccepted,
+          RecoveryStateChanged,
+          PeerPositionsRecorded,
+          FeedPositionsRecorded {}
+
+  /**
+   * Records that keys were written.
+   *
+   * @param keys all siblings of each changed key, after the change
+   * @param peerPositions the same data as in {@link PeerPositionsRecorded}; included here to avoid
+   *     a second event per write
+   */
+  public record VersionsStored(List<KeySiblings> keys, Map<NodeId, PeerPosition> peerPositions)
+      implements Event {}
+
+  private final ActorContext<Command> context;
+  private final TimerScheduler<Command> timers;
+  private final ActorRef<Report> parent;
+  private final ReplicaSetup setup;
+  private final ReplicaGuardian.Origin origin;
+  private final int range;
+  private final RowCache.OfReplica cache;
+  private final EventSourcedTable<State> rows;
+  private final ReplicaTable table;
+  private final PendingBatch pending;
+
+  // The following objects include the changes in the pending batch, so they are ahead of the
+  // persisted state. They are recreated after each journal replay.
+  private ReplicaWriter writer;
+  private ReplicaEpoch epoch;
+  private RecoveryTracker tracker;
+  private ChangeFeed feed;
+  private RangeRequests rangeRequests;
+  private boolean isStarting;
+
+  @Override
+  public CommandHandler<Command, Event, State> commandHandler() {
+    return newCommandHandlerBuilder()
+        .forAnyState()
+        .onCommand(Flush.class, (state, flush) -> flush(state))
+        .onCommand(Put.class, (state, put) -> ifAdmitted(put, () -> onPut(state, put)))
+        .onCommand(AssignVersion.class, assign -> ifAdmitted(assign, () -> onAssignVersion(assign)))
+        .onCommand(Vote.class, (state, vote) -> ifAdmitted(vote, () -> onVote(state, vote)))
+        .onCommand(
+            RangeRequest.class,
+            (state, request) -> ifAdmitted(request, () -> onRangeRequest(state, request)))
+        .onCommand(FindDeadKeys.class, find -> ifAdmitted(find, () -> onFindDeadKeys(find)))
+        .onCommand(DiscardExpired.class, discard -> ifAdmitted(discard, () -> onDiscard(discard)))
+        .onCommand(Learn.class, this::onLearn)
+        .onCommand(ApplyVerdict.class, this::onVerdict)
+        .onCommand(Rebuild.class, this::onRebuild)
+        .onCommand(SaveIncarnations.class, (state, save) -> onSaveIncarnations(state))
+        .onCommand(Gathered.class, this::onGathered)
+        .build();
+  }
+
+  // A put: command, event and reply
+
+  private void onPut(State state, Put put) {
+    EventualMessage.Store store = put.request();
+    PeerResponse refusal = epoch.refusal(store.id(), store.epoch());
+    if (refusal != null) {
+      put.replyTo().tell(refusal);
+      return;
+    }
+    recordPeerPosition(state, put.from(), store.incarnation(), store.seqNr());
+    Siblings merged = pending.merge(store.key(), store.siblings(), setup.limits());
+    if (merged == null) {
+      put.refuse(
+          Reason.TOO_LARGE,
+          "the merged siblings of " + store.key() + " would exceed the size limit");
+      return;
+    }
+    writer.stored(store.key(), merged);
+    setup.clock().observe(store.siblings().highestTimestamp());
+    long newest = merged.timestampToExceed(store.siblings());
+    boolean isConcurrent = merged.versions().size() > 1;
+    pending.respondWhenDurable(
+        new EventualMessage.Stored(store.id(), newest, tracker.isCaughtUp(), isConcurrent, 0, 0),
+        put.replyTo()::tell);
+  }
+
+  private Effect<Event, State> flush(State state) {
+    boolean hasEvents = pending.hasChanges() && !rows.hasUncommittedEvents();
+    return Effect().persist(hasEvents ? takeEvents(state) : List.of()).thenRun(this::onPersisted);
+  }
+
+  @Override
+  public EventHandler<State, Event> eventHandler() {
+    EventHandler<State, Event> handler =
+        newEventHandlerBuilder()
+            .forAnyState()
+            .onEvent(VersionsStored.class, this::onVersionsStored)
+            .onAnyEvent(otherEvents()::apply);
+    return rows.wrap(handler, () -> lastSequenceNumber(context), behindGap -> {});
+  }
+
+  private State onVersionsStored(State state, VersionsStored event) {
+    RangeStatistics growth = table.storeVersions(event.keys());
+    return grown(state, growth, event.keys()).withPeerPositions(event.peerPositions());
+  }
+
+  /** Commits the rows of the persisted events, and sends the responses once no change is left. */
+  private void onPersisted(State state) {
+    try {
+      if (rows.hasUncommittedEvents()) {
+        rows.commit(state);
+        List<Key> changed = table.committed();
+        feed.committed(!changed.isEmpty());
+        changed.forEach(key -> setup.published().signals().changed(range, key));
+      }
+      if (pending.hasChanges()) {
+        context.getSelf().tell(Flush.INSTANCE);
+        return;
+      }
+      table.saveLost();
+      if (isStarting && tracker.recovery() == RecoveryState.CATCHING_UP) {
+        // The table may be new. Flush it to disk, or the next startup would use an older table.
+        setup.store().flush();
+      }
+    } catch (DiskFullException e) {
+      // The disk is full, so retry the commit later. The events are safe in the journal, and the
+      // parent actor keeps serving reads.
+      timers.startSingleTimer(Flush.INSTANCE, EventSourcedTable.RETRY_DELAY);
+      return;
+    }
+    isStarting = false;
+    tracker.persisted();
+    setup.published().statistics().setRepairing(range, table.lost() != null);
+    // Notify the parent actor before publishing the state. A thread that sees the published state
+    // can then be sure that the parent accepts its requests.
+    parent.tell(new Ready(tracker.isCaughtUp()));
+    publish(state);
+    pending.complete(tracker.incarnationForPeers(), rows.seqNr());
+  }
+
+  /**
+   * Takes the events for one atomic journal write from the pending batch. A large batch needs
+   * several such writes.
+   */
+  private List<Event> takeEvents(State state) {
+    List<Event> events = new ArrayList<>();
+    tracker.takeChange().ifPresent(events::add);
+    if (rangeRequests.keptFrom() != state.keptFrom()) {
+      events.add(new CollectionsKept(rangeRequests.keptFrom()));
+    }
+    if (rangeRequests.skippedCollections() > state.collections()) {
+      events.add(new CollectionsSkipped(rangeRequests.skippedCollections()));
+    }
+    feed.unsavedPlaces().map(FeedPositionsRecorded::new).ifPresent(events::add);
+    Map<NodeId, PeerPosition> positions = peerPositions().of(range);
+    if (!pending.startsWithVersions() && !positions.equals(state.peerPositions())) {
+      events.add(new PeerPositionsRecorded(positions));
+    }
+    events.addAll(pending.takeEvents(positions));
+    return events;
+  }
+
+  // Creating versions
 
   /**
    * Creates the next version of a key, for a write that this node coordinates. Responds with {@link
@@ -202,596 +351,6 @@ public final class RangeReplica
     record StorePrepared(AssignedVersion version) implements Mode {}
   }
 
-  /**
-   * Votes on the next replica set, as a Paxos acceptor. Responds with {@link OwnerMessage.Voted}.
-   */
-  record Vote(
-      OwnerMessage.OwnershipRequest request, long deadlineNanos, ActorRef<PeerResponse> replyTo)
-      implements PeerCommand {}
-
-  /**
-   * A request about the whole range, for anti-entropy, tombstone garbage collection or a change
-   * feed; see {@link RangeRequests}.
-   */
-  record RangeRequest(
-      NodeId from,
-      RangeMessage.RangeMaintenanceRequest request,
-      long deadlineNanos,
-      ActorRef<PeerResponse> replyTo)
-      implements PeerCommand {
-    @Override
-    public long addedBytes() {
-      return request instanceof RangeMessage.StoreSiblings store
-          ? 1
-              + store.siblings().stream()
-                  .mapToLong(k -> SiblingsFormat.sizeBound(k.siblings()))
-                  .sum()
-          : 0;
-    }
-
-    @Override
-    public boolean isDelete() {
-      return request instanceof RangeMessage.StoreSiblings store
-          && !store.siblings().isEmpty()
-          && store.siblings().stream().allMatch(key -> key.siblings().endsWithDelete());
-    }
-  }
-
-  /**
-   * Lists up to {@code max} keys whose tombstones are older than the grace period.
-   *
-   * @param from the {@link DeadKeys#next} of an earlier response, or null for the oldest keys
-   */
-  public record FindDeadKeys(int range, byte @Nullable [] from, int max, ActorRef<DeadKeys> replyTo)
-      implements Refusable {
-    @Override
-    public void refuse(Reason reason, String detail) {
-      replyTo.tell(new DeadKeys(range, List.of(), null));
-    }
-
-    @Override
-    public boolean isLate(long nowNanos) {
-      return false;
-    }
-  }
-
-  /**
-   * The response to {@link FindDeadKeys}. The list is empty if the replica cannot serve the request
-   * right now.
-   *
-   * @param next the position of the next page, or null if there is none
-   */
-  public record DeadKeys(int range, List<DeadKey> keys, byte @Nullable [] next) {}
-
-  /**
-   * Discards the values of one page of keys whose versions have all expired by {@code millis}, in
-   * ms since 1970. The keys stay as tombstones. The replica also drops its expired {@link
-   * KeptRounds}.
-   */
-  public record DiscardExpired(int range, long millis, ActorRef<ExpiredDiscarded> replyTo)
-      implements Refusable {
-    @Override
-    public void refuse(Reason reason, String detail) {
-      replyTo.tell(new ExpiredDiscarded(range, false));
-    }
-
-    @Override
-    public boolean isLate(long nowNanos) {
-      return false;
-    }
-  }
-
-  /** The response to {@link DiscardExpired}. */
-  public record ExpiredDiscarded(int range, boolean hasMore) {}
-
-  /**
-   * Notifies the replica of a new replica set, which the owners have agreed on or an operator has
-   * forced.
-   */
-  public record Learn(ReplicaSet replicaSet) implements Command {}
-
-  /**
-   * Changes the replica's {@link RecoveryState}. The command is ignored if the replica's
-   * incarnation has changed, because the verdict then concerns data that the replica may no longer
-   * have.
-   */
-  public record ApplyVerdict(Verdict verdict, long incarnation) implements Command {}
-
-  /**
-   * The result of checking a restarted replica for lost writes, or of repairing a replica that has
-   * lost writes.
-   */
-  public enum Verdict {
-    /**
-     * No other owner has seen the replica at a higher sequence number, so it has lost no writes.
-     */
-    CONFIRMED,
-    /** Another owner has seen the replica at a higher sequence number, so it has lost writes. */
-    DENIED,
-    /** The replica has received the data of enough caught-up owners. */
-    CAUGHT_UP,
-    /** An operator accepts that writes may be lost. */
-    LOSS_ACCEPTED
-  }
-
-  /**
-   * Discards the data of a replica that has missed a round of tombstone garbage collection.
-   *
-   * @param collections the number of the last round, which the rebuilt replica treats as applied
-   */
-  public record Rebuild(long incarnation, long collections) implements Command {}
-
-  /**
-   * Persists the incarnations (random ids) of the other owners' replicas immediately if any of them
-   * has changed. Otherwise, they would be persisted only with the next write.
-   */
-  public enum SaveIncarnations implements Command {
-    INSTANCE
-  }
-
-  /** Persists the pending batch, sends its responses, and reports {@link Ready}. */
-  enum Flush implements Command {
-    INSTANCE
-  }
-
-  /** See {@link aitta.server.eventual.antientropy.LocalReplicas#gathered}. */
-  public record Gathered(long incarnation, Holes withoutQuorum) implements Command {}
-
-  // Reports to the parent
-
-  sealed interface Report extends ReplicaGuardian.Command {}
-
-  /**
-   * Reports that the replica has replayed its journal or completed a flush, and is ready for more
-   * commands.
-   */
-  record Ready(boolean isCaughtUp) implements Report {}
-
-  /** The journal or the table has failed, and Pekko will restart the replica. */
-  record Restarting(boolean hasReplayTimedOut) implements Report {}
-
-  /** The replica's table can no longer be used, and the parent must repair or replace it. */
-  sealed interface Unusable extends Report {}
-
-  /**
-   * The table or its events are damaged.
-   *
-   * @param lastMissingEvent the end of the gap that has stopped the journal replay, or 0
-   */
-  record Damaged(Throwable cause, long lastMissingEvent) implements Unusable {}
-
-  /**
-   * The replica has missed a round of tombstone garbage collection, so its rows could resurrect
-   * deleted keys.
-   */
-  record Outdated(long collections) implements Unusable {}
-
-  // Events
-
-  public sealed interface Event {}
-
-  /**
-   * Records that keys were written.
-   *
-   * @param keys all siblings of each changed key, after the change
-   * @param peerPositions the same data as in {@link PeerPositionsRecorded}; included here to avoid
-   *     a second event per write
-   */
-  public record VersionsStored(List<KeySiblings> keys, Map<NodeId, PeerPosition> peerPositions)
-      implements Event {}
-
-  /**
-   * Records a round of tombstone garbage collection. The listed keys were removed together with
-   * their causal history, except for keys that had newer versions.
-   *
-   * <p>The event is always fsynced, because rounds can follow each other within milliseconds. A
-   * replica that lost two of them in a power failure would be dropped with all its old writes.
-   */
-  public record TombstonesCollected(TombstoneCollection collection) implements Event, SyncedEvent {}
-
-  /**
-   * The rounds of tombstone garbage collection up to {@code number} are treated as applied, because
-   * the replica holds no data that they could have removed.
-   */
-  public record CollectionsSkipped(long number) implements Event {}
-
-  /**
-   * The replica keeps the rounds of tombstone garbage collection from number {@code from} on, and
-   * has dropped the earlier ones.
-   */
-  public record CollectionsKept(long from) implements Event {}
-
-  /** The replica promised to ignore lower proposals for the next replica set (Paxos phase 1). */
-  public record ReplicaSetPromised(Acceptor acceptor) implements Event {}
-
-  /**
-   * The replica accepted a proposal for the next replica set (Paxos phase 2). It is now sealed: it
-   * serves no more requests under the current replica set.
-   */
-  public record ReplicaSetAccepted(Acceptor acceptor) implements Event {}
-
-  /** The replica was created, fell behind, or caught up; see {@link RecoveryTracker}. */
-  public record RecoveryStateChanged(
-      long incarnation,
-      long unverifiedSeqNr,
-      Completeness completeness,
-      RecoverySources sources,
-      String directoryId)
-      implements Event {}
-
-  /**
-   * The replica learned the sequence numbers of the other owners' replicas; see {@link
-   * PeerPositions}.
-   */
-  public record PeerPositionsRecorded(Map<NodeId, PeerPosition> peerPositions) implements Event {}
-
-  /** The replica learned where change feeds can resume; see {@link ChangeFeed}. */
-  public record FeedPositionsRecorded(KnownFeedPositions places) implements Event {}
-
-  // State
-
-  /**
-   * The part of the state that is kept in memory. The keys and their indexes are in the {@link
-   * ReplicaTable}.
-   *
-   * @param incarnation a random number that changes whenever the replica may have lost data, or 0
-   *     before the first event
-   * @param unverifiedSeqNr the sequence number that the other owners have yet to confirm after a
-   *     restart, or 0 if there is none
-   * @param collections the number of the last round of tombstone garbage collection that was
-   *     applied
-   * @param keptFrom see {@link KeptRounds#oldest}
-   */
-  public record State(
-      RangeStatistics statistics,
-      long incarnation,
-      long unverifiedSeqNr,
-      long collections,
-      Map<NodeId, PeerPosition> peerPositions,
-      long keptFrom,
-      KeyChecksum checksum) {
-    static final State EMPTY =
-        new State(RangeStatistics.NONE, 0, 0, 0, Map.of(), 0, KeyChecksum.UNKNOWN);
-
-    public State {
-      peerPositions = Map.copyOf(peerPositions);
-    }
-
-    boolean isEmpty() {
-      return incarnation == 0;
-    }
-
-    State withKeys(RangeStatistics size, KeyChecksum sum) {
-      return new State(
-          size, incarnation, unverifiedSeqNr, collections, peerPositions, keptFrom, sum);
-    }
-
-    State withRecovery(long newIncarnation, long newUnverifiedSeqNr) {
-      return new State(
-          statistics,
-          newIncarnation,
-          newUnverifiedSeqNr,
-          collections,
-          peerPositions,
-          keptFrom,
-          checksum);
-    }
-
-    State withCollectionsUpTo(long number) {
-      return new State(
-          statistics,
-          incarnation,
-          unverifiedSeqNr,
-          Math.max(collections, number),
-          peerPositions,
-          keptFrom,
-          checksum);
-    }
-
-    State withPeerPositions(Map<NodeId, PeerPosition> positions) {
-      return new State(
-          statistics, incarnation, unverifiedSeqNr, collections, positions, keptFrom, checksum);
-    }
-
-    State withKeptFrom(long number) {
-      return new State(
-          statistics, incarnation, unverifiedSeqNr, collections, peerPositions, number, checksum);
-    }
-  }
-
-  private final ActorContext<Command> context;
-  private final TimerScheduler<Command> timers;
-  private final ActorRef<Report> parent;
-  private final ReplicaSetup setup;
-  private final ReplicaGuardian.Origin origin;
-  private final int range;
-  private final RowCache.OfReplica cache;
-  private final EventSourcedTable<State> rows;
-  private final ReplicaTable table;
-  private final PendingBatch pending;
-
-  // The following objects include the changes in the pending batch, so they are ahead of the
-  // persisted state. They are recreated after each journal replay.
-  private ReplicaWriter writer;
-  private ReplicaEpoch epoch;
-  private RecoveryTracker tracker;
-  private ChangeFeed feed;
-  private RangeRequests rangeRequests;
-  private boolean isStarting;
-
-  /**
-   * Creates the supervised behavior of a replica.
-   *
-   * @param origin how the table was created; used only if the table has no events yet
-   */
-  static Behavior<Command> create(
-      TableId table,
-      ReplicaGuardian.Origin origin,
-      RowCache.OfReplica cache,
-      ReplicaSetup setup,
-      ActorRef<Report> parent) {
-    return EventSourcedTable.supervise(
-        Behaviors.setup(
-            context ->
-                Behaviors.withTimers(
-                    timers ->
-                        new RangeReplica(context, timers, table, origin, cache, setup, parent))));
-  }
-
-  @SuppressWarnings("NullAway.Init") // Pekko handles no command before the recovery has completed.
-  private RangeReplica(
-      ActorContext<Command> context,
-      TimerScheduler<Command> timers,
-      TableId id,
-      ReplicaGuardian.Origin origin,
-      RowCache.OfReplica cache,
-      ReplicaSetup setup,
-      ActorRef<Report> parent) {
-    super(PersistenceId.ofUniqueId(id.persistenceId()), EventSourcedTable.RESTART);
-    context.setLoggerName(RangeReplica.class);
-    this.context = context;
-    this.timers = timers;
-    this.parent = parent;
-    this.setup = setup;
-    this.origin = origin;
-    this.range = id.range();
-    this.cache = cache;
-    this.rows = new EventSourcedTable<>(id, setup.store(), RangeReplicaSerializer::encodeState);
-    this.table = new ReplicaTable(rows, setup.ranges(), cache);
-    this.pending = new PendingBatch(table, setup.disk().budget());
-  }
-
-  @Override
-  public State emptyState() {
-    return State.EMPTY;
-  }
-
-  @Override
-  public String snapshotPluginId() {
-    return EventSourcedTable.SNAPSHOT_PLUGIN;
-  }
-
-  @Override
-  public SnapshotAdapter<State> snapshotAdapter() {
-    return rows.snapshotAdapter(RangeReplicaSerializer::decodeState, State.EMPTY);
-  }
-
-  @Override
-  public CommandHandler<Command, Event, State> commandHandler() {
-    return newCommandHandlerBuilder()
-        .forAnyState()
-        .onCommand(Flush.class, (state, flush) -> flush(state))
-        .onCommand(Put.class, (state, put) -> ifAdmitted(put, () -> onPut(state, put)))
-        .onCommand(AssignVersion.class, assign -> ifAdmitted(assign, () -> onAssignVersion(assign)))
-        .onCommand(Vote.class, (state, vote) -> ifAdmitted(vote, () -> onVote(state, vote)))
-        .onCommand(
-            RangeRequest.class,
-            (state, request) -> ifAdmitted(request, () -> onRangeRequest(state, request)))
-        .onCommand(FindDeadKeys.class, find -> ifAdmitted(find, () -> onFindDeadKeys(find)))
-        .onCommand(DiscardExpired.class, discard -> ifAdmitted(discard, () -> onDiscard(discard)))
-        .onCommand(Learn.class, this::onLearn)
-        .onCommand(ApplyVerdict.class, this::onVerdict)
-        .onCommand(Rebuild.class, this::onRebuild)
-        .onCommand(SaveIncarnations.class, (state, save) -> onSaveIncarnations(state))
-        .onCommand(Gathered.class, this::onGathered)
-        .build();
-  }
-
-  @Override
-  public EventHandler<State, Event> eventHandler() {
-    return rows.wrap(tableUpdates(), () -> lastSequenceNumber(context), behindGap -> {});
-  }
-
-  private State grown(State state, RangeStatistics growth, List<KeySiblings> stored) {
-    return state.withKeys(
-        state.statistics().plus(growth), table.checksum(state.checksum(), stored));
-  }
-
-  private EventHandler<State, Event> tableUpdates() {
-    return EventHandlerBuilder.<State, Event>builder()
-        .forAnyState()
-        .onEvent(
-            VersionsStored.class,
-            (state, event) ->
-                grown(state, table.storeVersions(event.keys()), event.keys())
-                    .withPeerPositions(event.peerPositions()))
-        .onEvent(
-            TombstonesCollected.class,
-            (state, event) -> {
-              TombstoneCollection round = event.collection();
-              if (table.isBehindGap(round, state.collections())) {
-                return state; // The replica fetches this round from another owner.
-              }
-              if (state.keptFrom() != 0 && state.keptFrom() <= round.number()) {
-                table.keepCollection(round);
-              }
-              return grown(state, table.collectTombstones(round), List.of())
-                  .withCollectionsUpTo(round.number());
-            })
-        .onEvent(
-            CollectionsKept.class,
-            (state, event) -> {
-              if (state.keptFrom() != 0) {
-                table.dropCollections(
-                    state.keptFrom(), Math.min(event.from() - 1, state.collections()));
-              }
-              return state.withKeptFrom(event.from());
-            })
-        .onEvent(
-            CollectionsSkipped.class, (state, event) -> state.withCollectionsUpTo(event.number()))
-        .onEvent(
-            ReplicaSetPromised.class,
-            (state, event) -> {
-              table.storeAcceptor(event.acceptor());
-              return state;
-            })
-        .onEvent(
-            ReplicaSetAccepted.class,
-            (state, event) -> {
-              table.storeAcceptor(event.acceptor());
-              return state;
-            })
-        .onEvent(
-            RecoveryStateChanged.class,
-            (state, event) -> {
-              table.storeRecovery(event.completeness(), event.sources(), event.directoryId());
-              return state.withRecovery(event.incarnation(), event.unverifiedSeqNr());
-            })
-        .onEvent(
-            PeerPositionsRecorded.class,
-            (state, event) -> state.withPeerPositions(event.peerPositions()))
-        .onEvent(
-            FeedPositionsRecorded.class,
-            (state, event) -> {
-              table.storePlaces(event.places());
-              // Each start has this event, so even a table without writes gets a checksum.
-              return grown(state, RangeStatistics.NONE, List.of());
-            })
-        .build();
-  }
-
-  @Override
-  public SignalHandler<State> signalHandler() {
-    return newSignalHandlerBuilder()
-        .onSignal(RecoveryCompleted.instance(), this::onRecoveryCompleted)
-        .onSignal(RecoveryFailed.class, (state, signal) -> onFailure(signal.getFailure()))
-        .onSignal(PreRestart.instance(), state -> onFailure(rows.failure()))
-        .onSignal(PostStop.instance(), state -> close("the replica has stopped"))
-        .build();
-  }
-
-  // Startup and failure handling
-
-  private void onRecoveryCompleted(State state) {
-    rows.finishReplay(lastSequenceNumber(context));
-    // Load the Merkle tree now, so that any damage to it is detected before the replica serves
-    // requests.
-    table.tree();
-    // Peers may have dots that this replica has lost, so every restart needs fresh writer ids.
-    writer = new ReplicaWriter(setup.limits(), () -> Dot.drawWriter(setup.random()));
-    ReplicaSet newest = setup.ownership().replicaSets().apply(range);
-    epoch = new ReplicaEpoch(setup.self(), table.acceptor(), newest);
-    tracker = new RecoveryTracker(setup, table, pending, state, origin, epoch.replicaSet());
-    long collections = Math.max(origin.collections(), state.collections());
-    feed =
-        new ChangeFeed(setup, table, pending, epoch, state.isEmpty() ? origin : null, collections);
-    rangeRequests =
-        new RangeRequests(
-            setup, table, pending, epoch, tracker, feed, collections, state.keptFrom(), parent);
-    state.peerPositions().forEach((peer, known) -> peerPositions().restore(range, peer, known));
-    onSaveIncarnations(state);
-    isStarting = true;
-    context.getSelf().tell(Flush.INSTANCE);
-  }
-
-  private void onFailure(@Nullable Throwable signalled) {
-    Throwable cause = rows.failure() != null ? rows.failure() : signalled;
-    if (cause != null && Damage.isDamage(cause)) {
-      parent.tell(new Damaged(cause, rows.lastMissingEvent(cause)));
-    }
-    close("the replica is restarting after a failure");
-    parent.tell(new Restarting(cause instanceof RecoveryTimedOut));
-  }
-
-  /**
-   * Stops serving reads and refuses the pending writes. Whether those writes reached the journal is
-   * unknown until the next replay.
-   */
-  private void close(String why) {
-    cache.publish(0);
-    setup.published().statistics().remove(rows.id());
-    pending.fail("range " + range + ": " + why);
-    table.reset();
-    rows.reset();
-  }
-
-  // Handling commands
-
-  /**
-   * Runs a command's handler. Refuses the command instead if its deadline has passed, the disk is
-   * full or overloaded, the table cannot be read, or the handler throws.
-   */
-  private Effect<Event, State> ifAdmitted(Refusable command, Runnable handler) {
-    Reason refusal = command.addedBytes() > 0 ? setup.disk().refusal(command.isDelete()) : null;
-    if (command instanceof PeerCommand && command.isLate(setup.clock().nanos())) {
-      refusal = Reason.LATE;
-    }
-    if (refusal != null) {
-      command.refuse(refusal, "range " + range);
-      return Effect().none();
-    }
-    try {
-      handler.run();
-    } catch (StorageException | MalformedException e) {
-      reportReadFailure(e);
-      command.refuse(LocalDisk.reasonOf(e), String.valueOf(e.getMessage()));
-    } catch (Invariant.Violation e) {
-      // The pending batch may be invalid too, so the replica restarts without persisting it.
-      command.refuse(Reason.INTERNAL_ERROR, RequestGuard.report(e));
-      throw e;
-    } catch (RuntimeException | Error e) {
-      command.refuse(Reason.INTERNAL_ERROR, RequestGuard.report(e));
-    }
-    return Effect().none();
-  }
-
-  private void reportReadFailure(RuntimeException e) {
-    context
-        .getLog()
-        .error(
-            "Range {}: cannot read table {}; check the disk for errors: {}",
-            range,
-            rows.id(),
-            e.getMessage());
-    if (Damage.isDamage(e)) {
-      parent.tell(new Damaged(e, 0));
-    }
-  }
-
-  private void onPut(State state, Put put) {
-    EventualMessage.Store store = put.request();
-    PeerResponse refusal = epoch.refusal(store.id(), store.epoch());
-    if (refusal != null) {
-      put.replyTo().tell(refusal);
-      return;
-    }
-    recordPeerPosition(state, put.from(), store.incarnation(), store.seqNr());
-    Siblings merged = pending.merge(store.key(), store.siblings(), setup.limits());
-    if (merged == null) {
-      put.refuse(
-          Reason.TOO_LARGE,
-          "the merged siblings of " + store.key() + " would exceed the size limit");
-      return;
-    }
-    writer.stored(store.key(), merged);
-    setup.clock().observe(store.siblings().highestTimestamp());
-    long newest = merged.timestampToExceed(store.siblings());
-    boolean isConcurrent = merged.versions().size() > 1;
-    pending.respondWhenDurable(
-        new EventualMessage.Stored(store.id(), newest, tracker.isCaughtUp(), isConcurrent, 0, 0),
-        put.replyTo()::tell);
-  }
-
   private void onAssignVersion(AssignVersion command) {
     PeerResponse refusal = epoch.refusal(0, command.epoch());
     if (refusal != null) {
@@ -846,6 +405,120 @@ public final class RangeReplica
     pending.respondWhenDurable(
         new EventualMessage.Stored(0, version.timestamp(), tracker.isCaughtUp(), false, 0, 0),
         waiting::stored);
+  }
+
+  // Admitting commands
+
+  /** A command whose sender waits for a response. */
+  sealed interface Refusable extends Command
+      permits PeerCommand, AssignVersion, FindDeadKeys, DiscardExpired {
+    void refuse(Reason reason, String detail);
+
+    /** Returns whether the sender has stopped waiting, by this node's monotonic clock. */
+    boolean isLate(long nowNanos);
+
+    /** Returns the approximate size of the data that the command adds, or 0 if it adds none. */
+    default long addedBytes() {
+      return 0;
+    }
+
+    /** Returns whether the command only deletes, so that a full disk accepts it. */
+    default boolean isDelete() {
+      return false;
+    }
+  }
+
+  /**
+   * A command that wraps a request of the inter-node protocol. The response carries the request's
+   * id.
+   */
+  sealed interface PeerCommand extends Refusable permits Put, Vote, RangeRequest {
+    PeerMessage.PeerRequest request();
+
+    long deadlineNanos();
+
+    ActorRef<PeerResponse> replyTo();
+
+    @Override
+    default void refuse(Reason reason, String detail) {
+      replyTo().tell(new PeerMessage.Refused(request().id(), reason, detail));
+    }
+
+    @Override
+    default boolean isLate(long nowNanos) {
+      return deadlineNanos() - nowNanos < 0;
+    }
+  }
+
+  /**
+   * Runs a command's handler. Refuses the command instead if its deadline has passed, the disk is
+   * full or overloaded, the table cannot be read, or the handler throws.
+   */
+  private Effect<Event, State> ifAdmitted(Refusable command, Runnable handler) {
+    Reason refusal = command.addedBytes() > 0 ? setup.disk().refusal(command.isDelete()) : null;
+    if (command instanceof PeerCommand && command.isLate(setup.clock().nanos())) {
+      refusal = Reason.LATE;
+    }
+    if (refusal != null) {
+      command.refuse(refusal, "range " + range);
+      return Effect().none();
+    }
+    try {
+      handler.run();
+    } catch (StorageException | MalformedException e) {
+      reportReadFailure(e);
+      command.refuse(LocalDisk.reasonOf(e), String.valueOf(e.getMessage()));
+    } catch (Invariant.Violation e) {
+      // The pending batch may be invalid too, so the replica restarts without persisting it.
+      command.refuse(Reason.INTERNAL_ERROR, RequestGuard.report(e));
+      throw e;
+    } catch (RuntimeException | Error e) {
+      command.refuse(Reason.INTERNAL_ERROR, RequestGuard.report(e));
+    }
+    return Effect().none();
+  }
+
+  private void reportReadFailure(RuntimeException e) {
+    context
+        .getLog()
+        .error(
+            "Range {}: cannot read table {}; check the disk for errors: {}",
+            range,
+            rows.id(),
+            e.getMessage());
+    if (Damage.isDamage(e)) {
+      parent.tell(new Damaged(e, 0));
+    }
+  }
+
+  // Other commands and events
+
+  /**
+   * A request about the whole range, for anti-entropy, tombstone garbage collection or a change
+   * feed; see {@link RangeRequests}.
+   */
+  record RangeRequest(
+      NodeId from,
+      RangeMessage.RangeMaintenanceRequest request,
+      long deadlineNanos,
+      ActorRef<PeerResponse> replyTo)
+      implements PeerCommand {
+    @Override
+    public long addedBytes() {
+      return request instanceof RangeMessage.StoreSiblings store
+          ? 1
+              + store.siblings().stream()
+                  .mapToLong(k -> SiblingsFormat.sizeBound(k.siblings()))
+                  .sum()
+          : 0;
+    }
+
+    @Override
+    public boolean isDelete() {
+      return request instanceof RangeMessage.StoreSiblings store
+          && !store.siblings().isEmpty()
+          && store.siblings().stream().allMatch(key -> key.siblings().endsWithDelete());
+    }
   }
 
   private void onVote(State state, Vote vote) {
@@ -953,66 +626,138 @@ public final class RangeReplica
     return Effect().none();
   }
 
-  // Group commit
-
-  private Effect<Event, State> flush(State state) {
-    boolean hasEvents = pending.hasChanges() && !rows.hasUncommittedEvents();
-    return Effect().persist(hasEvents ? takeEvents(state) : List.of()).thenRun(this::onPersisted);
+  private EventHandler<State, Event> otherEvents() {
+    return EventHandlerBuilder.<State, Event>builder()
+        .forAnyState()
+        .onEvent(
+            TombstonesCollected.class,
+            (state, event) -> {
+              TombstoneCollection round = event.collection();
+              if (table.isBehindGap(round, state.collections())) {
+                return state; // The replica fetches this round from another owner.
+              }
+              if (state.keptFrom() != 0 && state.keptFrom() <= round.number()) {
+                table.keepCollection(round);
+              }
+              return grown(state, table.collectTombstones(round), List.of())
+                  .withCollectionsUpTo(round.number());
+            })
+        .onEvent(
+            CollectionsKept.class,
+            (state, event) -> {
+              if (state.keptFrom() != 0) {
+                table.dropCollections(
+                    state.keptFrom(), Math.min(event.from() - 1, state.collections()));
+              }
+              return state.withKeptFrom(event.from());
+            })
+        .onEvent(
+            CollectionsSkipped.class, (state, event) -> state.withCollectionsUpTo(event.number()))
+        .onEvent(
+            ReplicaSetPromised.class,
+            (state, event) -> {
+              table.storeAcceptor(event.acceptor());
+              return state;
+            })
+        .onEvent(
+            ReplicaSetAccepted.class,
+            (state, event) -> {
+              table.storeAcceptor(event.acceptor());
+              return state;
+            })
+        .onEvent(
+            RecoveryStateChanged.class,
+            (state, event) -> {
+              table.storeRecovery(event.completeness(), event.sources(), event.directoryId());
+              return state.withRecovery(event.incarnation(), event.unverifiedSeqNr());
+            })
+        .onEvent(
+            PeerPositionsRecorded.class,
+            (state, event) -> state.withPeerPositions(event.peerPositions()))
+        .onEvent(
+            FeedPositionsRecorded.class,
+            (state, event) -> {
+              table.storePlaces(event.places());
+              // Each start has this event, so even a table without writes gets a checksum.
+              return grown(state, RangeStatistics.NONE, List.of());
+            })
+        .build();
   }
+
+  // State
 
   /**
-   * Takes the events for one atomic journal write from the pending batch. A large batch needs
-   * several such writes.
+   * The part of the state that is kept in memory. The keys and their indexes are in the {@link
+   * ReplicaTable}.
+   *
+   * @param incarnation a random number that changes whenever the replica may have lost data, or 0
+   *     before the first event
+   * @param unverifiedSeqNr the sequence number that the other owners have yet to confirm after a
+   *     restart, or 0 if there is none
+   * @param collections the number of the last round of tombstone garbage collection that was
+   *     applied
+   * @param keptFrom see {@link KeptRounds#oldest}
    */
-  private List<Event> takeEvents(State state) {
-    List<Event> events = new ArrayList<>();
-    tracker.takeChange().ifPresent(events::add);
-    if (rangeRequests.keptFrom() != state.keptFrom()) {
-      events.add(new CollectionsKept(rangeRequests.keptFrom()));
+  public record State(
+      RangeStatistics statistics,
+      long incarnation,
+      long unverifiedSeqNr,
+      long collections,
+      Map<NodeId, PeerPosition> peerPositions,
+      long keptFrom,
+      KeyChecksum checksum) {
+    static final State EMPTY =
+        new State(RangeStatistics.NONE, 0, 0, 0, Map.of(), 0, KeyChecksum.UNKNOWN);
+
+    public State {
+      peerPositions = Map.copyOf(peerPositions);
     }
-    if (rangeRequests.skippedCollections() > state.collections()) {
-      events.add(new CollectionsSkipped(rangeRequests.skippedCollections()));
+
+    boolean isEmpty() {
+      return incarnation == 0;
     }
-    feed.unsavedPlaces().map(FeedPositionsRecorded::new).ifPresent(events::add);
-    Map<NodeId, PeerPosition> positions = peerPositions().of(range);
-    if (!pending.startsWithVersions() && !positions.equals(state.peerPositions())) {
-      events.add(new PeerPositionsRecorded(positions));
+
+    State withKeys(RangeStatistics size, KeyChecksum sum) {
+      return new State(
+          size, incarnation, unverifiedSeqNr, collections, peerPositions, keptFrom, sum);
     }
-    events.addAll(pending.takeEvents(positions));
-    return events;
+
+    State withRecovery(long newIncarnation, long newUnverifiedSeqNr) {
+      return new State(
+          statistics,
+          newIncarnation,
+          newUnverifiedSeqNr,
+          collections,
+          peerPositions,
+          keptFrom,
+          checksum);
+    }
+
+    State withCollectionsUpTo(long number) {
+      return new State(
+          statistics,
+          incarnation,
+          unverifiedSeqNr,
+          Math.max(collections, number),
+          peerPositions,
+          keptFrom,
+          checksum);
+    }
+
+    State withPeerPositions(Map<NodeId, PeerPosition> positions) {
+      return new State(
+          statistics, incarnation, unverifiedSeqNr, collections, positions, keptFrom, checksum);
+    }
+
+    State withKeptFrom(long number) {
+      return new State(
+          statistics, incarnation, unverifiedSeqNr, collections, peerPositions, number, checksum);
+    }
   }
 
-  private void onPersisted(State state) {
-    try {
-      if (rows.hasUncommittedEvents()) {
-        rows.commit(state);
-        List<Key> changed = table.committed();
-        feed.committed(!changed.isEmpty());
-        changed.forEach(key -> setup.published().signals().changed(range, key));
-      }
-      if (pending.hasChanges()) {
-        context.getSelf().tell(Flush.INSTANCE);
-        return;
-      }
-      table.saveLost();
-      if (isStarting && tracker.recovery() == RecoveryState.CATCHING_UP) {
-        // The table may be new. Flush it to disk, or the next startup would use an older table.
-        setup.store().flush();
-      }
-    } catch (DiskFullException e) {
-      // The disk is full, so retry the commit later. The events are safe in the journal, and the
-      // parent actor keeps serving reads.
-      timers.startSingleTimer(Flush.INSTANCE, EventSourcedTable.RETRY_DELAY);
-      return;
-    }
-    isStarting = false;
-    tracker.persisted();
-    setup.published().statistics().setRepairing(range, table.lost() != null);
-    // Notify the parent actor before publishing the state. A thread that sees the published state
-    // can then be sure that the parent accepts its requests.
-    parent.tell(new Ready(tracker.isCaughtUp()));
-    publish(state);
-    pending.complete(tracker.incarnationForPeers(), rows.seqNr());
+  private State grown(State state, RangeStatistics growth, List<KeySiblings> stored) {
+    return state.withKeys(
+        state.statistics().plus(growth), table.checksum(state.checksum(), stored));
   }
 
   /**
@@ -1042,6 +787,147 @@ public final class RangeReplica
 
   private PeerPositions peerPositions() {
     return setup.published().peerPositions();
+  }
+
+  // Reports to the parent
+
+  sealed interface Report extends ReplicaGuardian.Command {}
+
+  /**
+   * Reports that the replica has replayed its journal or completed a flush, and is ready for more
+   * commands.
+   */
+  record Ready(boolean isCaughtUp) implements Report {}
+
+  /** The journal or the table has failed, and Pekko will restart the replica. */
+  record Restarting(boolean hasReplayTimedOut) implements Report {}
+
+  /** The replica's table can no longer be used, and the parent must repair or replace it. */
+  sealed interface Unusable extends Report {}
+
+  /**
+   * The table or its events are damaged.
+   *
+   * @param lastMissingEvent the end of the gap that has stopped the journal replay, or 0
+   */
+  record Damaged(Throwable cause, long lastMissingEvent) implements Unusable {}
+
+  /**
+   * The replica has missed a round of tombstone garbage collection, so its rows could resurrect
+   * deleted keys.
+   */
+  record Outdated(long collections) implements Unusable {}
+
+  // Startup and failure handling
+
+  /**
+   * Creates the supervised behavior of a replica.
+   *
+   * @param origin how the table was created; used only if the table has no events yet
+   */
+  static Behavior<Command> create(
+      TableId table,
+      ReplicaGuardian.Origin origin,
+      RowCache.OfReplica cache,
+      ReplicaSetup setup,
+      ActorRef<Report> parent) {
+    return EventSourcedTable.supervise(
+        Behaviors.setup(
+            context ->
+                Behaviors.withTimers(
+                    timers ->
+                        new RangeReplica(context, timers, table, origin, cache, setup, parent))));
+  }
+
+  @SuppressWarnings("NullAway.Init") // Pekko handles no command before the recovery has completed.
+  private RangeReplica(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      TableId id,
+      ReplicaGuardian.Origin origin,
+      RowCache.OfReplica cache,
+      ReplicaSetup setup,
+      ActorRef<Report> parent) {
+    super(PersistenceId.ofUniqueId(id.persistenceId()), EventSourcedTable.RESTART);
+    context.setLoggerName(RangeReplica.class);
+    this.context = context;
+    this.timers = timers;
+    this.parent = parent;
+    this.setup = setup;
+    this.origin = origin;
+    this.range = id.range();
+    this.cache = cache;
+    this.rows = new EventSourcedTable<>(id, setup.store(), RangeReplicaSerializer::encodeState);
+    this.table = new ReplicaTable(rows, setup.ranges(), cache);
+    this.pending = new PendingBatch(table, setup.disk().budget());
+  }
+
+  @Override
+  public State emptyState() {
+    return State.EMPTY;
+  }
+
+  @Override
+  public String snapshotPluginId() {
+    return EventSourcedTable.SNAPSHOT_PLUGIN;
+  }
+
+  @Override
+  public SnapshotAdapter<State> snapshotAdapter() {
+    return rows.snapshotAdapter(RangeReplicaSerializer::decodeState, State.EMPTY);
+  }
+
+  @Override
+  public SignalHandler<State> signalHandler() {
+    return newSignalHandlerBuilder()
+        .onSignal(RecoveryCompleted.instance(), this::onRecoveryCompleted)
+        .onSignal(RecoveryFailed.class, (state, signal) -> onFailure(signal.getFailure()))
+        .onSignal(PreRestart.instance(), state -> onFailure(rows.failure()))
+        .onSignal(PostStop.instance(), state -> close("the replica has stopped"))
+        .build();
+  }
+
+  private void onRecoveryCompleted(State state) {
+    rows.finishReplay(lastSequenceNumber(context));
+    // Load the Merkle tree now, so that any damage to it is detected before the replica serves
+    // requests.
+    table.tree();
+    // Peers may have dots that this replica has lost, so every restart needs fresh writer ids.
+    writer = new ReplicaWriter(setup.limits(), () -> Dot.drawWriter(setup.random()));
+    ReplicaSet newest = setup.ownership().replicaSets().apply(range);
+    epoch = new ReplicaEpoch(setup.self(), table.acceptor(), newest);
+    tracker = new RecoveryTracker(setup, table, pending, state, origin, epoch.replicaSet());
+    long collections = Math.max(origin.collections(), state.collections());
+    feed =
+        new ChangeFeed(setup, table, pending, epoch, state.isEmpty() ? origin : null, collections);
+    rangeRequests =
+        new RangeRequests(
+            setup, table, pending, epoch, tracker, feed, collections, state.keptFrom(), parent);
+    state.peerPositions().forEach((peer, known) -> peerPositions().restore(range, peer, known));
+    onSaveIncarnations(state);
+    isStarting = true;
+    context.getSelf().tell(Flush.INSTANCE);
+  }
+
+  private void onFailure(@Nullable Throwable signalled) {
+    Throwable cause = rows.failure() != null ? rows.failure() : signalled;
+    if (cause != null && Damage.isDamage(cause)) {
+      parent.tell(new Damaged(cause, rows.lastMissingEvent(cause)));
+    }
+    close("the replica is restarting after a failure");
+    parent.tell(new Restarting(cause instanceof RecoveryTimedOut));
+  }
+
+  /**
+   * Stops serving reads and refuses the pending writes. Whether those writes reached the journal is
+   * unknown until the next replay.
+   */
+  private void close(String why) {
+    cache.publish(0);
+    setup.published().statistics().remove(rows.id());
+    pending.fail("range " + range + ": " + why);
+    table.reset();
+    rows.reset();
   }
 
   /**

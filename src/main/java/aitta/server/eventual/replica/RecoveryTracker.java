@@ -3,7 +3,7 @@ package aitta.server.eventual.replica;
 import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Dot;
-import aitta.server.eventual.replica.RangeReplica.RecoveryStateChanged;
+import aitta.server.eventual.replica.RecoveryProtocol.RecoveryStateChanged;
 import aitta.server.eventual.replica.table.Completeness;
 import aitta.server.eventual.replica.table.Completeness.Partial;
 import aitta.server.eventual.replica.table.LostKeys;
@@ -155,12 +155,12 @@ final class RecoveryTracker {
     if (lost != null) {
       table.setLost(lost.within(withoutQuorum));
       if (withoutQuorum.isEmpty() || lostRows().isEmpty()) {
-        apply(RangeReplica.Verdict.CAUGHT_UP);
+        apply(RecoveryProtocol.Verdict.CAUGHT_UP);
       }
     }
   }
 
-  void apply(RangeReplica.Verdict verdict) {
+  void apply(RecoveryProtocol.Verdict verdict) {
     switch (verdict) {
       case CONFIRMED -> {
         if (awaitsVerdict && saved.unverifiedSeqNr() != VERIFIED) {

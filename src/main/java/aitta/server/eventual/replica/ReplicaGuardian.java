@@ -177,8 +177,8 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessage(HandleReplicaRequest.class, this::onPeerRequest)
-        .onMessage(RangeReplica.ApplyVerdict.class, this::onVerdict)
-        .onMessage(RangeReplica.Gathered.class, this::onGathered)
+        .onMessage(RecoveryProtocol.ApplyVerdict.class, this::onVerdict)
+        .onMessage(RecoveryProtocol.Gathered.class, this::onGathered)
         .onMessageEquals(CheckHoles.INSTANCE, this::onCheckHoles)
         .onMessage(RangeReplica.Command.class, this::submit)
         .onMessage(RangeReplica.Report.class, report -> isStopping(), stale -> Behaviors.same())
@@ -209,7 +209,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
       return Behaviors.same();
     }
     if (request instanceof OwnerMessage.OwnershipRequest vote) {
-      return submit(new RangeReplica.Vote(vote, deadline, replyTo));
+      return submit(new OwnershipProtocol.Vote(vote, deadline, replyTo));
     }
     RangeMessage.RangeMaintenanceRequest ofRange = (RangeMessage.RangeMaintenanceRequest) request;
     return submit(new RangeReplica.RangeRequest(message.from(), ofRange, deadline, replyTo));
@@ -550,17 +550,17 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   }
 
   /** A sole owner catches up without any exchange, which says nothing about its lost keys. */
-  private Behavior<Command> onVerdict(RangeReplica.ApplyVerdict command) {
+  private Behavior<Command> onVerdict(RecoveryProtocol.ApplyVerdict command) {
     ReplicaStatistics.ReplicaSummary summary = published();
-    return command.verdict() == RangeReplica.Verdict.CAUGHT_UP
+    return command.verdict() == RecoveryProtocol.Verdict.CAUGHT_UP
             && summary != null
             && summary.replicaSet().n() == 1
             && !summary.status().lost().isEmpty()
-        ? onGathered(new RangeReplica.Gathered(command.incarnation(), Holes.ALL))
+        ? onGathered(new RecoveryProtocol.Gathered(command.incarnation(), Holes.ALL))
         : submit(command);
   }
 
-  private Behavior<Command> onGathered(RangeReplica.Gathered command) {
+  private Behavior<Command> onGathered(RecoveryProtocol.Gathered command) {
     ReplicaStatistics.ReplicaSummary summary = published();
     if (summary == null
         || summary.incarnation() != command.incarnation()

@@ -15,8 +15,8 @@ import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.eventual.replica.KnownReplicas;
 import aitta.server.eventual.replica.PeerPositions.PeerPosition;
-import aitta.server.eventual.replica.RangeReplica;
 import aitta.server.eventual.replica.ReplicaStatistics;
+import aitta.server.eventual.replica.TombstoneProtocol;
 import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.persistence.state.table.Holes;
 import aitta.server.support.clock.NodeClock;
@@ -97,21 +97,21 @@ final class ExchangingNode implements LocalHandlers {
 
         @Override
         public void deadKeys(
-            int range, byte[] from, int max, ActorRef<RangeReplica.DeadKeys> replyTo) {
+            int range, byte[] from, int max, ActorRef<TombstoneProtocol.DeadKeys> replyTo) {
           List<DeadKey> all = dead;
           int first = from == null ? 0 : ByteBuffer.wrap(from).getInt();
           int end = Math.min(all.size(), first + max);
           byte[] next = end == all.size() ? null : ByteBuffer.allocate(4).putInt(end).array();
-          replyTo.tell(new RangeReplica.DeadKeys(range, all.subList(first, end), next));
+          replyTo.tell(new TombstoneProtocol.DeadKeys(range, all.subList(first, end), next));
         }
 
         @Override
-        public void discardExpired(RangeReplica.DiscardExpired request) {
+        public void discardExpired(TombstoneProtocol.DiscardExpired request) {
           events.add("discard " + request.range() + " by " + request.millis());
           request
               .replyTo()
               .tell(
-                  new RangeReplica.ExpiredDiscarded(
+                  new TombstoneProtocol.ExpiredDiscarded(
                       request.range(), expiredPages.getAndDecrement() > 1));
         }
       };

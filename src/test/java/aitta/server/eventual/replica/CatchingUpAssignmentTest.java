@@ -71,7 +71,7 @@ class CatchingUpAssignmentTest extends ReplicaFixture {
   @Test
   void caughtUpReplicaIncludesAllSiblingsWhenReplicatingAWrite() {
     addSibling("new");
-    replica.applyVerdict(RangeReplica.Verdict.CONFIRMED);
+    replica.applyVerdict(RecoveryProtocol.Verdict.CONFIRMED);
     await().until(() -> replica.replica().recovery() == RecoveryState.CAUGHT_UP);
     assertThat(Writes.values(addSibling("newest")))
         .containsExactlyInAnyOrder("old", "new", "newest");

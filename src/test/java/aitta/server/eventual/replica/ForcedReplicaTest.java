@@ -27,7 +27,7 @@ class ForcedReplicaTest extends ReplicaFixture {
 
   @BeforeEach
   void beginCaughtUp() {
-    replica.applyVerdict(RangeReplica.Verdict.LOSS_ACCEPTED);
+    replica.applyVerdict(RecoveryProtocol.Verdict.LOSS_ACCEPTED);
     requireRecoveryState(RecoveryState.CAUGHT_UP);
   }
 
@@ -47,7 +47,7 @@ class ForcedReplicaTest extends ReplicaFixture {
   }
 
   private void learn(ReplicaSet replicaSet) {
-    replica.actor.tell(new RangeReplica.Learn(replicaSet));
+    replica.actor.tell(new OwnershipProtocol.Learn(replicaSet));
     Siblings one = Writes.set(1L << 20, replicaSet.epoch(), "value");
     // This write returns once the replica has applied the new replica set.
     ReplicaUnderTest.get(replica.store(KEY, one));
@@ -67,7 +67,7 @@ class ForcedReplicaTest extends ReplicaFixture {
     requireRecoveryState(RecoveryState.CATCHING_UP);
     assertThat(replica.replica().status().incarnation()).isNotEqualTo(incarnation);
     assertThat(replica.replica().canVerifyPeer()).isFalse();
-    replica.applyVerdict(RangeReplica.Verdict.LOSS_ACCEPTED);
+    replica.applyVerdict(RecoveryProtocol.Verdict.LOSS_ACCEPTED);
     requireRecoveryState(RecoveryState.CAUGHT_UP);
     assertThat(Writes.values(replica.fetch(KEY))).isEqualTo(Set.of("value"));
   }
@@ -96,7 +96,7 @@ class ForcedReplicaTest extends ReplicaFixture {
   @Test
   void acceptanceOfDataLossSurvivesRestart() {
     learn(FORCED);
-    replica.applyVerdict(RangeReplica.Verdict.LOSS_ACCEPTED);
+    replica.applyVerdict(RecoveryProtocol.Verdict.LOSS_ACCEPTED);
     replica.awaitCaughtUp(); // This also waits until the state change is durable.
     startAgain(FORCED, true);
     requireRecoveryState(RecoveryState.UNVERIFIED);
@@ -108,7 +108,7 @@ class ForcedReplicaTest extends ReplicaFixture {
   void ownerAddedByForceAlsoWaitsForOperatorToAcceptDataLoss() {
     startOnEmptyDisk(FORCED);
     requireRecoveryState(RecoveryState.CATCHING_UP);
-    replica.applyVerdict(RangeReplica.Verdict.LOSS_ACCEPTED);
+    replica.applyVerdict(RecoveryProtocol.Verdict.LOSS_ACCEPTED);
     replica.awaitCaughtUp();
     startAgain(FORCED, true);
     requireRecoveryState(RecoveryState.UNVERIFIED);
@@ -117,7 +117,7 @@ class ForcedReplicaTest extends ReplicaFixture {
   @Test
   void operatorMustAcceptDataLossAgainAfterEachForcedChangeOfOwners() {
     learn(FORCED);
-    replica.applyVerdict(RangeReplica.Verdict.LOSS_ACCEPTED);
+    replica.applyVerdict(RecoveryProtocol.Verdict.LOSS_ACCEPTED);
     learn(list(24, SELF, PEER));
     requireRecoveryState(RecoveryState.CAUGHT_UP);
     learn(list(40, SELF));

@@ -56,9 +56,9 @@ class FreeingSpaceTest extends ReplicaFixture {
   private int discardExpired(long millis) {
     int pages = 0;
     for (boolean hasMore = true; hasMore; pages++) {
-      CompletableFuture<RangeReplica.ExpiredDiscarded> done = new CompletableFuture<>();
+      CompletableFuture<TombstoneProtocol.ExpiredDiscarded> done = new CompletableFuture<>();
       replica.actor.tell(
-          new RangeReplica.DiscardExpired(RANGE, millis, DirectRef.of(done::complete)));
+          new TombstoneProtocol.DiscardExpired(RANGE, millis, DirectRef.of(done::complete)));
       hasMore = get(done).hasMore();
     }
     compare();
@@ -66,9 +66,9 @@ class FreeingSpaceTest extends ReplicaFixture {
   }
 
   private List<DeadKey> deadKeys() {
-    CompletableFuture<RangeReplica.DeadKeys> found = new CompletableFuture<>();
+    CompletableFuture<TombstoneProtocol.DeadKeys> found = new CompletableFuture<>();
     replica.actor.tell(
-        new RangeReplica.FindDeadKeys(RANGE, null, 100, DirectRef.of(found::complete)));
+        new TombstoneProtocol.FindDeadKeys(RANGE, null, 100, DirectRef.of(found::complete)));
     return get(found).keys();
   }
 
@@ -184,7 +184,7 @@ class FreeingSpaceTest extends ReplicaFixture {
     get(replica.store(KEY, Writes.set(PEER, 1, "kept")));
     get(replica.ask(new RangeMessage.ApplyCollection(4, RANGE, 1, 5, List.of())));
     long incarnation = replica.replica().incarnation();
-    replica.actor.tell(new RangeReplica.Rebuild(incarnation, 2));
+    replica.actor.tell(new TombstoneProtocol.Rebuild(incarnation, 2));
     assertThat(compare().theirs().incarnation()).isEqualTo(incarnation);
     assertThat(compare().theirs().collections()).isEqualTo(1);
     assertThat(Writes.values(replica.fetch(KEY))).containsExactly("kept");

@@ -113,7 +113,7 @@ class MemoryReadsTest extends ReplicaFixture {
     loseDisk();
     write(1);
     assertThat(read(1)).isNull();
-    replica.applyVerdict(RangeReplica.Verdict.CAUGHT_UP);
+    replica.applyVerdict(RecoveryProtocol.Verdict.CAUGHT_UP);
     replica.awaitCaughtUp();
     assertThat(read(1)).isNotNull();
   }

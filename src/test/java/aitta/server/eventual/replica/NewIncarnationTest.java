@@ -71,7 +71,7 @@ class NewIncarnationTest extends ReplicaFixture {
   void peerIncarnationsArePersistedWithoutWaitingForAClientWrite() {
     long before = events();
     replica.peerPositions.record(RANGE, PEER, 77, 3);
-    replica.actor.tell(RangeReplica.SaveIncarnations.INSTANCE);
+    replica.actor.tell(RecoveryProtocol.SaveIncarnations.INSTANCE);
     await().until(() -> events() == before + 1);
     restartUnverified();
     assertThat(replica.peerPositions.of(RANGE, PEER)).isEqualTo(new PeerPosition(77, 3, 1));

@@ -33,7 +33,7 @@ class NewOwnerRecoveryTest extends ReplicaFixture {
   }
 
   private void learn(ReplicaSet replicaSet) {
-    replica.actor.tell(new RangeReplica.Learn(replicaSet));
+    replica.actor.tell(new OwnershipProtocol.Learn(replicaSet));
     Siblings one = Writes.set(1L << 20, replicaSet.epoch(), "value");
     // This write returns once the replica has applied the new replica set.
     ReplicaUnderTest.get(replica.store(Key.of("bucket", "any"), one));
@@ -111,12 +111,12 @@ class NewOwnerRecoveryTest extends ReplicaFixture {
   @Test
   void forgetsTheFormerOwnersOnceCaughtUp() {
     learn(BOTH);
-    replica.applyVerdict(RangeReplica.Verdict.CAUGHT_UP);
+    replica.applyVerdict(RecoveryProtocol.Verdict.CAUGHT_UP);
     replica.awaitCaughtUp(); // This also waits until the state change is durable.
     assertCanVerifyPeer(false);
     startAgain(HERE, BOTH);
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.UNVERIFIED);
-    replica.applyVerdict(RangeReplica.Verdict.DENIED);
+    replica.applyVerdict(RecoveryProtocol.Verdict.DENIED);
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
     assertCanVerifyPeer(false);
   }
@@ -139,7 +139,7 @@ class NewOwnerRecoveryTest extends ReplicaFixture {
     requirePredecessor(OTHER);
     startAgain(HERE, list(9, SELF, PEER)); // The new epoch has the same two owners.
     requirePredecessor(OTHER);
-    replica.applyVerdict(RangeReplica.Verdict.CAUGHT_UP);
+    replica.applyVerdict(RecoveryProtocol.Verdict.CAUGHT_UP);
     requirePredecessor(null);
   }
 

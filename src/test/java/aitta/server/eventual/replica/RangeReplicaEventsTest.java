@@ -17,19 +17,19 @@ import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.cluster.peer.message.RangeMessage.KeySiblings;
+import aitta.server.eventual.replica.OwnershipProtocol.ReplicaSetAccepted;
+import aitta.server.eventual.replica.OwnershipProtocol.ReplicaSetPromised;
+import aitta.server.eventual.replica.OwnershipProtocol.Vote;
 import aitta.server.eventual.replica.RangeReplica.Command;
 import aitta.server.eventual.replica.RangeReplica.Event;
 import aitta.server.eventual.replica.RangeReplica.Flush;
 import aitta.server.eventual.replica.RangeReplica.Put;
 import aitta.server.eventual.replica.RangeReplica.RangeRequest;
 import aitta.server.eventual.replica.RangeReplica.Ready;
-import aitta.server.eventual.replica.RangeReplica.ReplicaSetAccepted;
-import aitta.server.eventual.replica.RangeReplica.ReplicaSetPromised;
 import aitta.server.eventual.replica.RangeReplica.Report;
 import aitta.server.eventual.replica.RangeReplica.State;
-import aitta.server.eventual.replica.RangeReplica.TombstonesCollected;
 import aitta.server.eventual.replica.RangeReplica.VersionsStored;
-import aitta.server.eventual.replica.RangeReplica.Vote;
+import aitta.server.eventual.replica.TombstoneProtocol.TombstonesCollected;
 import aitta.server.eventual.replica.table.RangeStatistics;
 import aitta.server.eventual.replica.table.RowCache;
 import aitta.server.eventual.replica.table.RowNames;
@@ -215,7 +215,7 @@ class RangeReplicaEventsTest {
 
     assertThat(flush().stream().<Class<?>>map(Event::getClass))
         .containsExactly(
-            RangeReplica.CollectionsKept.class,
+            TombstoneProtocol.CollectionsKept.class,
             VersionsStored.class,
             TombstonesCollected.class,
             VersionsStored.class);

@@ -44,17 +44,17 @@ class RangeReplicaSerializerTest {
         RangeReplica.Event.class,
         List.of(
             new RangeReplica.VersionsStored(List.of(new KeySiblings(key, siblings)), POSITIONS),
-            new RangeReplica.TombstonesCollected(
+            new TombstoneProtocol.TombstonesCollected(
                 new TombstoneCollection(300, -7, List.of(new DeadKey(key, siblings.digest())))),
-            new RangeReplica.CollectionsSkipped(57),
-            new RangeReplica.CollectionsKept(57),
-            new RangeReplica.ReplicaSetPromised(promised),
-            new RangeReplica.ReplicaSetAccepted(
+            new TombstoneProtocol.CollectionsSkipped(57),
+            new TombstoneProtocol.CollectionsKept(57),
+            new OwnershipProtocol.ReplicaSetPromised(promised),
+            new OwnershipProtocol.ReplicaSetAccepted(
                 promised.accept(proposal, new ReplicaSet(3, 8, List.of(B))).state()),
-            new RangeReplica.RecoveryStateChanged(
+            new RecoveryProtocol.RecoveryStateChanged(
                 -5, 17, new Completeness.CaughtUp("old", 7), new RecoverySources(A, B, 7), "dir"),
-            new RangeReplica.PeerPositionsRecorded(POSITIONS),
-            new RangeReplica.FeedPositionsRecorded(KnownFeedPositions.NONE.started(7, 9))));
+            new RecoveryProtocol.PeerPositionsRecorded(POSITIONS),
+            new FeedPositionsRecorded(KnownFeedPositions.NONE.started(7, 9))));
   }
 
   @Test

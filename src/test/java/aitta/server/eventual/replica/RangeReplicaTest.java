@@ -286,7 +286,7 @@ class RangeReplicaTest extends ReplicaFixture {
   void writesToARebuiltReplicaSurviveARestart() {
 
     get(replica.store(KEY, Writes.set(PEER, 1, "outdated")));
-    replica.actor.tell(new RangeReplica.Rebuild(replica.replica().status().incarnation(), 5));
+    replica.actor.tell(new TombstoneProtocol.Rebuild(replica.replica().status().incarnation(), 5));
     await()
         .ignoreExceptions()
         .until(() -> replica.replica().recovery() == RecoveryState.CATCHING_UP);

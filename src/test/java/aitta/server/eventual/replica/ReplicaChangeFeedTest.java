@@ -190,7 +190,7 @@ class ReplicaChangeFeedTest extends ReplicaFixture {
     ReplicaSet owners =
         new ReplicaSet(RANGE, 1, List.of(ReplicaUnderTest.SELF, ReplicaUnderTest.PEER));
     replica = ReplicaUnderTest.withReplicaSet(system, ReplicaUnderTest.COPIED_DIRECTORY, owners);
-    replica.applyVerdict(RangeReplica.Verdict.CONFIRMED);
+    replica.applyVerdict(RecoveryProtocol.Verdict.CONFIRMED);
     replica.awaitCaughtUp();
     put(RYE, "2");
     compare(100);
@@ -227,7 +227,7 @@ class ReplicaChangeFeedTest extends ReplicaFixture {
     await()
         .until(
             () -> replica.statistics.of(RANGE).filter(one -> !one.status().caughtUp()).isPresent());
-    replica.applyVerdict(RangeReplica.Verdict.CAUGHT_UP);
+    replica.applyVerdict(RecoveryProtocol.Verdict.CAUGHT_UP);
     replica.awaitCaughtUp();
     compare(40);
     requireRefused(ask(before, "", 9), Reason.FORGOTTEN);

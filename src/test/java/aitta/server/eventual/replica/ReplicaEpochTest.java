@@ -114,7 +114,7 @@ class ReplicaEpochTest extends ReplicaFixture {
     AcceptedReplicaSet accepted = new AcceptedReplicaSet(LOW, WITH_NEWCOMER);
     receivePeerVotes(new AcceptorState(HIGH, null));
     receivePeerVotes(new AcceptorState(LOW, accepted));
-    replica.applyVerdict(RangeReplica.Verdict.CAUGHT_UP);
+    replica.applyVerdict(RecoveryProtocol.Verdict.CAUGHT_UP);
     replica.awaitCaughtUp();
     assertThat(prepare(LOW)).isEqualTo(new Acceptor.Rejected(HIGH));
     assertThat(prepare(HIGH)).isEqualTo(new Acceptor.Promised(accepted));
@@ -125,7 +125,7 @@ class ReplicaEpochTest extends ReplicaFixture {
   void ignoresAPeersPaxosVotesFromAnotherEpoch() {
     loseDisk();
     get(replica.ask(compare(2, new AcceptorState(HIGH, null))));
-    replica.applyVerdict(RangeReplica.Verdict.CAUGHT_UP);
+    replica.applyVerdict(RecoveryProtocol.Verdict.CAUGHT_UP);
     replica.awaitCaughtUp();
     assertThat(prepare(LOW)).isEqualTo(new Acceptor.Promised(null));
   }

@@ -143,7 +143,7 @@ public final class ReplicaUnderTest {
   static ReplicaUnderTest ready(TestSystem system, long budgetBytes) {
     ReplicaUnderTest replica = new ReplicaUnderTest(system, budgetBytes, true);
     replica.awaitReady();
-    replica.applyVerdict(RangeReplica.Verdict.CONFIRMED);
+    replica.applyVerdict(RecoveryProtocol.Verdict.CONFIRMED);
     return replica;
   }
 
@@ -220,14 +220,14 @@ public final class ReplicaUnderTest {
    * Sends a recovery verdict for the replica's current incarnation, and waits until the replica has
    * processed it.
    */
-  public void applyVerdict(RangeReplica.Verdict verdict) {
-    actor.tell(new RangeReplica.ApplyVerdict(verdict, replica().status().incarnation()));
+  public void applyVerdict(RecoveryProtocol.Verdict verdict) {
+    actor.tell(new RecoveryProtocol.ApplyVerdict(verdict, replica().status().incarnation()));
     awaitHandled();
   }
 
   /** Notifies the replica of a new replica set, and waits until the replica has processed it. */
   public void learn(ReplicaSet replicaSet) {
-    actor.tell(new RangeReplica.Learn(replicaSet));
+    actor.tell(new OwnershipProtocol.Learn(replicaSet));
     awaitHandled();
   }
 

@@ -48,7 +48,7 @@ class VerifiedReplicaTest extends ReplicaFixture {
   }
 
   private void confirm() {
-    replica.applyVerdict(RangeReplica.Verdict.CONFIRMED);
+    replica.applyVerdict(RecoveryProtocol.Verdict.CONFIRMED);
     await().until(() -> replica.replica().recovery() == RecoveryState.CAUGHT_UP);
   }
 
@@ -99,7 +99,8 @@ class VerifiedReplicaTest extends ReplicaFixture {
     journal.hold();
 
     long incarnation = replica.replica().incarnation();
-    replica.actor.tell(new RangeReplica.ApplyVerdict(RangeReplica.Verdict.CONFIRMED, incarnation));
+    replica.actor.tell(
+        new RecoveryProtocol.ApplyVerdict(RecoveryProtocol.Verdict.CONFIRMED, incarnation));
     await().until(() -> journal.held() == 1);
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.UNVERIFIED);
 
@@ -116,11 +117,11 @@ class VerifiedReplicaTest extends ReplicaFixture {
     startAgain();
     write();
     long incarnation = replica.replica().status().incarnation();
-    replica.applyVerdict(RangeReplica.Verdict.DENIED);
+    replica.applyVerdict(RecoveryProtocol.Verdict.DENIED);
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
     assertThat(replica.replica().status().incarnation()).isNotEqualTo(incarnation);
     write();
-    replica.applyVerdict(RangeReplica.Verdict.CAUGHT_UP);
+    replica.applyVerdict(RecoveryProtocol.Verdict.CAUGHT_UP);
     write();
     startAgain();
     assertSeqNrToVerify(replica.replica().status().seqNr());

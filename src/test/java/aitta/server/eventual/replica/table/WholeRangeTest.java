@@ -23,11 +23,12 @@ import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.cluster.peer.message.RangeMessage.KeySiblings;
 import aitta.server.cluster.peer.message.ReplicaStatus;
 import aitta.server.eventual.replica.PeerPositions.PeerPosition;
-import aitta.server.eventual.replica.RangeReplica;
+import aitta.server.eventual.replica.RecoveryProtocol;
 import aitta.server.eventual.replica.ReplicaFixture;
 import aitta.server.eventual.replica.ReplicaGuardian;
 import aitta.server.eventual.replica.ReplicaUnderTest;
 import aitta.server.eventual.replica.TestSystem;
+import aitta.server.eventual.replica.TombstoneProtocol;
 import aitta.server.eventual.replica.Writes;
 import aitta.server.persistence.state.StoreDamage;
 import aitta.server.persistence.state.table.Holes;
@@ -177,9 +178,9 @@ class WholeRangeTest extends ReplicaFixture {
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
     // A replica that lost its disk must catch up even if the other owners confirm its sequence
     // number.
-    replica.applyVerdict(RangeReplica.Verdict.CONFIRMED);
+    replica.applyVerdict(RecoveryProtocol.Verdict.CONFIRMED);
     assertThat(full().caughtUp()).isFalse();
-    replica.applyVerdict(RangeReplica.Verdict.CAUGHT_UP);
+    replica.applyVerdict(RecoveryProtocol.Verdict.CAUGHT_UP);
     replica.awaitCaughtUp();
     assertThat(full().caughtUp()).isTrue();
     assertThat(acknowledged("plain").caughtUp()).isTrue();
@@ -203,7 +204,7 @@ class WholeRangeTest extends ReplicaFixture {
     assertThat(full().caughtUp()).isFalse();
     assertThat(((EventualMessage.Stored) get(replica.store(KEY, siblings))).incarnation()).isZero();
     assertThat(compare(ELSEWHERE, 0).theirs().incarnation()).isZero();
-    replica.applyVerdict(RangeReplica.Verdict.CONFIRMED);
+    replica.applyVerdict(RecoveryProtocol.Verdict.CONFIRMED);
     await().until(() -> full().caughtUp()); // The confirmation must become durable first.
     assertThat(compare(ELSEWHERE, 0).theirs().incarnation()).isNotZero();
   }
@@ -213,7 +214,7 @@ class WholeRangeTest extends ReplicaFixture {
     get(replica.store(KEY, Writes.set(PEER, 1, "value")));
     long incarnation = replica.replica().status().incarnation();
     restartUnverified();
-    replica.applyVerdict(RangeReplica.Verdict.DENIED);
+    replica.applyVerdict(RecoveryProtocol.Verdict.DENIED);
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
     assertThat(replica.replica().status().incarnation()).isNotEqualTo(incarnation);
     get(
@@ -294,7 +295,7 @@ class WholeRangeTest extends ReplicaFixture {
     assertThat(replica.replica().recovery()).isEqualTo(RecoveryState.CATCHING_UP);
     assertThat(replica.replica().status().collections()).isEqualTo(1);
     assertThat(replica.discarded).isEmpty();
-    replica.applyVerdict(RangeReplica.Verdict.CAUGHT_UP);
+    replica.applyVerdict(RecoveryProtocol.Verdict.CAUGHT_UP);
     replica.awaitCaughtUp();
     await().until(() -> replica.discarded.equals(List.of(TABLE)));
   }
@@ -467,7 +468,7 @@ class WholeRangeTest extends ReplicaFixture {
     assertThat(replica.statistics.unreadable(RANGE)).containsExactly("bucket/key");
     assertThat(full().caughtUp()).isFalse();
     replica.actor.tell(
-        new RangeReplica.Gathered(
+        new RecoveryProtocol.Gathered(
             replica.replica().incarnation(), Holes.ALL.without(Holes.Span.of(RowNames.of(KEY)))));
     replica.awaitCaughtUp();
   }
@@ -542,14 +543,14 @@ class WholeRangeTest extends ReplicaFixture {
     reopen();
     ReplicaSet alone = new ReplicaSet(RANGE, 2, List.of(ReplicaUnderTest.SELF));
     replica = ReplicaUnderTest.withReplicaSet(system, "directory-1", alone);
-    replica.applyVerdict(RangeReplica.Verdict.CAUGHT_UP);
+    replica.applyVerdict(RecoveryProtocol.Verdict.CAUGHT_UP);
     requireRefused(get(replica.ask(new EventualMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
     assertThat(get(replica.ask(new EventualMessage.Fetch(6, OTHER, true))))
         .isEqualTo(new EventualMessage.DataReply(6, Siblings.EMPTY, true));
     assertThat(replica.statistics.repairing())
         .as("ranges that block backups")
         .containsExactly(RANGE);
-    replica.applyVerdict(RangeReplica.Verdict.LOSS_ACCEPTED);
+    replica.applyVerdict(RecoveryProtocol.Verdict.LOSS_ACCEPTED);
     replica.awaitCaughtUp();
     await().until(() -> replica.statistics.repairing().isEmpty());
     assertThat(replica.fetch(KEY)).isEqualTo(Siblings.EMPTY);
@@ -563,7 +564,7 @@ class WholeRangeTest extends ReplicaFixture {
     requireRefused(get(replica.ask(new EventualMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
     assertThat(replica.statistics.unreadable(RANGE))
         .containsExactly("unknown keys of eventual buckets");
-    replica.applyVerdict(RangeReplica.Verdict.CAUGHT_UP);
+    replica.applyVerdict(RecoveryProtocol.Verdict.CAUGHT_UP);
     replica.awaitCaughtUp();
   }
 
@@ -697,7 +698,7 @@ class WholeRangeTest extends ReplicaFixture {
 
   /** Reports exchanges with owners that have nothing intact. */
   private void gathered() {
-    replica.actor.tell(new RangeReplica.Gathered(replica.replica().incarnation(), Holes.ALL));
+    replica.actor.tell(new RecoveryProtocol.Gathered(replica.replica().incarnation(), Holes.ALL));
     storeSets(statusWithCollections(replica.replica().status().collections()));
   }
 
@@ -713,13 +714,13 @@ class WholeRangeTest extends ReplicaFixture {
     reopen();
     ReplicaSet alone = new ReplicaSet(RANGE, 2, List.of(ReplicaUnderTest.SELF));
     replica = ReplicaUnderTest.withReplicaSet(system, "directory-1", alone);
-    replica.applyVerdict(RangeReplica.Verdict.LOSS_ACCEPTED);
+    replica.applyVerdict(RecoveryProtocol.Verdict.LOSS_ACCEPTED);
   }
 
   private List<DeadKey> dead() {
     CompletableFuture<List<DeadKey>> found = new CompletableFuture<>();
     replica.actor.tell(
-        new RangeReplica.FindDeadKeys(
+        new TombstoneProtocol.FindDeadKeys(
             RANGE, null, 100, DirectRef.of(dead -> found.complete(dead.keys()))));
     return get(found);
   }
