@@ -35,6 +35,7 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,6 +50,7 @@ import org.junit.jupiter.api.function.Executable;
 class DamageCampaignIT {
   private static final String BLOB = ".blob";
   private static final String SST = ".sst";
+  private static final String HEADS = "the SST files of the copy of the heads";
   private static final String SEGMENT = ".segment";
 
   /** A stored key. Its value is random, so it appears in the files despite their compression. */
@@ -140,8 +142,8 @@ class DamageCampaignIT {
             node.kill();
             damageValues(node, SEGMENT, damage, recent);
             damageOtherFiles(node, damage);
-            for (String kind : List.of(BLOB, SST, "TABLES")) {
-              damage.apply(files(node, kind).get(0), 21);
+            for (Path file : newest(node, BLOB, SST, HEADS)) {
+              damage.apply(file, 21);
             }
           });
     }
@@ -149,8 +151,8 @@ class DamageCampaignIT {
         "deleted files on one node",
         () -> {
           stop(List.of(cluster.node(0)));
-          for (String kind : List.of(BLOB, SST, SEGMENT, "CURRENT")) {
-            Files.delete(files(cluster.node(0), kind).get(0));
+          for (Path file : newest(cluster.node(0), BLOB, SST, SEGMENT, "CURRENT")) {
+            Files.delete(file);
           }
         });
     round(
@@ -174,6 +176,14 @@ class DamageCampaignIT {
           damage + " in the same ranges in the journals of all killed nodes",
           () -> damageAllJournals(damage));
     }
+    round(
+        "each kind of damage in the copy of the heads of one node",
+        () -> {
+          stop(cluster.nodes());
+          for (FileDamage damage : FileDamage.values()) {
+            damage.apply(newest(cluster.node(damage.ordinal()), HEADS).get(0), 21);
+          }
+        });
   }
 
   /** No node can tell what its gap held, so an operator must accept a loss, which costs no key. */
@@ -339,11 +349,21 @@ class DamageCampaignIT {
    */
   private void damageOtherFiles(TestNode node, FileDamage damage) throws IOException {
     for (Path file : files(node, "")) {
-      if (!file.getFileName().toString().matches(".*\\.(sst|blob)|COPY-OF-.*|TABLES")) {
+      if (!file.getFileName().toString().matches(".*\\.(sst|blob)|COPY-OF-.*")) {
         long half = Math.min(Files.size(file) / 2, 4096);
         damage.apply(file, damage == TRUNCATED ? half : Math.min(half, 20));
       }
     }
+  }
+
+  /** Returns the newest file of each kind. Here, {@link #SST} stands only for files with rows. */
+  private static List<Path> newest(TestNode node, String... kinds) {
+    Map<Boolean, List<Path>> sorted =
+        files(node, SST).stream().collect(Collectors.partitioningBy(StoppedStore::holdsHeads));
+    Map<String, List<Path>> byKind = Map.of(HEADS, sorted.get(true), SST, sorted.get(false));
+    return Stream.of(kinds)
+        .map(kind -> byKind.getOrDefault(kind, files(node, kind)).get(0))
+        .toList();
   }
 
   /** Returns the non-empty files whose names end in {@code kind}, newest first. */

@@ -48,6 +48,8 @@ class GrowingFormatsTest {
           Map.entry("server.strong.table.RaftFormat#decodeMessage", "030701020304000506"),
           Map.entry("server.strong.table.SnapshotChunk#decode", "03010203000101010102"),
           Map.entry("server.strong.replica.RaftEventSerializer#decode", "0101030500"),
+          Map.entry(
+              "server.persistence.state.TableState#decode", "0209010000000000000007010161026100"),
           Map.entry("server.cluster.peer.Bundle#decode", "010202050600"),
           Map.entry("server.cluster.peer.Chunk#decode", "01016eac020102020708"),
           Map.entry("server.eventual.replica.table.RangeStatistics#decode", "03ac02"),
@@ -84,7 +86,6 @@ class GrowingFormatsTest {
               "server.store.backup.continuous.IncrementReader",
               "has a checksum: IncrementFilesTest"),
           Map.entry("server.store.backup.StoppedNode", "reads only its own temporary rows"),
-          Map.entry("server.persistence.state.TableState", "exists only until a repair ends"),
           Map.entry("core.strong.SavedObjects", "reads the beginning: a change"),
           Map.entry(
               "server.eventual.replica.table.EventualListing", "reads a time in a row's name"),

@@ -143,7 +143,8 @@ public final class DataPlane implements Part {
             journal,
             checkpointer,
             settings.journal().segmentBytes(),
-            started::liveBytes);
+            started::liveBytes,
+            files.level());
     Decommission decommission = new Decommission(context, system, started::isDrained);
     timers =
         List.of(

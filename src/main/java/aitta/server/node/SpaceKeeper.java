@@ -1,5 +1,6 @@
 package aitta.server.node;
 
+import aitta.core.codec.FeatureLevel;
 import aitta.server.persistence.Checkpointer;
 import aitta.server.persistence.journal.JournalMonitor;
 import aitta.server.persistence.journal.JournalStatistics;
@@ -55,7 +56,8 @@ final class SpaceKeeper {
       JournalMonitor journal,
       Checkpointer checkpointer,
       long segmentBytes,
-      Supplier<Map<TableId, Long>> liveBytes) {
+      Supplier<Map<TableId, Long>> liveBytes,
+      Supplier<FeatureLevel> level) {
     this.reclaimer = new SpaceReclaimer(store, System::nanoTime);
     this.store = store;
     this.journal = journal;
@@ -65,15 +67,20 @@ final class SpaceKeeper {
     this.liveBytes = liveBytes;
     long millis = INTERVAL.toMillis();
     thread.scheduleWithFixedDelay(this::attempt, millis, millis, TimeUnit.MILLISECONDS);
-    thread.scheduleWithFixedDelay(this::isolateDamage, 1, 1, TimeUnit.SECONDS);
+    thread.scheduleWithFixedDelay(() -> isolateDamage(level.get()), 0, 1, TimeUnit.SECONDS);
   }
 
-  private void isolateDamage() {
+  private void isolateDamage(FeatureLevel level) {
     try {
       store.isolateDamage();
+      if (level.number() > FeatureLevel.SECOND.number()) {
+        store.copyHeads();
+      }
     } catch (RuntimeException e) {
       if (!thread.isShutdown()) {
-        LOG.error("Cannot remove corrupt data; will retry: {}", e.toString());
+        LOG.error(
+            "Cannot remove corrupt data or copy the heads of the tables; will retry: {}",
+            e.toString());
       }
     }
   }

@@ -24,7 +24,7 @@ import org.rocksdb.WriteOptions;
  */
 record BatchWriter(
     RocksDB rocks,
-    ColumnFamilyHandle family,
+    TableHeads heads,
     WriteOptions withoutLog,
     StoreErrors errors,
     AtomicLong heldWeight,
@@ -88,7 +88,7 @@ record BatchWriter(
   void amend(TableId table, TableState state, List<RowChange> changes, Holes holes)
       throws RocksDBException {
     writeBuffered(table, state);
-    write(table, state, changes, state.mark().orElse(null), holes);
+    write(table, state, changes, state.mark().orElseThrow(), holes);
     state.setHoles(holes);
   }
 
@@ -98,7 +98,7 @@ record BatchWriter(
     byte[] metadata = TableState.encode(mark, holes);
     try (WriteBatch batch = new WriteBatch(bytes(changes, metadata))) {
       add(table, changes, batch);
-      batch.put(RowKeys.section(table, RowKeys.MARK), metadata);
+      heads.write(table, metadata, changes, batch);
       rocks.write(withoutLog, batch);
       state.tombstones().written(changes);
       hold(state, mark, BufferedRows.NONE);
@@ -125,13 +125,18 @@ record BatchWriter(
 
   /** Deletes all rows of the table and its {@link TableMark}. */
   void drop(TableId table, TableState state) throws RocksDBException {
-    rocks.deleteRange(family, withoutLog, RowKeys.start(table), RowKeys.end(table));
+    try (WriteBatch batch = new WriteBatch()) {
+      for (ColumnFamilyHandle family : heads.families()) {
+        batch.deleteRange(family, RowKeys.start(table), RowKeys.end(table));
+      }
+      rocks.write(withoutLog, batch);
+    }
     heldWeight.addAndGet(-state.buffered().weight());
     state.drop();
   }
 
   private static int bytes(List<RowChange> changes, byte[] metadata) {
-    long bytes = BATCH_OVERHEAD_BYTES + metadata.length;
+    long bytes = BATCH_OVERHEAD_BYTES + 2L * metadata.length;
     for (RowChange change : changes) {
       bytes += ROW_OVERHEAD_BYTES + change.row().length;
       bytes += change.isDelete() ? 0 : change.value().length;

@@ -1,21 +1,15 @@
 package aitta.server.persistence.state;
 
-import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.Holes;
-import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.persistence.state.table.TableRows;
-import aitta.server.support.io.NativeLibrary;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import org.rocksdb.Checkpoint;
-import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
@@ -28,20 +22,10 @@ public final class CheckpointReader implements TableRows, AutoCloseable {
   private static final long CACHE_BYTES = 8L << 20;
   private static final int MAX_OPEN_FILES = 64;
 
-  private final RocksOptions rocksOptions;
-  private final RocksDB rocks;
-  private final RowReader reader;
-  private final ReadOptions options = new ReadOptions();
-  private final NativeGuard guard;
-  private final Map<TableId, TableState> tables = new TreeMap<>();
-  private StorageException listingFailure; // Null if all tables were found.
-  private final Set<TableScan> scans = ConcurrentHashMap.newKeySet();
+  private final StateStore store;
 
-  private CheckpointReader(Path directory, RocksOptions rocksOptions, RocksDB rocks) {
-    this.rocksOptions = rocksOptions;
-    this.rocks = rocks;
-    reader = new RowReader(rocks, rocks.getDefaultColumnFamily());
-    guard = new NativeGuard("the saved state in " + directory);
+  private CheckpointReader(StateStore store) {
+    this.store = store;
   }
 
   /**
@@ -51,34 +35,7 @@ public final class CheckpointReader implements TableRows, AutoCloseable {
    *     corrupt. Corruption inside an SST file is detected only when that part is read.
    */
   public static CheckpointReader open(Path directory) {
-    NativeLibrary.ROCKSDB.load();
-    RocksOptions rocksOptions = new RocksOptions(settings());
-    CheckpointReader opened;
-    try {
-      RocksDB rocks = RocksDB.openReadOnly(rocksOptions.options(), directory.toString());
-      opened = new CheckpointReader(directory, rocksOptions, rocks);
-    } catch (RocksDBException e) {
-      rocksOptions.close();
-      throw RocksErrors.ofOpen(e, directory);
-    }
-    try {
-      opened.loadTables(directory);
-      return opened;
-    } catch (RocksDBException | CorruptionException e) {
-      opened.close();
-      throw RocksErrors.damaged(directory, null, e.getMessage(), e);
-    }
-  }
-
-  private void loadTables(Path directory) throws RocksDBException {
-    try {
-      MarkLoader.load(rocks, tables);
-    } catch (RocksDBException e) {
-      listingFailure = RocksErrors.of(e, "looking for the tables", Set.of());
-      for (TableId table : new TableCatalog(directory).tables().orElse(Set.of())) {
-        tables.put(table, reader.state(options, table).orElseGet(TableState::withLostMark));
-      }
-    }
+    return new CheckpointReader(StateStore.open(directory, settings(), StateStore.Mode.READ_ONLY));
   }
 
   /**
@@ -109,25 +66,25 @@ public final class CheckpointReader implements TableRows, AutoCloseable {
 
   /** Returns the {@link TableMark} of every table in the checkpoint. */
   public SortedMap<TableId, TableMark> marks() {
-    guard.leave(guard.enter());
-    SortedMap<TableId, TableMark> marks = new TreeMap<>();
-    tables.forEach((table, state) -> state.mark().ifPresent(mark -> marks.put(table, mark)));
-    return marks;
+    return store.marks();
   }
 
   /** Throws if {@link #marks} omits a table that is corrupt and has not been replaced. */
   public void verifyMarks() {
-    if (listingFailure != null) {
-      throw listingFailure;
+    if (store.listingFailure().isPresent()) {
+      throw store.listingFailure().get();
     }
-    tables.keySet().stream()
-        .filter(table -> !tables.containsKey(table.next()))
-        .forEach(table -> tables.get(table).requireMark(table));
+    Set<TableId> tables = store.tables();
+    for (TableId table : tables) {
+      if (store.hasLostHead(table) && !tables.contains(table.next())) {
+        throw Holes.failure(table);
+      }
+    }
   }
 
   @Override
   public Holes holes(TableId table) {
-    return tables.containsKey(table) ? tables.get(table).holes() : Holes.NONE;
+    return store.holes(table);
   }
 
   /**
@@ -148,58 +105,22 @@ public final class CheckpointReader implements TableRows, AutoCloseable {
 
   @Override
   public byte[] get(TableId table, byte[] row) {
-    long stamp = guard.enter();
-    try {
-      byte[] value = reader.get(options, table, row);
-      if (value == null && holes(table).contains(row)) {
-        throw Holes.failure(table);
-      }
-      return value;
-    } catch (RocksDBException e) {
-      throw RocksErrors.of(e, "reading a row of " + table, Set.of(table));
-    } finally {
-      guard.leave(stamp);
-    }
+    return store.get(table, row);
   }
 
   @Override
   public TableScan scan(TableId table, byte[] fromInclusive, byte[] toExclusive) {
-    return scan(table, fromInclusive, toExclusive, holes(table));
+    return store.scan(table, fromInclusive, toExclusive);
   }
 
   @Override
   public TableScan scanReadable(TableId table, byte[] fromInclusive, byte[] toExclusive) {
-    return scan(table, fromInclusive, toExclusive, Holes.NONE);
-  }
-
-  private TableScan scan(TableId table, byte[] from, byte[] to, Holes holes) {
-    long stamp = guard.enter();
-    try {
-      return new TableScan(
-          table,
-          from,
-          to,
-          new TableState(null),
-          holes,
-          new StoreErrors(rocks),
-          guard,
-          scans,
-          rocks);
-    } finally {
-      guard.leave(stamp);
-    }
+    return store.scanReadable(table, fromInclusive, toExclusive);
   }
 
   /** Closes the checkpoint and its scans. A second call does nothing. */
   @Override
   public void close() {
-    guard.close(
-        () -> {
-          scans.forEach(TableScan::free);
-          scans.clear();
-          options.close();
-          rocks.close();
-          rocksOptions.close();
-        });
+    store.close();
   }
 }

@@ -4,11 +4,13 @@ import aitta.server.persistence.state.StoreFiles.SortedFile;
 import aitta.server.persistence.state.StoreFiles.Span;
 import aitta.server.persistence.state.table.TableId;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.LiveFileMetaData;
@@ -62,17 +64,28 @@ final class Compactor {
   }
 
   StoreFiles files() {
-    return new StoreFiles(
-        call(rocks::getLiveFilesMetaData).stream().map(Compactor::describe).toList());
+    return new StoreFiles(sortedFiles(true).map(Compactor::describe).toList());
+  }
+
+  /** Returns the files of the copy of the {@link TableHeads}, which {@link #files} omits. */
+  List<SortedFile> headFiles() {
+    return sortedFiles(false).map(Compactor::describe).toList();
   }
 
   /** Returns the files of level 0, oldest first. */
   List<SortedFile> flushedFiles() {
-    return call(rocks::getLiveFilesMetaData).stream()
+    return sortedFiles(true)
         .filter(file -> file.level() == 0)
         .sorted(Comparator.comparingLong(LiveFileMetaData::largestSeqno))
         .map(Compactor::describe)
         .toList();
+  }
+
+  private Stream<LiveFileMetaData> sortedFiles(boolean ofRows) {
+    return call(rocks::getLiveFilesMetaData).stream()
+        .filter(
+            file ->
+                Arrays.equals(file.columnFamilyName(), RocksDB.DEFAULT_COLUMN_FAMILY) == ofRows);
   }
 
   private static SortedFile describe(LiveFileMetaData file) {
@@ -152,20 +165,18 @@ final class Compactor {
       // RocksDB applies the option even if a full disk keeps it from recording the option in a
       // file.
       relocatedShare = share;
-      call(
-          () -> {
-            rocks.setOptions(
-                MutableColumnFamilyOptions.builder()
-                    .setBlobGarbageCollectionAgeCutoff(share)
-                    .build());
-            return null;
-          });
+      run(
+          () ->
+              rocks.setOptions(
+                  MutableColumnFamilyOptions.builder()
+                      .setBlobGarbageCollectionAgeCutoff(share)
+                      .build()));
     }
   }
 
   /** Switches automatic compactions on, or switches them off and waits for the running ones. */
   void setAutomatic(boolean isOn) {
-    call(
+    run(
         () -> {
           rocks.setOptions(
               MutableColumnFamilyOptions.builder().setDisableAutoCompactions(!isOn).build());
@@ -173,16 +184,21 @@ final class Compactor {
             rocks.pauseBackgroundWork();
             rocks.continueBackgroundWork();
           }
-          return null;
         });
   }
 
   /** Merges the files that overlap a span into the last level, which drops their garbage. */
   void compact(Span span) {
+    run(
+        () ->
+            rocks.compactRange(rocks.getDefaultColumnFamily(), span.first(), span.last(), options));
+  }
+
+  void run(RocksErrors.Action action) {
     call(
         () -> {
-          rocks.compactRange(rocks.getDefaultColumnFamily(), span.first(), span.last(), options);
-          return null;
+          action.run();
+          return true;
         });
   }
 
@@ -191,7 +207,7 @@ final class Compactor {
     try {
       return call.run();
     } catch (RocksDBException e) {
-      throw errors.of(e, "reclaiming disk space", tables);
+      throw errors.of(e, "maintaining the storage", tables);
     } finally {
       guard.leave(stamp);
     }

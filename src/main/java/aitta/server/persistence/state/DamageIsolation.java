@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,11 +42,17 @@ final class DamageIsolation {
 
   /** Verifies all files and rows of a table. */
   boolean isIntact(TableId table) {
-    // A compaction may have deleted a file before it was read, so a corrupt one must still be live.
-    boolean wereFilesIntact = filesOf(table).stream().allMatch(this::isIntact);
-    return (wereFilesIntact || filesOf(table).stream().allMatch(this::isIntact))
-        && store.isMarkReadable(table)
-        && areRowsReadable(table);
+    return areIntact(() -> filesOf(table)) && isReadable(table);
+  }
+
+  boolean areHeadFilesIntact() {
+    return areIntact(compactor::headFiles);
+  }
+
+  /** A compaction may delete a file before it is read, so a corrupt one must still be live. */
+  private boolean areIntact(Supplier<List<SortedFile>> live) {
+    boolean wereIntact = live.get().stream().allMatch(this::isIntact);
+    return wereIntact || live.get().stream().allMatch(this::isIntact);
   }
 
   /**
@@ -53,8 +60,9 @@ final class DamageIsolation {
    * all readable rows again and then deletes the table's old files. No step changes a readable row,
    * so a crash at any point is harmless.
    *
-   * @return false if only a {@link #copy} of all tables can remove the damage. RocksDB cannot
-   *     forget a missing blob file, or delete a file that is in level 0 or holds other tables too.
+   * @return false if the table's head is lost, or only a {@link #copy} can remove the damage.
+   *     RocksDB cannot forget a missing blob file, or delete a file that is in level 0 or holds
+   *     other tables too.
    */
   boolean repair(TableId table) {
     store.requireRoom(compactor.files().bytesOf(table));
@@ -66,7 +74,9 @@ final class DamageIsolation {
       boolean areDeletable =
           files.stream()
               .allMatch(file -> file.level() == 0 ? isIntact(file) : file.holdsOnly(table));
-      if (rewrites && !areDeletable || compactor.blobFiles().containsValue(0L)) {
+      if (rewrites && !areDeletable
+          || compactor.blobFiles().containsValue(0L)
+          || !store.restoreHead(table, store)) {
         return false;
       }
       salvage(table, store, rewrites);
@@ -91,9 +101,9 @@ final class DamageIsolation {
           && held.contains(table)
           && !isIntact(file)
           && filesOf(table).stream().anyMatch(live -> live.name().equals(file.name()))
-          && held.stream().allMatch(one -> store.isMarkReadable(one) && areRowsReadable(one))) {
-        // A failed compaction stops all writes, so the marks are saved first.
-        held.forEach(one -> store.adopt(one, store));
+          && held.stream().allMatch(this::isReadable)) {
+        // A failed compaction stops all writes, so the heads are saved first.
+        held.forEach(one -> store.restoreHead(one, store));
         store.flush();
         compactor.compact(file.keys());
       }
@@ -117,12 +127,17 @@ final class DamageIsolation {
   /** Copies all tables into an empty store. Nothing else may use either store, then or later. */
   void copy(StateStore target) {
     store.flush();
-    store.tables().forEach(table -> salvage(table, target, true));
+    for (TableId table : store.tables()) {
+      if (!target.restoreHead(table, store)) {
+        target.loseHead(table, List.of());
+      }
+      salvage(table, target, true);
+    }
   }
 
   /**
    * Adds to a {@link #copy} the older rows behind the files of level 0 that cannot be opened, each
-   * of which hides most of the store. These rows may be outdated, so their tables lose their marks.
+   * of which hides most of the store. These rows may be outdated, so their tables lose their heads.
    * Hints are left out, because they would be delivered regardless.
    *
    * @param scratch a new directory, which the caller deletes
@@ -156,13 +171,13 @@ final class DamageIsolation {
     // The table must not claim a collection that its older rows have missed.
     List<byte[]> reverted =
         table.kind() == TableId.RANGE ? List.of(TableMark.COLLECTION_ROW) : List.of();
-    target.loseMark(table, reverted.stream().map(RowChange::delete).toList());
+    target.loseHead(table, reverted.stream().map(RowChange::delete).toList());
     reverted.forEach(row -> target.salvage(table, row, earlier, true));
     new DamageIsolation(earlier)
         .visit(
             table,
             row -> {
-              if (!store.isReadable(table, row)) {
+              if (!store.isReadable(RowKeys.of(table, RowKeys.ROW, row))) {
                 target.salvage(table, row, earlier, true);
               }
             },
@@ -186,32 +201,37 @@ final class DamageIsolation {
   }
 
   private void salvage(TableId table, StateStore target, boolean rewrites) {
-    target.adopt(table, store);
     visit(
         table,
         row -> target.salvage(table, row, store, rewrites),
         gap -> target.addHole(table, gap));
   }
 
+  /** Visits the names of the rows outside of the head, and the spans that are unreadable. */
   private void visit(TableId table, Consumer<byte[]> onRow, Consumer<Holes.Span> onGap) {
     for (SortedFile file : filesOf(table)) {
       new SortedFileKeys(store.directory(), file)
           .visit(
               RowKeys.section(table, RowKeys.ROW),
               RowKeys.end(table),
-              key -> onRow.accept(RowKeys.rowAt(table, key)),
+              key -> {
+                byte[] row = RowKeys.rowAt(table, key);
+                if (!TableMark.isHeadRow(row)) {
+                  onRow.accept(row);
+                }
+              },
               (from, to) ->
                   onGap.accept(
                       new Holes.Span(RowKeys.rowAt(table, from), RowKeys.rowAt(table, to))));
     }
   }
 
-  private boolean areRowsReadable(TableId table) {
+  private boolean isReadable(TableId table) {
     try (RowScan rows = store.scanReadable(table, new byte[0], null)) {
       while (rows.next()) {
         rows.value();
       }
-      return true;
+      return store.isReadable(RowKeys.section(table, RowKeys.MARK));
     } catch (CorruptionException e) {
       return false;
     }

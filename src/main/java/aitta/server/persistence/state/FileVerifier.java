@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Verifies single SST and blob files of an open store, without any cache, and including the values
@@ -46,18 +47,12 @@ public record FileVerifier(StateStore store) {
         return verifyBlobs(disk);
       }
     }
-    return store.compactor().files().files().stream()
+    return Stream.concat(
+            store.compactor().files().files().stream(), store.compactor().headFiles().stream())
         .filter(live -> live.name().endsWith("/" + file.getFileName()))
         .filter(live -> !new SortedFileKeys(store.directory(), live).isIntact())
         .findAny()
         .map(live -> store.tables().stream().filter(live::mayHold).collect(Collectors.toSet()));
-  }
-
-  /**
-   * Verifies the {@link TableCatalog}, rewrites it if necessary, and returns whether it was intact.
-   */
-  public boolean scrubCatalog() {
-    return store.compactor().call(store.catalog()::scrub);
   }
 
   /**

@@ -32,7 +32,24 @@ final class RocksErrors {
   private static final Set<Status.Code> UNREADABLE =
       Set.of(Status.Code.InvalidArgument, Status.Code.NotSupported, Status.Code.NotFound);
 
+  interface Action {
+    void run() throws RocksDBException;
+  }
+
   private RocksErrors() {}
+
+  /** Runs a read, and returns false if it fails because a file is corrupt or missing. */
+  static boolean canRead(Action read) throws RocksDBException {
+    try {
+      read.run();
+      return true;
+    } catch (RocksDBException e) {
+      if (!isUnreadable(e)) {
+        throw e;
+      }
+      return false;
+    }
+  }
 
   /**
    * Returns the exception for a failed operation on an open store.

@@ -22,10 +22,6 @@ import org.rocksdb.SstFileReaderIterator;
  * aitta.server.persistence.state.table.StorageException}.
  */
 record SortedFileKeys(Path directory, SortedFile file) {
-  private interface Read {
-    void run() throws RocksDBException;
-  }
-
   /** Verifies all checksums. Where it can, it bypasses the page cache, which may hide damage. */
   boolean isIntact() {
     try (Options options = new Options().setUseDirectReads(true);
@@ -125,15 +121,11 @@ record SortedFileKeys(Path directory, SortedFile file) {
     return next;
   }
 
-  private boolean succeeds(Read read) {
+  private boolean succeeds(RocksErrors.Action read) {
     try {
-      read.run();
-      return true;
+      return RocksErrors.canRead(read);
     } catch (RocksDBException e) {
-      if (!RocksErrors.isUnreadable(e)) {
-        throw RocksErrors.of(e, "verifying " + directory + file.name(), Set.of());
-      }
-      return false;
+      throw RocksErrors.of(e, "verifying " + directory + file.name(), Set.of());
     }
   }
 }

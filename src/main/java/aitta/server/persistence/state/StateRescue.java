@@ -94,10 +94,10 @@ public final class StateRescue {
     Folders.delete(part);
     Mode mode = Mode.NORMAL;
     try (damaged) {
-      if (!damaged.knowsAllTables()) {
+      if (damaged.listingFailure().isPresent()) {
         beforeLoss.run();
       }
-      damaged.requireRoom(0); // In this mode, RocksDB would retry a failed flush forever.
+      damaged.requireRoom(0);
       damaged.suspect(suspects);
       damaged.isolateDamage();
       // If all tables are intact, the corruption is in garbage that only a compaction reads.
@@ -126,8 +126,7 @@ public final class StateRescue {
       Path old = part;
       // A file that hides whole tables may also hide values that are still intact.
       if (damaged.holes().containsValue(Holes.ALL)) {
-        old = sibling(directory, DAMAGED + "last");
-        Folders.delete(old);
+        old = sibling(directory, DAMAGED + System.currentTimeMillis());
         LOG.warn(
             "Rewrote the store without its corrupt files. You can delete the old copy, {}.", old);
       }

@@ -1,5 +1,6 @@
 package aitta.server.persistence.state;
 
+import aitta.core.codec.MalformedException;
 import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.DiskFullException;
 import aitta.server.persistence.state.table.DiskSpace;
@@ -17,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,11 +27,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
-import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteOptions;
@@ -58,8 +60,14 @@ public final class StateStore implements RowStore, AutoCloseable {
     UNCOMPACTED,
     /** Without compaction, and even if SST files are truncated or missing. */
     RESCUE,
-    /** Like {@link #RESCUE}, but at the newest state whose files exist. Other files are deleted. */
-    EARLIER
+    /** Without changing any file, and without the copy of the heads. */
+    READ_ONLY,
+    /** Like {@link #READ_ONLY}, but at the newest state whose files exist. */
+    EARLIER;
+
+    boolean isReadOnly() {
+      return this == READ_ONLY || this == EARLIER;
+    }
   }
 
   private interface Update {
@@ -70,46 +78,41 @@ public final class StateStore implements RowStore, AutoCloseable {
   private final StateSettings settings;
   private final RocksOptions rocksOptions;
   private final RocksDB rocks;
-  private final ColumnFamilyHandle family;
-  private final ReadOptions now = new ReadOptions();
-  private final WriteOptions withoutWal = new WriteOptions().setDisableWAL(true);
+  // A write may race with the removal of a corrupt copy of the heads.
+  private final WriteOptions withoutWal =
+      new WriteOptions().setDisableWAL(true).setIgnoreMissingColumnFamilies(true);
   private final FlushOptions waiting =
       new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true);
-  private final RowReader reader;
+  private final TableHeads heads;
   private final BatchWriter writer;
   private final StoreErrors errors;
   private final NativeGuard guard;
   private final Compactor compactor;
-  private final boolean compacts;
-  private final TableCatalog catalog;
+  private final Mode mode;
   private final AtomicLong damageFound = new AtomicLong();
   private final SharedFlush sharedFlush = new SharedFlush(this::flushGuarded);
   private final Map<TableId, TableState> tables = new ConcurrentHashMap<>();
   private final Set<TableId> droppedUnflushed = ConcurrentHashMap.newKeySet();
   private final Set<TableId> withSuspectBlobs = ConcurrentHashMap.newKeySet();
   private final Set<TableScan> scans = ConcurrentHashMap.newKeySet();
+  private Optional<StorageException> listingFailure = Optional.empty();
 
-  private StateStore(
-      Path directory,
-      StateSettings settings,
-      RocksOptions rocksOptions,
-      RocksDB rocks,
-      boolean compacts) {
+  private StateStore(Path directory, StateSettings settings, RocksOptions rocksOptions, Mode mode)
+      throws RocksDBException {
     this.directory = directory;
     this.settings = settings;
     this.rocksOptions = rocksOptions;
-    this.rocks = rocks;
-    family = rocks.getDefaultColumnFamily();
-    reader = new RowReader(rocks, family);
+    this.mode = mode;
+    List<ColumnFamilyHandle> families = new ArrayList<>();
+    rocks = rocksOptions.open(directory.toString(), mode, families);
+    heads = new TableHeads(rocks, withoutWal, families.size() > 1 ? families.get(1) : null);
     errors = new StoreErrors(rocks);
     writer =
         new BatchWriter(
-            rocks, family, withoutWal, errors, new AtomicLong(), settings.memtableBytes() / 3);
+            rocks, heads, withoutWal, errors, new AtomicLong(), settings.memtableBytes() / 3);
     guard = new NativeGuard("the state in " + directory);
     compactor =
         new Compactor(directory, rocks, rocksOptions.statistics(), guard, errors, tables.keySet());
-    this.compacts = compacts;
-    catalog = new TableCatalog(directory);
   }
 
   /**
@@ -151,29 +154,30 @@ public final class StateStore implements RowStore, AutoCloseable {
   }
 
   static StateStore open(Path directory, StateSettings settings, Mode mode) {
-    boolean compacts = mode == Mode.NORMAL;
-    StoreDirectory.prepare(directory);
-    NativeLibrary.loadForStore(directory);
+    if (mode.isReadOnly()) {
+      NativeLibrary.ROCKSDB.load();
+    } else {
+      StoreDirectory.prepare(directory);
+      NativeLibrary.loadForStore(directory);
+    }
     RocksOptions rocksOptions = new RocksOptions(settings);
-    rocksOptions
-        .options()
-        .setDisableAutoCompactions(!compacts)
-        .setParanoidChecks(compacts || mode == Mode.UNCOMPACTED)
-        .setBestEffortsRecovery(mode == Mode.EARLIER);
     StateStore store;
     try {
-      RocksDB rocks = RocksDB.open(rocksOptions.options(), directory.toString());
-      store = new StateStore(directory, settings, rocksOptions, rocks, compacts);
+      store = new StateStore(directory, settings, rocksOptions, mode);
     } catch (RocksDBException e) {
       rocksOptions.close();
       throw RocksErrors.ofOpen(e, directory);
     }
     try {
-      store.initialize(mode);
+      store.initialize();
       return store;
     } catch (RocksDBException e) {
       store.free();
       throw RocksErrors.ofOpen(e, directory);
+    } catch (IllegalArgumentException | MalformedException e) {
+      store.free();
+      throw RocksErrors.damaged(
+          directory, null, "cannot decode a table's mark: " + e.getMessage(), e);
     } catch (RuntimeException e) {
       store.free();
       throw e;
@@ -188,7 +192,7 @@ public final class StateStore implements RowStore, AutoCloseable {
       TableState state = tables.get(table);
       Holes before = state == null ? Holes.NONE : state.holes();
       RowChange held = state == null ? null : state.buffered().find(row);
-      byte[] value = held != null ? held.value() : reader.get(now, table, row);
+      byte[] value = held != null ? held.value() : rocks.get(RowKeys.of(table, RowKeys.ROW, row));
       // A hole may have been filled or added during the lookup.
       if (value == null && state != null && (before.contains(row) || state.holes().contains(row))) {
         throw Holes.failure(table);
@@ -233,7 +237,7 @@ public final class StateStore implements RowStore, AutoCloseable {
    * <p>This call blocks while RocksDB's flushes or compactions are falling behind.
    *
    * @param seqNr the event's sequence number, which must be higher than all earlier ones; 0 for the
-   *     initial rows of a new table, or to give a table whose mark was lost a new one
+   *     initial rows of a new table
    * @param changes the changes in order; the last change of a row wins
    * @param note the encoded in-memory state of the table's actor; see {@link TableMark#note}
    * @throws IllegalArgumentException if {@code seqNr} was already applied
@@ -271,38 +275,27 @@ public final class StateStore implements RowStore, AutoCloseable {
   /**
    * Returns the table's last applied sequence number and its actor's state. Returns empty if no
    * event was applied or the table was dropped.
-   *
-   * @throws CorruptionException if the mark was lost; the whole table is then one hole
    */
   @Override
   public Optional<TableMark> mark(TableId table) {
     guard.leave(guard.enter());
-    Optional<TableState> known = Optional.ofNullable(tables.get(table));
-    known.ifPresent(state -> state.requireMark(table));
-    return known.flatMap(TableState::mark);
+    return Optional.ofNullable(tables.get(table)).flatMap(TableState::mark);
   }
 
-  /**
-   * Returns the {@link TableMark} (the last applied sequence number) of every table. Tables whose
-   * metadata was unreadable when the store was opened are omitted; {@link #mark} throws for those
-   * tables.
-   */
+  /** Returns the {@link TableMark} of every table that has not {@link #hasLostHead lost} it. */
   public SortedMap<TableId, TableMark> marks() {
     guard.leave(guard.enter());
     SortedMap<TableId, TableMark> marks = new TreeMap<>();
     tables.forEach((table, state) -> state.mark().ifPresent(mark -> marks.put(table, mark)));
+    marks.keySet().removeIf(this::hasLostHead);
     return marks;
   }
 
   /** Returns the tables that have been written to and not dropped. */
   public Set<TableId> tables() {
     guard.leave(guard.enter());
-    return existingTables();
-  }
-
-  private Set<TableId> existingTables() {
-    Set<TableId> existing = new TreeSet<>(tables.keySet());
-    existing.removeIf(table -> !tables.get(table).exists());
+    Set<TableId> existing = new TreeSet<>();
+    tables.forEach((table, state) -> state.mark().ifPresent(mark -> existing.add(table)));
     return existing;
   }
 
@@ -396,11 +389,7 @@ public final class StateStore implements RowStore, AutoCloseable {
 
   /** Returns false if the store was opened with compaction disabled. */
   public boolean compacts() {
-    return compacts;
-  }
-
-  TableCatalog catalog() {
-    return catalog;
+    return mode == Mode.NORMAL;
   }
 
   Compactor compactor() {
@@ -432,7 +421,9 @@ public final class StateStore implements RowStore, AutoCloseable {
     guard.close(
         () -> {
           try {
-            flushUnguarded();
+            if (!mode.isReadOnly()) {
+              flushUnguarded();
+            }
           } catch (RocksDBException e) {
             failures.add(errors.of(e, "flushing before close", tables.keySet()));
           } finally {
@@ -445,6 +436,25 @@ public final class StateStore implements RowStore, AutoCloseable {
   }
 
   // Corruption
+
+  /**
+   * Makes the store keep a copy of its {@link TableHeads}, unless it has one. Release 1.1.0 cannot
+   * open the store afterwards. Call this again after {@link #isolateDamage}, on the same thread.
+   */
+  public void copyHeads() {
+    if (compactor.call(() -> heads.completeCopy() != null) || diskSpace().full()) {
+      return;
+    }
+    compactor.run(() -> heads.beginCopy(rocksOptions.heads()));
+    for (TableId table : tables.keySet()) {
+      if (!restoreHead(table, this)) {
+        suspect(Set.of(table));
+        return;
+      }
+    }
+    compactor.run(heads::endCopy);
+    flush();
+  }
 
   @Override
   public Holes holes(TableId table) {
@@ -462,12 +472,7 @@ public final class StateStore implements RowStore, AutoCloseable {
 
   @Override
   public void fill(TableId table, Holes.Span span, List<RowChange> changes) {
-    update(
-        table,
-        state -> {
-          state.requireMark(table);
-          writer.amend(table, state, changes, state.holes().without(span));
-        });
+    update(table, state -> writer.amend(table, state, changes, state.holes().without(span)));
   }
 
   /**
@@ -508,6 +513,14 @@ public final class StateStore implements RowStore, AutoCloseable {
   public void isolateDamage() {
     DamageIsolation isolation = new DamageIsolation(this);
     StorageException failure = null;
+    if (!errors.suspects().isEmpty() && damage().isEmpty() && !isolation.areHeadFilesIntact()) {
+      requireRoom(0);
+      restoreHeads(); // The intact parts of the copy may still be needed.
+      flush();
+      compactor.run(heads::dropCopy);
+      damageFound.incrementAndGet();
+      LOG.error("Removed a corrupt copy of the tables' heads; check the disk for errors");
+    }
     for (TableId table : new TreeSet<>(errors.suspects())) {
       try {
         if (damage().isEmpty()) {
@@ -527,7 +540,7 @@ public final class StateStore implements RowStore, AutoCloseable {
       damageFound.incrementAndGet();
       if (!isolation.repair(table)) {
         errors.requireReopening(table);
-        tables().forEach(one -> adopt(one, this)); // The corrupt file may hold their marks.
+        restoreHeads(); // The corrupt file may hold marks that are still in memory.
         return;
       }
       LOG.error(
@@ -555,33 +568,45 @@ public final class StateStore implements RowStore, AutoCloseable {
     return damageFound.get();
   }
 
-  /**
-   * Returns false if a table may have vanished, because its mark and the catalog are unreadable.
-   */
-  boolean knowsAllTables() {
-    return catalog.tables().isPresent();
+  /** Returns the corruption because of which {@link #tables} may omit a table, if any. */
+  Optional<StorageException> listingFailure() {
+    return listingFailure;
   }
 
-  boolean isMarkReadable(TableId table) {
-    return compactor.call(() -> reader.state(now, table).isPresent());
+  /** Returns whether the lookup of a RocksDB key gets past all corrupt files. */
+  boolean isReadable(byte[] key) {
+    return compactor.call(() -> RocksErrors.canRead(() -> rocks.get(key)));
+  }
+
+  private void restoreHeads() {
+    tables().forEach(table -> restoreHead(table, this));
   }
 
   /**
-   * Writes a table's mark and holes again, as they are in {@code source}, which may be this store.
+   * Writes a table's head again, as it is in {@code source}, which may be this store.
+   *
+   * @return false if a part is unreadable. A head can be given up only while the store is opened.
    */
-  void adopt(TableId table, StateStore source) {
+  boolean restoreHead(TableId table, StateStore source) {
     tables.computeIfAbsent(table, source.tables::get);
-    update(table, state -> writer.amend(table, state, List.of(), state.holes()));
+    boolean isGivenUp = hasLostHead(table);
+    AtomicBoolean isRestored = new AtomicBoolean(true);
+    update(
+        table,
+        state -> {
+          writer.writeBuffered(table, state);
+          TableHeads.Rows rows = source.heads.rows(table);
+          isRestored.set(rows.areAllReadable() || isGivenUp);
+          if (isRestored.get()) {
+            writer.amend(table, state, rows.changes(), state.holes());
+          }
+        });
+    return isRestored.get();
   }
 
-  /** Returns whether a lookup gets past all corrupt files, regardless of holes. */
-  boolean isReadable(TableId table, byte[] row) {
-    return compactor.call(() -> reader.isReadable(now, table, row));
-  }
-
-  /** Applies changes and gives up the table's mark. Nothing else may be using the store. */
-  void loseMark(TableId table, List<RowChange> changes) {
-    tables.put(table, TableState.withLostMark());
+  /** Applies changes and gives up the table's head. Nothing else may be using the store. */
+  void loseHead(TableId table, List<RowChange> changes) {
+    tables.put(table, TableState.withLostHead());
     update(table, state -> writer.amend(table, state, changes, Holes.ALL));
   }
 
@@ -600,7 +625,7 @@ public final class StateStore implements RowStore, AutoCloseable {
           writer.writeBuffered(table, state);
           byte[] value = null;
           try {
-            value = source.reader.get(source.now, table, row);
+            value = source.rocks.get(RowKeys.of(table, RowKeys.ROW, row));
           } catch (RocksDBException e) {
             if (!RocksErrors.isUnreadable(e)) {
               throw e;
@@ -619,15 +644,12 @@ public final class StateStore implements RowStore, AutoCloseable {
   /** Deletes a table's files below level 0 without reading them, and fails its open scans. */
   void deleteCompactedFiles(TableId table) {
     update(table, state -> scans.forEach(scan -> scan.beforeDeletingFiles(table)));
-    compactor.call(
-        () -> {
-          deleteFiles(table);
-          return null;
-        });
+    compactor.run(() -> deleteFiles(table));
   }
 
   private void deleteFiles(TableId table) throws RocksDBException {
-    rocks.deleteFilesInRanges(family, List.of(RowKeys.start(table), RowKeys.end(table)), false);
+    rocks.deleteFilesInRanges(
+        rocks.getDefaultColumnFamily(), List.of(RowKeys.start(table), RowKeys.end(table)), false);
   }
 
   /** Runs an update under the table's lock, unless the table does not exist. */
@@ -636,7 +658,7 @@ public final class StateStore implements RowStore, AutoCloseable {
     try {
       TableState state = tables.computeIfAbsent(table, any -> new TableState(null));
       synchronized (state) {
-        if (state.exists()) {
+        if (state.mark().isPresent()) {
           update.run(state);
         }
       }
@@ -647,21 +669,39 @@ public final class StateStore implements RowStore, AutoCloseable {
     }
   }
 
-  private void initialize(Mode mode) throws RocksDBException {
-    TemporaryCheckpoints.deleteLeftovers(directory);
+  private void initialize() throws RocksDBException {
+    if (!mode.isReadOnly()) {
+      TemporaryCheckpoints.deleteLeftovers(directory);
+    }
+    Set<TableId> doubtful = new HashSet<>();
     try {
-      MarkLoader.load(rocks, tables);
-      catalog.save(existingTables());
+      heads.load(rocks.getDefaultColumnFamily(), tables);
     } catch (RocksDBException e) {
       if (mode == Mode.NORMAL || !RocksErrors.isUnreadable(e)) {
         throw e;
       }
-      Set<TableId> candidates = new DamageIsolation(this).tablesInFiles();
-      catalog.tables().ifPresent(candidates::addAll);
-      for (TableId table : candidates) {
-        tables.put(table, reader.state(now, table).orElseGet(TableState::withLostMark));
+      if (!heads.loadCopy(tables)) {
+        listingFailure = Optional.of(RocksErrors.of(e, "looking for the tables", Set.of()));
+        doubtful.addAll(new DamageIsolation(this).tablesInFiles());
       }
       suspect(Set.of());
+    }
+    if (mode == Mode.RESCUE) {
+      doubtful.addAll(tables.keySet());
+    }
+    for (TableId table : doubtful) {
+      if (!RocksErrors.canRead(() -> loadMark(table))
+          || tables.containsKey(table) && !heads.rows(table).areAllReadable()) {
+        tables.put(table, TableState.withLostHead());
+        suspect(Set.of(table));
+      }
+    }
+  }
+
+  private void loadMark(TableId table) throws RocksDBException {
+    byte[] stored = heads.get(RowKeys.section(table, RowKeys.MARK));
+    if (stored != null) {
+      tables.put(table, TableState.decode(stored));
     }
   }
 
@@ -687,8 +727,7 @@ public final class StateStore implements RowStore, AutoCloseable {
       }
     }
     List<TableId> dropped = List.copyOf(droppedUnflushed);
-    rocks.flush(waiting);
-    catalog.save(existingTables());
+    heads.flush(waiting);
     covered.forEach(TableState::flushed);
     for (TableId table : dropped) {
       deleteFiles(table);
@@ -703,7 +742,6 @@ public final class StateStore implements RowStore, AutoCloseable {
   private void free() {
     scans.forEach(TableScan::free);
     scans.clear();
-    now.close();
     waiting.close();
     withoutWal.close();
     compactor.free();

@@ -3,12 +3,10 @@ package aitta.server.persistence.state;
 import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
-import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * The in-memory state of one table. Writers must hold this object's lock; any thread may read.
@@ -40,40 +38,33 @@ final class TableState {
   /**
    * Decodes the result of {@link #encode}.
    *
-   * @param stored null for a new table
-   * @throws CorruptionException if the format is unknown
+   * @throws MalformedException if the bytes are truncated
+   * @throws IllegalArgumentException if the format is unknown
    */
-  static TableState decode(TableId table, byte[] stored) {
-    try {
-      if (stored == null || stored.length == 0 || stored[0] != WITH_HOLES) {
-        return new TableState(stored == null ? null : TableMark.decode(stored));
-      }
-      Input in = new Input(stored, 1, stored.length - 1);
-      byte[] mark = in.getBytes();
-      TableState state = new TableState(mark.length == 0 ? null : TableMark.decode(mark));
-      while (in.remaining() > 0) {
-        state.holes = state.holes.with(new Holes.Span(in.getBytes(), in.getBytes()));
-      }
-      return state;
-    } catch (IllegalArgumentException | MalformedException e) {
-      String message = "cannot decode the metadata of table " + table + ": " + e.getMessage();
-      throw new CorruptionException(message, null, Set.of(table), e);
+  static TableState decode(byte[] stored) {
+    Input in = new Input(stored);
+    if (in.getByte() != WITH_HOLES) {
+      return new TableState(TableMark.decode(stored));
     }
+    TableState state = new TableState(TableMark.decode(in.getBytes()));
+    for (long spans = in.getVarint(); spans > 0; spans--) {
+      state.holes = state.holes.with(new Holes.Span(in.getBytes(), in.getBytes()));
+    }
+    return state;
   }
 
-  /** Encodes a table's metadata. The mark is null if it was lost. */
   static byte[] encode(TableMark mark, Holes holes) {
     if (holes.isEmpty()) {
       return mark.encode();
     }
-    Output out =
-        new Output(64).putByte(WITH_HOLES).putBytes(mark == null ? new byte[0] : mark.encode());
+    Output out = new Output(64).putByte(WITH_HOLES).putBytes(mark.encode());
+    out.putVarint(holes.spans().size());
     holes.spans().forEach(span -> out.putBytes(span.from()).putBytes(span.to()));
     return out.toBytes();
   }
 
-  static TableState withLostMark() {
-    TableState state = new TableState(null);
+  static TableState withLostHead() {
+    TableState state = new TableState(TableMark.NONE);
     state.holes = Holes.ALL; // The record of any earlier holes is lost too.
     return state;
   }
@@ -86,18 +77,7 @@ final class TableState {
     holes = now;
   }
 
-  /** Returns whether the table has been written to and not dropped. */
-  boolean exists() {
-    return !dropped && (mark != null || !holes.isEmpty());
-  }
-
-  /** Throws if corruption has destroyed the mark, without which no event can be applied. */
-  void requireMark(TableId table) {
-    if (mark == null && !holes.isEmpty()) {
-      throw Holes.failure(table);
-    }
-  }
-
+  /** Returns empty unless the table has been written to and not dropped. */
   Optional<TableMark> mark() {
     return dropped ? Optional.empty() : Optional.ofNullable(mark);
   }
@@ -122,9 +102,6 @@ final class TableState {
   void check(TableId table, long seqNr) {
     if (dropped) {
       throw new IllegalStateException(table + " was dropped and accepts no more writes");
-    }
-    if (seqNr > 0) {
-      requireMark(table);
     }
     if (mark != null && seqNr <= seqNr()) {
       throw new IllegalArgumentException(

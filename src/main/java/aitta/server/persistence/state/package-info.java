@@ -18,6 +18,8 @@
  *       aitta.server.persistence.state.BufferedRows}). Reads and scans see them, and a flush writes
  *       them first.
  *   <li>Corrupt rows cause an error; they are never returned or reported as absent.
+ *   <li>From feature level 3 on, no single file holds the only copy of a table's {@linkplain
+ *       aitta.server.persistence.state.TableHeads head}.
  *   <li>Native memory is bounded by the settings, regardless of the data size.
  *   <li>No native object is used after it was closed, because all calls go through a guard.
  * </ul>
@@ -42,7 +44,7 @@
  *       holes.
  *   <li>If a compaction finds the corruption, or the file is shared by several tables, {@link
  *       aitta.server.persistence.state.StateRescue} does the same while it reopens the store. A
- *       table whose mark is lost may then also contain outdated rows.
+ *       table that has lost its head may then also contain outdated rows.
  * </ul>
  *
  * <h2>Costs</h2>

@@ -110,6 +110,9 @@ public final class StoppedNode {
       OfflineJournal journal = OfflineJournal.open(directory.resolve("journal"), system, damage);
       for (String id : journal.ids()) {
         TableId table = TableId.parse(id);
+        if (store.hasLostHead(table)) {
+          continue;
+        }
         unlessDamaged(
             () -> {
               switch (table.kind()) {

@@ -38,12 +38,10 @@ public record DataFiles(
   /** Stands for the manifest, whose number changes, together with its copy and CURRENT. */
   private static final String MANIFEST = "state/MANIFEST";
 
-  private static final String CATALOG = "state/TABLES";
-
   @Override
   public NavigableSet<String> files() {
     NavigableSet<String> all = new TreeSet<>(directory.metadataFiles());
-    all.addAll(List.of(MANIFEST, CATALOG));
+    all.add(MANIFEST);
     Stream.concat(journal.segments().keySet().stream(), new FileVerifier(store).files().stream())
         .forEach(file -> all.add(directory.path().relativize(file).toString()));
     return all;
@@ -86,8 +84,6 @@ public record DataFiles(
       } else if (name.endsWith(".segment")) {
         Segments.Extent segment = journal.segments().get(file);
         isIntact = segment == null || SegmentScan.isIntact(file, segment.end());
-      } else if (name.equals(CATALOG)) {
-        isIntact = new FileVerifier(store).scrubCatalog();
       } else {
         isIntact = name.equals(MANIFEST) ? manifest.scrub() : directory.scrub(name, level.get());
       }

@@ -19,6 +19,7 @@ final class CrashWriter {
     Random random = new Random(Long.parseLong(arguments[2]));
     StateSettings small = StateSettings.defaults().withMemtableBytes(1 << 20);
     StateStore store = StateStore.open(Path.of(arguments[0]), small);
+    store.copyHeads();
     while (true) {
       for (int i = 0; i < APPLIES_PER_LINE; i++) {
         TableId table = TableId.range(random.nextInt(RandomBatches.TABLES), 1);

@@ -26,11 +26,9 @@ class FileVerifierTest {
     try (StateStore store = StateStore.open(state, StateSettings.defaults())) {
       write(store, 1);
       write(store, 2);
+      store.copyHeads();
       FileVerifier verifier = new FileVerifier(store);
-      assertThat(verifier.files()).hasSize(4);
-      damage.apply(state.resolve("TABLES"), 20);
-      assertThat(verifier.scrubCatalog()).isFalse();
-      assertThat(verifier.scrubCatalog()).isTrue();
+      assertThat(verifier.files()).hasSize(6);
       for (Path file : verifier.files()) {
         byte[] whole = Files.readAllBytes(file);
         for (int offset : List.of(0, 13, 40, 70, whole.length / 2, whole.length - 1)) {

@@ -2,6 +2,7 @@ package aitta.server.persistence.state;
 
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.TableId;
+import aitta.server.persistence.state.table.TableMark;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +65,7 @@ final class RandomBatches {
   static Map<Integer, byte[]> rowsIn(StateStore store, TableId table) {
     Map<Integer, byte[]> rows = new TreeMap<>();
     try (TableScan scan = store.scan(table, new byte[0], null)) {
-      while (scan.next()) {
+      while (scan.next() && !TableMark.isHeadRow(scan.row())) {
         rows.put(ByteBuffer.wrap(scan.row()).getInt(), scan.value());
       }
     }

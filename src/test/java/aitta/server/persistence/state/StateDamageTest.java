@@ -12,9 +12,11 @@ import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
+import aitta.testing.FileDamage;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -27,6 +29,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
@@ -45,6 +49,8 @@ class StateDamageTest {
   private static final int ROWS = 150;
   private static final int ROWS_PER_BLOCK = 80;
   private static final TableId MIDDLE = TableId.range(1, 1);
+  private static final byte[] VOTE = {0, 'v'};
+  private static final String CANDIDATE = "candidate";
   private static final StateSettings SETTINGS = StateSettings.defaults();
 
   @TempDir Path temporary;
@@ -56,6 +62,7 @@ class StateDamageTest {
     directory = temporary.resolve("state");
     Random random = new Random(4711);
     try (StateStore store = StateStore.open(directory, SETTINGS)) {
+      store.copyHeads();
       for (int i = 0; i < TABLES; i++) {
         TableId table = TableId.range(i, 1);
         Map<Integer, byte[]> rows = new TreeMap<>();
@@ -66,6 +73,7 @@ class StateDamageTest {
           rows.put(row, value);
           changes.add(RowChange.put(name(row), value));
         }
+        changes.add(RowChange.put(VOTE, CANDIDATE.getBytes(StandardCharsets.US_ASCII)));
         store.apply(table, 1, changes, new byte[0]);
         expected.put(table, rows);
       }
@@ -135,7 +143,7 @@ class StateDamageTest {
     try (StateStore store = rescue()) {
       assertThat(store.marks()).hasSize(TABLES);
       assertThat(store.holes()).containsOnlyKeys(MIDDLE);
-      assertThat(unreadableRows(store)).isBetween(1, ROWS_PER_BLOCK);
+      assertThat(unreadableRows(store)).as("%s", store.holes()).isBetween(1, ROWS_PER_BLOCK);
       requireNoCorruptFile(store);
     }
   }
@@ -216,35 +224,108 @@ class StateDamageTest {
     }
   }
 
-  @Test
-  void tableWhoseMarkIsLostKeepsItsRowsAndTakesNoEventsUntilItHasANewMark() throws Exception {
-    compact();
-    flip(directory.resolve(fileOf(MIDDLE)), 200);
+  @ParameterizedTest
+  @CsvSource({"FLIPPED_BIT, false", "ZEROED_BLOCK, true", "TRUNCATED, false", "TRUNCATED, true"})
+  void headsSurviveTheDamageOfTheirRows(FileDamage damage, boolean compacted) throws Exception {
+    if (compacted) {
+      compact();
+    }
+    Map<TableId, TableMark> marks;
     try (StateStore store = rescue()) {
-      assertThat(unreadableRows(store)).isBetween(1, ROWS_PER_BLOCK);
-      assertThatThrownBy(() -> store.mark(MIDDLE)).isInstanceOf(CorruptionException.class);
-      assertThatThrownBy(() -> store.apply(MIDDLE, 9, List.of(), new byte[0]))
-          .isInstanceOf(CorruptionException.class);
-      store.apply(MIDDLE, 0, List.of(), new byte[0]);
+      marks = store.marks();
+    }
+    damageEveryBlock(files(directory, ".sst"), damage);
+
+    try (StateStore store = rescue()) {
+      assertThat(store.marks()).isEqualTo(marks);
+      assertThat(unreadableRows(store)).isEqualTo(TABLES * ROWS);
+      assertThat(store.get(MIDDLE, VOTE)).asString(StandardCharsets.US_ASCII).isEqualTo(CANDIDATE);
+      assertThat(store.get(MIDDLE, TableMark.COLLECTION_ROW)).isNull();
+      requireNoCorruptFile(store);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"FLIPPED_BIT, false", "FLIPPED_BIT, true", "TRUNCATED, false", "TRUNCATED, true"})
+  void corruptCopyOfTheHeadsIsReplaced(FileDamage damage, boolean isOpen) throws Exception {
+    if (!isOpen) {
+      damageEveryBlock(headFiles(), damage);
     }
     try (StateStore store = rescue()) {
-      assertThat(store.mark(MIDDLE)).contains(TableMark.NONE);
+      if (isOpen) {
+        damageEveryBlock(headFiles(), damage);
+      }
+      store.suspect(Set.of(MIDDLE));
+      store.isolateDamage();
+      store.copyHeads();
+      assertThat(store.damage()).isEmpty();
+      assertThat(unreadableRows(store)).isZero();
+      store.drop(TableId.range(0, 1));
+    }
+    rescue().close(); // RocksDB deletes the files of the old copy by now.
+    damageEveryBlock(files(directory, ".sst"), damage);
+
+    try (StateStore store = rescue()) {
+      assertThat(store.marks()).containsOnlyKeys(MIDDLE, TableId.range(2, 1));
+      assertThat(store.get(MIDDLE, VOTE)).asString(StandardCharsets.US_ASCII).isEqualTo(CANDIDATE);
+    }
+  }
+
+  @ParameterizedTest(name = "mark={0}")
+  @ValueSource(booleans = {false, true})
+  void tableThatLosesBothCopiesOfItsHeadKeepsItsRows(boolean losesMark) throws Exception {
+    compact();
+    Path file = directory.resolve(fileOf(MIDDLE));
+    flip(
+        file,
+        losesMark ? 200 : Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(CANDIDATE));
+    damageEveryBlock(headFiles(), FileDamage.TRUNCATED);
+    AtomicInteger losses = new AtomicInteger();
+
+    try (StateStore store =
+        StateRescue.open(directory, SETTINGS, Optional.of(Set.of()), losses::incrementAndGet)) {
+      assertThat(unreadableRows(store)).isLessThanOrEqualTo(ROWS_PER_BLOCK);
+      assertThat(store.tables()).filteredOn(store::hasLostHead).containsExactly(MIDDLE);
       assertThat(store.holes()).isEqualTo(Map.of(MIDDLE, Holes.ALL));
+      assertThat(losses).as("whether a table may have vanished").hasValue(losesMark ? 1 : 0);
+      requireNoCorruptFile(store);
     }
   }
 
   @Test
-  void lossIsReportedIfTablesMayHaveVanishedWithTheirCatalog() throws Exception {
-    flip(directory.resolve("TABLES"), 15);
-    Files.delete(files(directory, ".sst").get(0));
-    assertThatThrownBy(this::rescue).hasMessageContaining("outside of holes");
+  void repairFailsInsteadOfHangingIfItCannotWrite() throws Exception {
+    StateStore store = StateStore.open(directory, SETTINGS, StateStore.Mode.RESCUE);
+    store.addHole(MIDDLE, Holes.Span.of(name(ROWS)));
+    Files.move(directory, temporary.resolve("elsewhere"));
+
+    assertThatThrownBy(store::flush).isInstanceOf(StorageException.class);
+    assertThatThrownBy(store::close).isInstanceOf(StorageException.class);
+  }
+
+  private static void damageEveryBlock(List<Path> files, FileDamage damage) throws IOException {
+    for (Path file : files) {
+      // The last kilobyte has the index and the footer.
+      for (long at = 5; at == 5 || at < Files.size(file) - 1500; at += 200) {
+        damage.apply(file, at);
+      }
+    }
+  }
+
+  private List<Path> headFiles() throws IOException {
+    return files(directory, "").stream().filter(StateDamageTest::holdsHeads).toList();
+  }
+
+  private static boolean holdsHeads(Path file) {
+    return file.toString().endsWith(".sst") && StoppedStore.holdsHeads(file);
   }
 
   @Test
   void earlierReleasesCannotDecodeATableWhileItHasHoles() {
     assertThat(TableState.encode(TableMark.NONE, Holes.NONE)).isEqualTo(TableMark.NONE.encode());
     byte[] stored = TableState.encode(TableMark.NONE, Holes.NONE.with(Holes.Span.of(name(1))));
-    assertThat(stored).asHexString().isEqualTo("0209010000000000000000" + "0400000001050000000100");
+    assertThat(stored)
+        .asHexString()
+        .isEqualTo("0209010000000000000000" + "010400000001050000000100");
     assertThatThrownBy(() -> TableMark.decode(stored)).isInstanceOf(IllegalArgumentException.class);
   }
 
@@ -313,17 +394,18 @@ class StateDamageTest {
       }
     }
     Files.write(victim, new byte[100]);
-    Path earlierCopy = Files.createDirectories(temporary.resolve("state.damaged-last/file"));
+    Path earlierCopy = Files.createDirectories(temporary.resolve("state.damaged-1/file"));
 
     try (StateStore store = rescue()) {
       assertThat(unreadableRows(store)).as("only the deleted row").isEqualTo(hasNewerFile ? 1 : 0);
       assertThat(store.marks()).isEmpty();
-      assertThatThrownBy(() -> store.get(MIDDLE, TableMark.COLLECTION_ROW))
-          .isInstanceOf(CorruptionException.class);
+      assertThat(store.get(MIDDLE, TableMark.COLLECTION_ROW)).isNull();
       requireNoCorruptFile(store);
     }
-    assertThat(temporary.toFile().list()).containsOnly("state", "state.damaged-last");
-    assertThat(earlierCopy).doesNotExist();
+    assertThat(temporary.toFile().list())
+        .hasSize(3)
+        .allMatch(name -> name.matches("state(.damaged-[0-9]+)?"));
+    assertThat(earlierCopy).exists();
   }
 
   @Test
@@ -424,12 +506,15 @@ class StateDamageTest {
     TableId damaged = TableId.range(1, 1);
     compact();
     flip(directory.resolve(fileOf(damaged)), 10);
+    List<ColumnFamilyHandle> families = new ArrayList<>();
     try (RocksOptions options = new RocksOptions(SETTINGS);
-        RocksDB rocks =
-            RocksDB.open(options.options().setDisableAutoCompactions(true), directory.toString())) {
-      rocks.deleteRange(RowKeys.start(damaged), RowKeys.end(damaged));
+        RocksDB rocks = options.open(directory.toString(), StateStore.Mode.UNCOMPACTED, families)) {
+      for (ColumnFamilyHandle family : families) {
+        rocks.deleteRange(family, RowKeys.start(damaged), RowKeys.end(damaged));
+      }
       rocks.syncWal();
     }
+
     try (StateStore store = rescue(Optional.of(Set.of(damaged)))) {
       requireNoCorruptFile(store);
       assertThat(store.tables()).doesNotContain(damaged).hasSize(TABLES - 1);
@@ -606,10 +691,12 @@ class StateDamageTest {
     }
   }
 
+  /** Omits the files of the copy of the heads, unless the ending is empty. */
   private static List<Path> files(Path directory, String... endings) throws IOException {
     try (Stream<Path> all = Files.list(directory)) {
       return all.filter(Files::isRegularFile)
           .filter(file -> Stream.of(endings).anyMatch(end -> file.toString().endsWith(end)))
+          .filter(file -> endings[0].isEmpty() || !holdsHeads(file))
           .sorted()
           .toList();
     }

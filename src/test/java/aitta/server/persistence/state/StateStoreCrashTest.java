@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -30,6 +31,19 @@ class StateStoreCrashTest {
     for (int kill = 0; kill < KILLS; kill++) {
       long[] flushed = writeAndKill(seed, random.nextLong(), 50 + random.nextInt(400));
       check(new RandomBatches(seed), flushed, "seed " + seed + " kill " + kill);
+    }
+    // The copy of the heads describes the same state as the rows did.
+    Map<TableId, TableMark> marks;
+    try (StateStore store =
+        StateStore.open(directory, StateSettings.defaults(), StateStore.Mode.READ_ONLY)) {
+      marks = store.marks();
+      for (StoreFiles.SortedFile file : store.compactor().files().files()) {
+        Files.delete(Path.of(directory + file.name()));
+      }
+    }
+    try (StateStore store =
+        StateStore.open(directory, StateSettings.defaults(), StateStore.Mode.RESCUE)) {
+      assertThat(store.marks()).isNotEmpty().isEqualTo(marks);
     }
   }
 

@@ -4,24 +4,19 @@ import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.TableId;
+import aitta.server.persistence.state.table.TableMark;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.rocksdb.FlushOptions;
-import org.rocksdb.RocksDB;
-import org.rocksdb.RocksDBException;
 
 /** Leaves a store as it is after it has isolated corruption in exactly the chosen rows. */
 public final class StoreDamage {
   private StoreDamage() {}
 
-  /** Destroys the mark of a table in a closed store. */
-  public static void destroyMark(Path directory, TableId table) throws RocksDBException {
-    try (RocksOptions options = new RocksOptions(StateSettings.defaults());
-        RocksDB rocks = RocksDB.open(options.options(), directory.toString());
-        FlushOptions waiting = new FlushOptions().setWaitForFlush(true)) {
-      rocks.put(RowKeys.section(table, RowKeys.MARK), TableState.encode(null, Holes.ALL));
-      rocks.flush(waiting);
+  /** Destroys both copies of a table's mark in a closed store. */
+  public static void destroyMark(Path directory, TableId table) {
+    try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
+      store.loseHead(table, List.of());
     }
   }
 
@@ -32,6 +27,7 @@ public final class StoreDamage {
         deletes.add(RowChange.delete(scan.row()));
       }
     }
+    deletes.removeIf(change -> TableMark.isHeadRow(change.row()));
     store.fill(table, span, deletes);
     store.addHole(table, span);
   }

@@ -11,7 +11,7 @@ import java.util.Set;
 /**
  * The spans of row keys in which a table may have lost rows to disk corruption. A row that is
  * present is correct even inside a hole; only its absence proves nothing there. The exception is a
- * table that has lost its mark, whose rows may be outdated.
+ * table that has {@linkplain RowStore#hasLostHead lost its head}, whose rows may be outdated.
  *
  * @param spans sorted and disjoint
  */
