@@ -60,13 +60,16 @@ record SortedFileKeys(Path directory, SortedFile file) {
         onGap.accept(next, end);
         return;
       }
-      try (SstFileReaderIterator keys = reader.newIterator(once)) {
-        Predicate<byte[]> isReadable =
-            key -> {
-              keys.seek(key);
-              return compareUnsigned(key, last) > 0 || succeeds(keys::status);
-            };
-        while (compareUnsigned(next, end) < 0) {
+      // An iterator that has failed once can repeat its error in an intact block.
+      Predicate<byte[]> isReadable =
+          key -> {
+            try (SstFileReaderIterator probe = reader.newIterator(once)) {
+              probe.seek(key);
+              return compareUnsigned(key, last) > 0 || succeeds(probe::status);
+            }
+          };
+      while (compareUnsigned(next, end) < 0) {
+        try (SstFileReaderIterator keys = reader.newIterator(once)) {
           for (keys.seek(next);
               keys.isValid() && compareUnsigned(keys.key(), end) < 0;
               keys.next()) {
