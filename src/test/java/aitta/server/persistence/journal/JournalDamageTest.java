@@ -16,7 +16,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
@@ -214,6 +216,27 @@ class JournalDamageTest {
   }
 
   @Test
+  void recordsSurviveTheHeaderOfATrimmedAGrownAndTheNewestSegment() throws IOException {
+    List<String> written = new ArrayList<>();
+    for (int i = 1; i <= 3; i++) {
+      try (OpenJournal journal = OpenJournal.in(dir)) {
+        String event = "x".repeat(i == 2 ? (int) Files.size(segment(1)) : 5000);
+        journal.write("a", i, event);
+        written.add(i + "=" + event);
+      }
+    }
+    for (long generation : new JournalFiles(dir).generations()) {
+      FileDamage.FLIPPED_BIT.apply(new JournalFiles(dir).segment(generation), 24);
+    }
+    assertThat(SegmentScan.isIntact(segment(1), SegmentHeader.FIRST_RECORD)).isFalse();
+
+    try (OpenJournal journal = OpenJournal.in(dir)) {
+      assertThat(journal.replay("a")).isEqualTo(written);
+      assertThat(isEndLost(journal)).isFalse();
+    }
+  }
+
+  @Test
   void corruptHeaderOfNewestSegmentIsReportedAsPossibleLossOfLatestEvents() throws IOException {
     for (int i = 1; i <= 2; i++) {
       try (OpenJournal journal = OpenJournal.in(dir)) {
@@ -221,6 +244,7 @@ class JournalDamageTest {
       }
     }
     overwrite(segment(2), 0, 64);
+    overwrite(segment(2), (int) Files.size(segment(2)) - 64, 64);
     try (OpenJournal journal = OpenJournal.in(dir)) {
       assertThat(isEndLost(journal)).isTrue();
       journal.write("new", 1, "new");

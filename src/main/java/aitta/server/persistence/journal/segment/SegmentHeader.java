@@ -8,7 +8,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The first 64 bytes of a segment file. A {@link DurableMark} and the records follow.
+ * The first 64 bytes of a segment file. A {@link DurableMark} and the records follow. The last 64
+ * bytes of the file repeat the header, because no record can be verified without it.
  *
  * @param generation the segment's number within its journal; never reused
  * @param salt a random value that distinguishes this segment's records from stale bytes in a reused
@@ -35,13 +36,19 @@ public record SegmentHeader(
   }
 
   /**
-   * Reads the header of a segment file. Returns empty if the header is corrupt.
+   * Reads the header of a segment file. Returns empty if both copies are corrupt.
    *
    * @throws JournalException if the header is intact but has another format
    */
   public static Optional<SegmentHeader> read(ReadableFile file, Path path) throws IOException {
+    Optional<SegmentHeader> first = readAt(0, file, path);
+    return first.isPresent() ? first : readAt(Math.max(0, file.size() - BYTES), file, path);
+  }
+
+  static Optional<SegmentHeader> readAt(long offset, ReadableFile file, Path path)
+      throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(BYTES);
-    int read = file.read(bytes, 0);
+    int read = file.read(bytes, offset);
     if (read < BYTES
         || bytes.getLong(0) != MAGIC
         || bytes.getInt(BYTES - 4) != Hashes.crc32c(bytes.array(), BYTES - 4)) {

@@ -68,7 +68,7 @@ public final class SegmentScan {
    */
   public static boolean isIntact(Path segment, int end) throws IOException {
     try (UncachedFile file = new UncachedFile(segment)) {
-      SegmentHeader header = SegmentHeader.read(file, segment).orElse(null);
+      SegmentHeader header = SegmentHeader.readAt(0, file, segment).orElse(null);
       if (header == null) {
         return false;
       }

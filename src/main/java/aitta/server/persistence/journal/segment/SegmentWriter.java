@@ -27,6 +27,7 @@ public final class SegmentWriter implements AutoCloseable {
     this.codec = new RecordCodec(header.salt());
     this.buffer = buffer.clear();
     file.write(header.encode(), 0);
+    file.write(header.encode(), capacity() - SegmentHeader.BYTES);
   }
 
   public long generation() {
@@ -49,7 +50,7 @@ public final class SegmentWriter implements AutoCloseable {
   }
 
   public int freeBytes() {
-    return header.segmentBytes() - position();
+    return capacity() - SegmentHeader.BYTES - position();
   }
 
   /** Appends a record and returns its offset. The file grows if the record does not fit. */
@@ -84,6 +85,9 @@ public final class SegmentWriter implements AutoCloseable {
       file.write(buffer.flip(), flushed);
       buffer.clear();
       flushed += bytes;
+      if (freeBytes() < 0) {
+        file.write(header.encode(), flushed);
+      }
     }
   }
 

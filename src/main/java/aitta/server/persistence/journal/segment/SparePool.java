@@ -196,7 +196,11 @@ public final class SparePool implements AutoCloseable {
             return;
           }
           try (Disk.Handle file = disk.write(segment)) {
+            SegmentHeader header = SegmentHeader.read(file, segment).orElse(null);
             file.truncate(end);
+            if (header != null) {
+              file.write(header.encode(), file.size());
+            }
           } catch (IOException e) {
             log.warn(
                 "Cannot free the unused space of journal segment {}: {}", segment, e.toString());
