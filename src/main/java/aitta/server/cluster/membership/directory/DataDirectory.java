@@ -201,6 +201,9 @@ public final class DataDirectory implements Closeable {
     check.belongsTo(node, cluster, identity);
     if (identity.rangesMade()) {
       check.isComplete(List.of(ringFile, claimsFile, secretsFile, startFile));
+      if (level().number() > FeatureLevel.SECOND.number()) {
+        check.isComplete(List.of(settingsFile));
+      }
     }
     if (!fingerprint.matches()) {
       // This directory is a copy, so give it a new id. Write the id before the fingerprint: in the
@@ -427,10 +430,10 @@ public final class DataDirectory implements Closeable {
    *     buckets for eventual ones, and report their keys as absent.
    */
   public Optional<byte[]> settings() throws IOException {
-    return settingsFile.read();
+    return settingsFile.read().filter(content -> content.length > 0);
   }
 
-  public void keepSettings(byte[] content) throws IOException {
+  public synchronized void keepSettings(byte[] content) throws IOException {
     settingsFile.write(content);
   }
 
@@ -483,7 +486,11 @@ public final class DataDirectory implements Closeable {
     return new AtomicFile(path, "level").read(FeatureLevel.class).orElse(FeatureLevel.SECOND);
   }
 
-  public void keepLevel(FeatureLevel level) throws IOException {
+  /** From level 3 on, the file of the settings exists even without any, so that its loss shows. */
+  public synchronized void keepLevel(FeatureLevel level) throws IOException {
+    if (level.number() > FeatureLevel.SECOND.number() && Files.notExists(settingsFile.path())) {
+      keepSettings(new byte[0]);
+    }
     levelFile.writeValue(level);
   }
 

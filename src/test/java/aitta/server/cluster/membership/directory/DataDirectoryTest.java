@@ -307,7 +307,11 @@ class DataDirectoryTest {
       directory.nextStart();
       directory.markRangesMade();
     }
-    for (String name : List.of("ring", "secrets", "claims", "start")) {
+    try (DataDirectory directory = open()) { // Release 1.1.0 may never have written settings.
+      directory.keepLevel(FeatureLevel.NEWEST);
+      assertThat(directory.settings()).isEmpty();
+    }
+    for (String name : List.of("ring", "secrets", "claims", "start", "settings")) {
       Path file = home.resolve("data").resolve(name);
       byte[] whole = Files.readAllBytes(file);
       Files.delete(file);
