@@ -41,6 +41,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.setup.Setup;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
@@ -48,6 +49,8 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * that use the storage once the node has a hash ring.
  */
 public final class DataPlane implements Part {
+  private static final DispatcherSelector DISK =
+      DispatcherSelector.fromConfig("aitta.disk-dispatcher");
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(2);
   private static final Duration POSITIONS_INTERVAL = Duration.ofSeconds(5);
@@ -150,13 +153,17 @@ public final class DataPlane implements Part {
         List.of(
             every(system, CHECK_INTERVAL, () -> checkStorageHealth(context, journal)),
             every(system, CHECK_INTERVAL, decommission::check),
-            every(system, CHECK_INTERVAL, () -> storage.manifest().update(false)),
+            every(system, DISK, CHECK_INTERVAL, () -> storage.manifest().update(false)),
             every(system, CHECK_INTERVAL, activity.traffic()::tick),
             every(system, CHECK_INTERVAL, started.consistency()::finishAbandoned),
-            every(system, CHECKPOINT_INTERVAL, checkpointer::checkpointIfNeeded),
-            every(system, POSITIONS_INTERVAL, storage::savePeerPositions),
-            every(system, POSITIONS_INTERVAL, started.lostLogs()::persistIfChanged),
-            every(system, EVENT_CLEANUP_INTERVAL, () -> storage.dropped().deleteEvents(journal)),
+            every(system, DISK, CHECKPOINT_INTERVAL, checkpointer::checkpointIfNeeded),
+            every(system, DISK, POSITIONS_INTERVAL, storage::savePeerPositions),
+            every(system, DISK, POSITIONS_INTERVAL, started.lostLogs()::persistIfChanged),
+            every(
+                system,
+                DISK,
+                EVENT_CLEANUP_INTERVAL,
+                () -> storage.dropped().deleteEvents(journal)),
             every(system, NodeReports.INTERVAL, () -> report(context)));
     // Send the first status report now, so that peers learn that this node has restarted before
     // they receive a request from it.

@@ -45,10 +45,16 @@ public final class Supervision {
    * action may block on disk I/O.
    */
   public static Cancellable every(ActorSystem<?> system, Duration interval, Runnable action) {
+    return every(system, STORAGE, interval, action);
+  }
+
+  /** Runs a periodic action on the given dispatcher. */
+  public static Cancellable every(
+      ActorSystem<?> system, DispatcherSelector dispatcher, Duration interval, Runnable action) {
     return system
         .scheduler()
         .scheduleWithFixedDelay(
-            interval, interval, () -> attempt(action), system.dispatchers().lookup(STORAGE));
+            interval, interval, () -> attempt(action), system.dispatchers().lookup(dispatcher));
   }
 
   private static void attempt(Runnable action) {
