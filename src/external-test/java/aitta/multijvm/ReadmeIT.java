@@ -6,16 +6,17 @@ import static org.awaitility.Awaitility.await;
 import aitta.Installed;
 import aitta.ShellBlock;
 import aitta.cluster.AcceptanceTest;
-import aitta.cluster.ChildProcesses;
 import aitta.cluster.FreeTestPorts;
 import aitta.cluster.PastedBlock;
 import aitta.cluster.PastedBlock.Shell;
 import aitta.cluster.TestClient;
 import aitta.cluster.TestCluster;
 import aitta.testing.Packaged;
+import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -74,10 +75,9 @@ class ReadmeIT {
     for (ShellBlock block : blocks) {
       check(Shell.BASH, block);
     }
-    PastedBlock again = paste(Shell.BASH, Map.of(), "data/cluster/start-n2\n");
-    assertThat(again.await()).as("%s", again).isZero();
-    assertThat(again.output()).as("%s", again).contains("n2 is ready: http://127.0.0.1:");
-    replaceKilledNode();
+    // The second shell kills and restarts the same node.
+    Path data = Files.createDirectory(folder(Shell.ZSH).resolve("data"));
+    Files.createSymbolicLink(data.resolve("cluster"), folder(Shell.BASH).resolve("data/cluster"));
     for (ShellBlock block : blocks) {
       check(Shell.ZSH, block);
     }
@@ -88,8 +88,29 @@ class ReadmeIT {
     String ports =
         " --http-port " + http + " --port " + FreeTestPorts.freeConsecutive(NODES) + "\n";
     PastedBlock cluster =
-        paste(Shell.BASH, REDIS, commands.substring(BUILD.length()).strip() + ports);
+        paste(Shell.BASH, clusterEnvironment(), commands.substring(BUILD.length()).strip() + ports);
     awaitOrEnd(cluster, () -> cluster.output().contains("All 3 nodes are ready"));
+    TestClient first = new TestClient("127.0.0.1", http);
+    await("n1 to reach all owners")
+        .until(() -> first.get("/v1/buckets/empty/keys/absent?r=3").status() == 404);
+  }
+
+  /**
+   * Gives the nodes the time limits of tests. They read no configuration file, so the limits go
+   * into a resource that precedes the built-in defaults. Peers still notice a killed node by its
+   * closed port, and store a hint after the usual time.
+   */
+  private Map<String, String> clusterEnvironment() throws IOException {
+    Path resources = Files.createDirectory(home.resolve("resources"));
+    Files.writeString(
+        resources.resolve("aitta.conf"),
+        TestLimits.NODE_CONFIG
+            + TestLimits.FAULTLESS_CLUSTER_CONFIG
+            + "aitta.request.fallback-after = 250ms");
+    Map<String, String> environment = new HashMap<>(REDIS);
+    environment.put(
+        "JAVA_OPTS", TestCluster.FAST_STARTUP_OPTIONS + " '-Xbootclasspath/a:" + resources + "'");
+    return environment;
   }
 
   private void check(Shell shell, ShellBlock block) throws Exception {
@@ -97,22 +118,27 @@ class ReadmeIT {
       checkNode(shell, block.commands());
       return;
     }
-    if (shell == Shell.BASH && block.commands().contains("redis-cli")) {
-      // Wait until the killed node is marked unreachable. A person who follows the README is slow
-      // enough not to need this.
-      TestClient first = new TestClient("127.0.0.1", http);
-      await("the killed node to be marked unreachable")
-          .until(() -> first.get("/v1/cluster").text().contains("unreachable"));
+    if (block.commands().contains("/metrics")) {
+      // These blocks only observe, and show the result of work in the background.
+      await("the hint to be stored or delivered")
+          .pollInterval(Duration.ofMillis(500))
+          .untilAsserted(() -> checkOutput(shell, block));
+    } else {
+      checkOutput(shell, block);
     }
+  }
+
+  private void checkOutput(Shell shell, ShellBlock block) throws Exception {
     PastedBlock running = paste(shell, Map.of(), block.commands());
     assertThat(running.await()).as("%s: %s", shell, running).isZero();
     if (block.commands().contains("aitta token")) {
       token = running.output();
       return;
     }
-    assertThat(running.output())
+    // The counter also includes earlier hints, such as the one from the first shell.
+    assertThat(running.output().replaceAll("(hint_delivered_total\\S+) [1-9]\\d*", "$1 1"))
         .as("%s: %s", shell, running)
-        .isEqualTo(block.expectedOutput().strip());
+        .isEqualTo(withTestPorts(block.expectedOutput().strip()));
   }
 
   /**
@@ -147,34 +173,27 @@ class ReadmeIT {
     assertThat(running.isRunning()).as("%s", running).isTrue();
   }
 
-  /**
-   * Starts a dummy process that the README's kill command can kill in zsh, because the same command
-   * in bash has already killed the real node.
-   */
-  private void replaceKilledNode() throws IOException {
-    Process another = ChildProcesses.start(new ProcessBuilder("sleep", "600"));
-    Path lock = folder(Shell.ZSH).resolve("data/cluster/n2/journal/journal.lock");
-    Files.createDirectories(lock.getParent());
-    Files.writeString(lock, "process " + another.pid());
-  }
-
   private PastedBlock paste(Shell shell, Map<String, String> environment, String commands)
       throws IOException {
     String here =
-        commands
+        withTestPorts(commands)
             .replace("target/aitta", Packaged.LAUNCHER.toString())
             // Each shell gets its own, initially empty buckets.
             .replace("/buckets/", "/buckets/" + shell.name());
+    Map<String, String> variables = new HashMap<>(environment);
+    variables.putIfAbsent("JAVA_OPTS", TestCluster.FAST_STARTUP_OPTIONS);
+    PastedBlock block = PastedBlock.start(shell, folder(shell), variables, here);
+    pasted.add(block);
+    return block;
+  }
+
+  private String withTestPorts(String text) {
+    String here = text;
     for (int node = 0; node < NODES; node++) {
       here = here.replace("127.0.0.1:" + (8080 + node), "127.0.0.1:" + (http + node));
       here = here.replace("redis-cli -p " + (6379 + node), "redis-cli -p " + (REDIS_PORT + node));
     }
-    Map<String, String> variables = new HashMap<>(environment);
-    variables.put("AITTA_RANGES", "16"); // With fewer ranges, nodes start faster.
-    variables.put("JAVA_OPTS", TestCluster.FAST_STARTUP_OPTIONS);
-    PastedBlock block = PastedBlock.start(shell, folder(shell), variables, here);
-    pasted.add(block);
-    return block;
+    return here;
   }
 
   private Path folder(Shell shell) throws IOException {
