@@ -95,7 +95,7 @@ class GrowingFormatsTest {
               "has a checksum: GoldenDirectoryTest"),
           Map.entry("server.strong.replica.RaftReplica", "reads the beginning of a note"),
           Map.entry("server.strong.replica.LogRepair", "reads what RaftFormat writes"),
-          Map.entry("server.strong.replica.HoleFiller", "reads what RaftFormat writes"),
+          Map.entry("server.strong.replica.TableRebuild", "reads what RaftFormat writes"),
           Map.entry("server.strong.replica.ActiveRaftReplica", "reads what RaftFormat writes"),
           Map.entry("server.strong.table.RaftTable", "reads what RaftFormat writes"),
           Map.entry(

@@ -1,5 +1,6 @@
 package aitta.simulation;
 
+import aitta.core.raft.HardState.Loss;
 import aitta.core.ring.Owners;
 import aitta.server.node.EngineDisk;
 import aitta.server.node.EngineLimits;
@@ -108,7 +109,14 @@ final class RaftStorage {
     }
 
     LostRaftLogs lost =
-        cluster.bug().lostLogs(new LostRaftLogs(directory.lostLogs, directory.loss, this::store));
+        cluster
+            .bug()
+            .lostLogs(
+                new LostRaftLogs(
+                    directory.lostLogs,
+                    directory.loss,
+                    directory.isCopied ? Loss.COPIED : Loss.SUSPECTED,
+                    this::store));
     if (hasFaults) {
       keepLater(lost);
     }

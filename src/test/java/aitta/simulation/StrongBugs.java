@@ -2,7 +2,9 @@ package aitta.simulation;
 
 import aitta.core.model.NodeId;
 import aitta.core.raft.Entry;
+import aitta.core.raft.HardState.Loss;
 import aitta.core.raft.Message;
+import aitta.core.raft.Message.Holdings;
 import aitta.core.raft.Position;
 import aitta.core.request.Outcome;
 import aitta.core.request.Request;
@@ -128,7 +130,7 @@ final class StrongBugs {
     return new ForgottenPromises() {
       @Override
       LostRaftLogs lostLogs(LostRaftLogs lost) {
-        return new LostRaftLogs(List.of(), 1, (ranges, loss) -> {});
+        return new LostRaftLogs(List.of(), 1, Loss.SUSPECTED, (ranges, loss) -> {});
       }
     };
   }
@@ -164,9 +166,9 @@ final class StrongBugs {
               new Message.RecoveryResponse(
                   reported.id(),
                   newest(reported.newest()),
-                  newest(reported.has()),
+                  Holdings.of(newest(reported.has().log())),
                   false,
-                  reported.isLost()))
+                  reported.loss()))
           : request;
     }
   }

@@ -1,6 +1,7 @@
 package aitta.simulation;
 
 import aitta.core.model.NodeId;
+import aitta.core.raft.HardState.Loss;
 import aitta.core.request.Outcome;
 import aitta.core.request.Request;
 import aitta.core.ring.Owners;
@@ -297,7 +298,11 @@ final class WholeNodeData implements Part {
                     owners,
                     range -> directory.isNew() || rangesOf(TableId.RAFT_LOG).contains(range));
       }
-      return new LostRaftLogs(kept.lostLogs, kept.loss, (ranges, loss) -> {});
+      return new LostRaftLogs(
+          kept.lostLogs,
+          kept.loss,
+          directory.isCopied() ? Loss.COPIED : Loss.SUSPECTED,
+          (ranges, loss) -> {});
     }
 
     @Override

@@ -69,10 +69,11 @@ public record Effects(
   public record FetchSnapshot(NodeId leader) implements Notification {}
 
   /**
-   * An operator has accepted that no replica has a complete state machine. The caller must turn its
-   * incomplete one into a snapshot, and then report {@link Fact.SnapshotInstalled}.
+   * An operator has accepted a loss, and no intact log has the newest surviving entry. The caller
+   * must apply the later entries of all replicas to its state machine, and then report {@link
+   * Fact.SnapshotInstalled}.
    *
-   * @param at the position of that snapshot; the caller may raise the index
+   * @param at the position of the result; the caller may raise the index
    */
   public record RebuildTable(Position at) implements Notification {}
 

@@ -10,11 +10,10 @@ import org.jspecify.annotations.Nullable;
  * @param vote the candidate that the replica voted for in {@code term}, or null
  * @param floor the newest entry that the replica may have had before it lost its data. The replica
  *     votes only for candidates whose logs are at least this up to date
- * @param isLost whether the replica may have lost votes or entries that other replicas rely on.
- *     While this is true, the replica only runs the recovery protocol
+ * @param loss while this is not {@code NONE}, the replica only runs the recovery protocol
  */
 public record HardState(
-    int epoch, long term, @Nullable NodeId vote, Position floor, Table table, boolean isLost) {
+    int epoch, long term, @Nullable NodeId vote, Position floor, Table table, Loss loss) {
   /** Whether the replica's state machine is complete or is being replaced by a snapshot. */
   public enum Table {
     /** The state machine reflects all committed entries up to some index. */
@@ -23,55 +22,53 @@ public record HardState(
      * A snapshot from the leader is being installed. The replica votes, but it neither acknowledges
      * entries nor leads.
      */
-    COPYING
+    COPYING,
+    /** Like {@code COPYING}, but every row is at least as new as the last applied entry. */
+    INEXACT
+  }
+
+  /** The evidence that the replica has lost votes or entries that others rely on, weakest first. */
+  public enum Loss {
+    NONE,
+    /** The disk holds a state that once existed, but perhaps not the last one. */
+    COPIED,
+    /** The disk is new, or a peer remembers more than it holds. */
+    SUSPECTED,
+    /** The disk has lost a part of what was written to it. */
+    DAMAGED
   }
 
   /** Returns the state of a replica that starts for the first time. */
   public static HardState fresh() {
-    return new HardState(0, 0, null, Position.START, Table.WHOLE, false);
+    return new HardState(0, 0, null, Position.START, Table.WHOLE, Loss.NONE);
   }
 
-  /**
-   * Returns a copy that is marked as possibly stale, for example after the disk was restored from a
-   * backup.
-   */
-  public HardState lost() {
-    return new HardState(epoch, term, vote, floor, table, true);
+  public boolean isLost() {
+    return loss != Loss.NONE;
   }
 
-  /**
-   * Returns a copy without the data-loss flag, for a replica that turns out to have lost nothing.
-   */
-  HardState found() {
-    return new HardState(epoch, term, vote, floor, table, false);
+  /** Returns a copy with this evidence of a loss, unless it has stronger evidence. */
+  public HardState lost(Loss how) {
+    return new HardState(epoch, term, vote, floor, table, how.compareTo(loss) > 0 ? how : loss);
   }
 
-  /**
-   * Returns a copy for a replica that has lost a part of its log, so that it neither knows its
-   * promises nor which entries its state machine reflects.
-   *
-   * @param known the newest entry that the replica is known to have had
-   */
+  /** Returns a copy for a replica that has lost a part of a log that included {@code known}. */
   public HardState damaged(Position known) {
-    return new HardState(
-        Math.max(epoch, known.epoch()),
-        Math.max(term, known.term()),
-        vote,
-        floor,
-        Table.COPYING,
-        true);
+    return epoch(Math.max(epoch, known.epoch()))
+        .vote(Math.max(term, known.term()), vote)
+        .lost(Loss.DAMAGED);
   }
 
   HardState vote(long in, @Nullable NodeId candidate) {
-    return new HardState(epoch, in, candidate, floor, table, isLost);
+    return new HardState(epoch, in, candidate, floor, table, loss);
   }
 
   HardState epoch(int next) {
-    return new HardState(next, term, vote, floor, table, isLost);
+    return new HardState(next, term, vote, floor, table, loss);
   }
 
-  HardState table(Table now) {
-    return new HardState(epoch, term, vote, floor, now, isLost);
+  public HardState table(Table now) {
+    return new HardState(epoch, term, vote, floor, now, loss);
   }
 
   /**
@@ -79,6 +76,6 @@ public record HardState(
    * the data-loss flag cleared.
    */
   HardState recovered(long in, @Nullable NodeId candidate, Position newest, Table now) {
-    return new HardState(epoch, in, candidate, newest, now, false);
+    return new HardState(epoch, in, candidate, newest, now, Loss.NONE);
   }
 }

@@ -116,14 +116,28 @@ public record Message(int epoch, long term, Body body) {
    * The response to {@link RecoveryRequest}, which describes the responder's log.
    *
    * @param newest the newest entry that the responder has, or may have had before a data loss
-   * @param has the newest entry that the responder actually holds
+   * @param has what the responder actually holds
    * @param isForgotten whether the requester has lost a vote or an entry that it acknowledged to
    *     the responder
-   * @param isLost whether the responder may have lost data itself
+   * @param loss whether the responder may have lost data itself
    */
   public record RecoveryResponse(
-      long id, Position newest, Position has, boolean isForgotten, boolean isLost)
+      long id, Position newest, Holdings has, boolean isForgotten, HardState.Loss loss)
       implements Body {}
+
+  /**
+   * What a replica can contribute after an accepted loss.
+   *
+   * @param log its last entry if it could be elected with that log, otherwise the start
+   * @param table the rank of its state machine, which is the position of the last applied entry
+   * @param entry the newest entry that it holds in any form
+   */
+  public record Holdings(Position log, Position table, Position entry) {
+    /** Returns the holdings of an intact replica that has applied its whole log. */
+    public static Holdings of(Position last) {
+      return new Holdings(last, last, last);
+    }
+  }
 
   /** Messages that carry no data other than the epoch and term. */
   public enum Signal implements Body {
@@ -139,6 +153,8 @@ public record Message(int epoch, long term, Body body) {
      */
     TAKE_OVER,
     /** The sender is installing a snapshot and will report its log position afterwards. */
-    COPYING
+    COPYING,
+    /** An operator has accepted a loss, and the receiver has the newest data. */
+    LOSS_ACCEPTED
   }
 }

@@ -17,12 +17,9 @@ public record PersistentState(
     return new PersistentState(state, LogOutline.after(Position.START), 0, Map.of());
   }
 
-  /**
-   * Returns a copy that is marked as possibly stale, for example after the disk was restored from a
-   * backup.
-   */
-  public PersistentState lost() {
-    return new PersistentState(state.lost(), log, applied, promises);
+  /** Returns a copy that is marked as possibly stale. */
+  public PersistentState lost(HardState.Loss how) {
+    return new PersistentState(state.lost(how), log, applied, promises);
   }
 
   public PersistentState {

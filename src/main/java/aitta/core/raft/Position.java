@@ -38,7 +38,7 @@ public record Position(int epoch, long term, long index) implements Comparable<P
     return hasSameLosses && (era - earlier) >>> Integer.SIZE < DeparturePlan.FORCED_EPOCH_GAP;
   }
 
-  static Position newer(Position one, Position other) {
+  public static Position newer(Position one, Position other) {
     return one.compareTo(other) >= 0 ? one : other;
   }
 

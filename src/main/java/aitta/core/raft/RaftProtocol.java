@@ -71,6 +71,7 @@ public final class RaftProtocol {
   Map<NodeId, Promise> promises; // votes and acknowledgements received from each peer
   // The epoch in which an operator accepted data loss, or 0 if that has not happened since startup.
   int lossAcceptedIn;
+  Position detached = Position.START;
   long wakeAt = Long.MIN_VALUE / 2; // the first tick is due immediately
   // The number of pre-vote rounds since a leader was last known, up to a limit. Each round doubles
   // the delay before the next.
@@ -236,6 +237,11 @@ public final class RaftProtocol {
     snapshotIndex = index;
   }
 
+  /** Sets the newest entry that the caller has kept outside the log, because a gap precedes it. */
+  public void holdDetached(Position newest) {
+    detached = newest;
+  }
+
   /** Sets the nodes to which a leader does not yield even if they are preferred owners. */
   public void passOver(Set<NodeId> nodes) {
     passedOver = nodes;
@@ -381,7 +387,9 @@ public final class RaftProtocol {
         Election.pingLeader(this, follower.leader());
       }
     } else if (signal == Fact.Signal.LOSS_ACCEPTED) {
-      Recovering.lossAccepted(this);
+      if (isBlockedByDataLoss()) {
+        Recovering.lossAccepted(this);
+      }
     } else {
       avoidsLeadership = signal == Fact.Signal.HAND_OVER;
       if (avoidsLeadership && role instanceof Leader leader) {
@@ -605,6 +613,11 @@ public final class RaftProtocol {
    */
   public boolean isWhole() {
     return state.table() == HardState.Table.WHOLE;
+  }
+
+  /** Returns whether the replica is known to lack a part of its state machine or of its log. */
+  public boolean isIncomplete() {
+    return !isWhole() || state.loss() == HardState.Loss.DAMAGED;
   }
 
   /**

@@ -1,7 +1,9 @@
 package aitta.core.raft;
 
 import aitta.core.model.NodeId;
+import aitta.core.raft.HardState.Loss;
 import aitta.core.raft.HardState.Table;
+import aitta.core.raft.Message.Holdings;
 import aitta.core.raft.Message.RecoveryRequest;
 import aitta.core.raft.Message.RecoveryResponse;
 import aitta.core.raft.Message.Signal;
@@ -22,14 +24,13 @@ import java.util.stream.Collectors;
  * only for A.
  *
  * <p>The replica usually waits only for the current owners, because former owners may have left
- * permanently. A sole owner needs no response, but waits for an operator if it has lost its whole
- * log.
+ * permanently. A sole owner needs no response, but waits for an operator if its log is damaged or
+ * gone.
  *
  * @param id a random request id, which filters out responses to an earlier start
  * @param responses the responses received so far
  * @param rounds the number of times that the request has been sent
- * @param isAccepted whether an operator has accepted data loss, in which case the newest reachable
- *     log wins
+ * @param isAccepted whether an operator has accepted data loss; see {@link #accept}
  */
 record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolean isAccepted)
     implements RaftRole {
@@ -74,33 +75,29 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
   static void respond(RaftProtocol raft, NodeId from, long peerTerm, RecoveryRequest recall) {
     Promise promise = raft.promises.getOrDefault(from, Promise.NONE);
     boolean isKept = promise.isKept(peerTerm, recall.hasVoted(), recall.newest());
-    Position has = held(raft);
+    Holdings has = held(raft);
     raft.sendAfterPersist(
-        from, new RecoveryResponse(recall.id(), raft.newest(), has, !isKept, raft.state.isLost()));
+        from, new RecoveryResponse(recall.id(), raft.newest(), has, !isKept, raft.state.loss()));
   }
 
-  /**
-   * Handles an operator's acceptance of data loss. If the loss blocks this replica, recovery
-   * restarts and uses whatever data is still reachable.
-   */
+  /** Restarts recovery, which will now use whatever data is still reachable. */
   static void lossAccepted(RaftProtocol raft) {
-    if (raft.isBlockedByDataLoss()) {
-      raft.lossAcceptedIn = raft.members.epoch();
-      raft.become(begin(raft, true));
-      raft.role.onTimeout(raft);
-    }
+    raft.lossAcceptedIn = raft.members.epoch();
+    raft.become(begin(raft, true));
+    raft.role.onTimeout(raft);
   }
 
-  /**
-   * Returns a position that ranks this replica's data after an accepted loss. An owner's incomplete
-   * state machine has epoch 0, so it ranks above an empty one and below every other.
-   */
-  private static Position held(RaftProtocol raft) {
+  /** A half-copied state machine gets epoch 0, so it ranks only above an empty one. */
+  private static Holdings held(RaftProtocol raft) {
+    Position entry = Position.newer(raft.entries.last(), raft.detached);
     if (raft.isWhole()) {
-      return raft.entries.last();
+      return new Holdings(raft.entries.last(), raft.applied(), entry);
+    } else if (!raft.members.owners().contains(raft.self)) {
+      return Holdings.of(Position.START); // A former owner is deleting its data.
     }
-    boolean isOwner = raft.members.owners().contains(raft.self);
-    return isOwner ? new Position(0, 0, raft.entries.lastIndex() + 1) : Position.START;
+    Position applied = raft.state.table() == Table.INEXACT ? raft.applied() : Position.START;
+    Position table = Position.newer(applied, new Position(0, 0, raft.lastApplied + 1));
+    return new Holdings(Position.START, table, Position.newer(entry, table));
   }
 
   /** Returns whether an operator accepted a data loss between the two terms. */
@@ -157,35 +154,27 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
     }
     if (!isAccepted
         && responses.values().stream().anyMatch(report -> report.body().isForgotten())) {
-      raft.state = raft.state.lost();
+      raft.state = raft.state.lost(Loss.SUSPECTED);
     }
-    boolean isAlone = raft.others().findAny().isEmpty();
     boolean isHeard =
         rounds > MAX_ROUNDS
             || rounds > 0
                 && awaited(raft).stream()
                     .allMatch(peer -> responses.containsKey(peer) || raft.isUnreachable(peer));
-    if (isAlone && !raft.isWhole()) {
-      if (isAccepted) {
-        accept(raft);
-      }
-    } else if (isAlone) {
-      boolean hasLostAll = raft.state.isLost() && raft.newest().equals(Position.START);
-      if (isAccepted || !hasLostAll) {
-        end(
-            raft,
-            raft.state.recovered(raft.state.term(), raft.state.vote(), raft.newest(), Table.WHOLE));
-      }
-    } else if (isAccepted) {
+    if (isAccepted) {
       // No timeout applies, because a slow peer may hold the only copy of the newest entries.
       if (raft.others().allMatch(peer -> responses.containsKey(peer) || raft.isUnreachable(peer))) {
         accept(raft);
+      }
+    } else if (raft.others().findAny().isEmpty()) {
+      if (!raft.isIncomplete() && !isWiped(raft.newest(), raft.state.loss())) {
+        resume(raft);
       }
     } else if (raft.state.isLost()) {
       if (isHeard && isKnownToOthers(raft)) {
         recall(raft);
       } else if (responses.keySet().containsAll(awaited(raft)) && isNothingMissing(raft)) {
-        end(raft, raft.state.found());
+        resume(raft);
       }
     } else if (isHeard && (!intactPeers().isEmpty() || isOnlyOwner(raft))) {
       boolean isBehind = newestTerm(raft) > raft.state.term();
@@ -214,7 +203,7 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
   /** Returns the peers that have responded and have not lost data themselves. */
   private Set<NodeId> intactPeers() {
     return responses.entrySet().stream()
-        .filter(response -> !response.getValue().body().isLost())
+        .filter(response -> response.getValue().body().loss() == Loss.NONE)
         .map(Map.Entry::getKey)
         .collect(Collectors.toSet());
   }
@@ -238,20 +227,30 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
    * {A} has just become {A,B} and A loses its disk, both logs are empty, whatever A had stored.
    */
   private boolean isNothingMissing(RaftProtocol raft) {
-    if (raft.members.wasSoleOwner(raft.self) && !raft.hasEntryOfCurrentEpoch()) {
+    if (raft.state.loss() == Loss.DAMAGED
+        || raft.members.wasSoleOwner(raft.self) && !raft.hasEntryOfCurrentEpoch()) {
       return false;
     }
-    boolean isEmpty = raft.newest().equals(Position.START);
-    if (!isEmpty && !raft.isWhole()) {
-      return false; // The log may be damaged.
+    boolean areAllEmpty = raft.newest().equals(Position.START);
+    boolean isAnyWiped = isWiped(raft.newest(), raft.state.loss());
+    for (PeerReport report : responses.values()) {
+      if (report.body().isForgotten()) {
+        return false;
+      }
+      areAllEmpty &= report.body().newest().equals(Position.START);
+      isAnyWiped |= isWiped(report.body().newest(), report.body().loss());
     }
-    return responses.values().stream()
-        .map(PeerReport::body)
-        .allMatch(
-            other ->
-                !other.isForgotten()
-                    && (other.newest().equals(Position.START) == isEmpty
-                        || !isEmpty && !other.isLost()));
+    return areAllEmpty || !isAnyWiped;
+  }
+
+  private static boolean isWiped(Position newest, Loss loss) {
+    return newest.equals(Position.START) && loss.compareTo(Loss.COPIED) > 0;
+  }
+
+  /** Completes the recovery of a replica that has lost nothing. */
+  private static void resume(RaftProtocol raft) {
+    HardState now = raft.state;
+    end(raft, now.recovered(now.term(), now.vote(), now.floor(), now.table()));
   }
 
   /**
@@ -264,11 +263,10 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
     for (PeerReport report : responses.values()) {
       newest = Position.newer(newest, report.body().newest());
     }
-    boolean isEmpty = raft.entries.last().equals(Position.START) && !newest.equals(Position.START);
-    Table table = isEmpty ? Table.COPYING : raft.state.table();
     long term =
         newestTerm(raft) + (raft.others().allMatch(responses::containsKey) ? 0 : TERMS_SKIPPED);
-    end(raft, raft.state.recovered(term, raft.self, newest, table));
+    end(raft, raft.state.recovered(term, raft.self, newest, raft.state.table()));
+    awaitSnapshotIfEmpty(raft);
   }
 
   private long newestTerm(RaftProtocol raft) {
@@ -277,57 +275,49 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
   }
 
   /**
-   * Completes recovery after an operator has accepted data loss, based on the newest reachable log.
+   * Completes recovery after an operator has accepted data loss. This replica will vote only for a
+   * log that reaches the newest surviving entry. If no intact log does, the replica with the newest
+   * state machine rebuilds it from the entries of all replicas, and is then elected.
    */
   private void accept(RaftProtocol raft) {
-    Position own = held(raft);
-    Position newest = own;
-    for (PeerReport report : responses.values()) {
-      newest = Position.newer(newest, report.body().has());
-    }
-    boolean needsSnapshot = own.equals(Position.START) && newest.epoch() > 0;
-    long term = newestTerm(raft) + (1L << TERM_BITS);
-    List<NodeId> before = raft.members.owners().stream().takeWhile(raft::isOther).toList();
-    boolean isFirst =
-        before.stream()
-            .map(responses::get)
-            .noneMatch(peer -> peer != null && peer.body().has().equals(own));
-    if (!raft.isWhole() && (own.equals(newest) && isFirst || supersedes(raft, newest))) {
-      // No log has this term, which precedes the loss. If a partition makes two owners rebuild
-      // their tables, the one that follows the other sees a conflict and fetches a snapshot.
-      long unused = (term >> TERM_BITS << TERM_BITS) - 1 - before.size();
-      raft.notifyShell(new Effects.RebuildTable(new Position(raft.epoch(), unused, own.index())));
-    }
-    Table table = needsSnapshot ? Table.COPYING : raft.state.table();
-    end(raft, raft.state.recovered(term, raft.self, newest, table));
-  }
-
-  /**
-   * Returns whether this incomplete table must take the place of the newest complete one, which can
-   * never be elected. For example, C has entry 6, while A and B have damaged logs that end with
-   * entry 7. Neither votes for C, so the first owner with the newest log rebuilds its table.
-   */
-  private boolean supersedes(RaftProtocol raft, Position complete) {
-    Map<NodeId, RecoveryResponse> voters = new HashMap<>();
-    responses.forEach((peer, report) -> voters.put(peer, report.body()));
-    voters.put(raft.self, new RecoveryResponse(id, raft.newest(), held(raft), false, false));
-    Position best = complete;
-    boolean isBest = false;
-    for (NodeId owner : raft.members.owners()) {
-      RecoveryResponse one = voters.get(owner);
-      // The indexes show whether the newest entry is in the log, or is only the floor.
-      if (one != null
-          && one.has().epoch() == 0
-          && one.has().index() > one.newest().index()
-          && one.newest().compareTo(complete) > 0) {
-        voters.remove(owner);
-        if (one.newest().compareTo(best) > 0) {
-          best = one.newest();
-          isBest = owner.equals(raft.self);
+    Position newest = Position.START;
+    Position electable = Position.START;
+    Position best = null;
+    NodeId source = raft.self;
+    List<NodeId> voters = List.copyOf(raft.members.all());
+    for (NodeId voter : voters) {
+      PeerReport report = responses.get(voter);
+      if (report != null || voter.equals(raft.self)) {
+        Holdings has = report == null ? held(raft) : report.body().has();
+        newest = Position.newer(newest, has.entry());
+        electable = Position.newer(electable, has.log());
+        if (best == null || has.table().compareTo(best) > 0) {
+          best = has.table();
+          source = voter;
         }
       }
     }
-    return complete.epoch() > 0 && isBest && !raft.members.hasMajority(voters.keySet());
+    long term = Math.max(newestTerm(raft), newest.term()) + (1L << TERM_BITS);
+    end(raft, raft.state.recovered(term, raft.self, newest, raft.state.table()));
+    if (electable.equals(newest)) {
+      awaitSnapshotIfEmpty(raft);
+    } else if (raft.isOther(source)) {
+      raft.send(
+          source, Signal.LOSS_ACCEPTED); // The operator's command affects only blocked replicas.
+    } else {
+      raft.state = raft.isWhole() ? raft.state.table(Table.INEXACT) : raft.state;
+      // No log has this term, which precedes the loss. If a partition makes two owners rebuild
+      // their tables, the one that follows the other sees a conflict and fetches a snapshot.
+      long unused = (term >> TERM_BITS << TERM_BITS) - 1 - voters.indexOf(source);
+      raft.notifyShell(
+          new Effects.RebuildTable(new Position(raft.epoch(), unused, newest.index())));
+    }
+  }
+
+  private static void awaitSnapshotIfEmpty(RaftProtocol raft) {
+    if (raft.entries.last().equals(Position.START) && !raft.canLead()) {
+      SnapshotTransfer.begin(raft);
+    }
   }
 
   /** Ends recovery: becomes a follower, searches for the leader and starts the election timer. */

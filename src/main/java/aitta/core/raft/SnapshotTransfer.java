@@ -23,9 +23,7 @@ final class SnapshotTransfer {
    * Retires the replica of a former owner, after the current owners have received all of its data.
    */
   static void leave(RaftProtocol raft) {
-    if (raft.isWhole()) {
-      begin(raft);
-    }
+    begin(raft);
     raft.wakeAt = RaftProtocol.NEVER;
     raft.notifyShell(new Effects.OwnershipEnded());
   }
@@ -35,6 +33,7 @@ final class SnapshotTransfer {
    * running.
    */
   static void from(RaftProtocol raft, NodeId leader) {
+    raft.state = raft.state.table(HardState.Table.COPYING);
     raft.sendAfterPersist(leader, Signal.COPYING);
     if (raft.role instanceof Follower now && !now.isInstallingSnapshot()) {
       raft.notifyShell(new Effects.FetchSnapshot(leader));

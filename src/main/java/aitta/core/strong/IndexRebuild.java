@@ -53,7 +53,9 @@ public final class IndexRebuild {
     entry.put(Layout.REBUILD, NOTHING);
     long bytes = 0;
     for (int count = 0; type < TYPES.length(); count++) {
-      if (count == BATCH_ROWS || bytes + entry.bytes() >= Bucket.MAX_BATCH_READ_BYTES) {
+      // An object from another replica may be newer than this log, which must skip its change id.
+      boolean isAhead = object != null && object.change() > entry.beforeFirst();
+      if (isAhead || count == BATCH_ROWS || bytes + entry.bytes() >= Bucket.MAX_BATCH_READ_BYTES) {
         return false;
       }
       Row read = object == null ? visitRow(entry) : visitField(store);
@@ -113,8 +115,7 @@ public final class IndexRebuild {
     Transaction rows = store.rows();
     byte[] garbage = Layout.numbered(Layout.ORPHANED, Objects.requireNonNull(object).generation());
     field = after(field, Layout.numbered(Layout.FIELDS, object.generation()), rows);
-    // Rows from another replica may be newer than this log, which will use their change ids again.
-    if (object.change() > rows.beforeFirst() || !isVerified && !isExpected(rows, garbage)) {
+    if (!isVerified && !isExpected(rows, garbage)) {
       lost.accept(object.key());
       rows.put(Layout.object(object.key()), null);
       object = null;

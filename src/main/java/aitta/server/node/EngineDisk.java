@@ -77,7 +77,7 @@ public interface EngineDisk {
    * Returns the ranges in whose Raft groups this node may have voted or stored entries.
    *
    * @param mayHaveHadLog decides for a range without other voters, where no peer can tell. It holds
-   *     if the disk has a Raft log of the range, or replaces a lost disk
+   *     if the disk has a Raft log of the range, or may have lost one entirely
    */
   static Set<Integer> votingRanges(Owners owners, IntPredicate mayHaveHadLog) {
     return IntStream.range(0, owners.ranges())

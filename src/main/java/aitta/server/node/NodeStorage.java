@@ -1,5 +1,6 @@
 package aitta.server.node;
 
+import aitta.core.raft.HardState.Loss;
 import aitta.core.ring.Owners;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.membership.directory.DataDirectory;
@@ -280,7 +281,9 @@ final class NodeStorage implements EngineDisk {
       if (isSuspect() || !directory.isTrusted() && recorded.isEmpty()) {
         Set<Integer> stored = Set.copyOf(tables.ranges(TableId.RAFT_LOG));
         lost.addAll(
-            EngineDisk.votingRanges(owners, range -> directory.isNew() || stored.contains(range)));
+            EngineDisk.votingRanges(
+                owners,
+                range -> directory.isNew() || directory.isIncomplete() || stored.contains(range)));
       }
       // Each data loss gets a random id. A counter could repeat an id, because in a copied
       // directory the tables may be newer than the file that would store the counter.
@@ -291,7 +294,11 @@ final class NodeStorage implements EngineDisk {
       if (isNewLoss) {
         directory.keepLostLogs(lost, loss);
       }
-      return new LostRaftLogs(lost, loss, this::keepLostLogs);
+      Loss evidence =
+          directory.isIncomplete()
+              ? Loss.DAMAGED
+              : directory.isCopied() ? Loss.COPIED : Loss.SUSPECTED;
+      return new LostRaftLogs(lost, loss, evidence, this::keepLostLogs);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -3,6 +3,8 @@ package aitta.core.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.NodeId;
+import aitta.core.raft.HardState.Loss;
+import aitta.core.raft.Message.Holdings;
 import aitta.core.raft.Message.RecoveryRequest;
 import aitta.core.raft.Message.RecoveryResponse;
 import aitta.core.raft.Message.Vote;
@@ -115,7 +117,8 @@ class DepartedOwnerTest {
 
   private static Message.Body responseTo(Message.Body body) {
     if (body instanceof RecoveryRequest recovery) {
-      return new RecoveryResponse(recovery.id(), Position.START, Position.START, false, false);
+      return new RecoveryResponse(
+          recovery.id(), Position.START, Holdings.of(Position.START), false, Loss.NONE);
     }
     return body instanceof Message.RequestVote request ? new Vote(request.isPreVote()) : null;
   }

@@ -3,7 +3,9 @@ package aitta.core.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.NodeId;
+import aitta.core.raft.HardState.Loss;
 import aitta.core.raft.Message.Append;
+import aitta.core.raft.Message.Holdings;
 import aitta.core.raft.Message.RecoveryRequest;
 import aitta.core.raft.Message.RecoveryResponse;
 import java.util.ArrayList;
@@ -27,7 +29,7 @@ class ElectionTest {
     for (Effects.OutgoingMessage sent : input(Fact.Signal.TICK).messages()) {
       long id = ((RecoveryRequest) sent.message().body()).id();
       RecoveryResponse nothing =
-          new RecoveryResponse(id, Position.START, Position.START, false, false);
+          new RecoveryResponse(id, Position.START, Holdings.of(Position.START), false, Loss.NONE);
       input(new Fact.Received(sent.to(), new Message(1, 0, nothing)));
     }
   }

@@ -125,7 +125,7 @@ final class Flaws {
                             response.newest(),
                             response.has(),
                             false,
-                            response.isLost())))
+                            response.loss())))
                 : sending);
       }
       return new Effects(

@@ -3,7 +3,9 @@ package aitta.core.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.NodeId;
+import aitta.core.raft.HardState.Loss;
 import aitta.core.raft.Message.Append;
+import aitta.core.raft.Message.Holdings;
 import aitta.core.raft.Message.RecoveryRequest;
 import aitta.core.raft.Message.RecoveryResponse;
 import aitta.core.raft.Message.RequestVote;
@@ -61,7 +63,11 @@ class FormerOwnerTest {
     for (Effects.OutgoingMessage sent : effects.messages()) {
       receive(
           new RecoveryResponse(
-              ((RecoveryRequest) sent.message().body()).id(), OF_A, OF_A, false, false));
+              ((RecoveryRequest) sent.message().body()).id(),
+              OF_A,
+              Holdings.of(OF_A),
+              false,
+              Loss.NONE));
     }
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.core.model.Invariant;
 import aitta.core.model.NodeId;
+import aitta.core.raft.HardState.Loss;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -25,7 +26,9 @@ class InvariantsTest {
         bug("beyond the last entry", raft -> raft.commitIndex++),
         bug("is applied, but only", raft -> raft.lastApplied++),
         bug("leads without its own vote", raft -> raft.state = raft.state.vote(7, null)),
-        bug("may have lost data has the role", raft -> raft.state = raft.state.lost()));
+        bug(
+            "may have lost data has the role",
+            raft -> raft.state = raft.state.lost(Loss.SUSPECTED)));
   }
 
   private static Arguments bug(String message, Consumer<RaftProtocol> corrupt) {

@@ -3,9 +3,11 @@ package aitta.core.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.NodeId;
+import aitta.core.raft.HardState.Loss;
 import aitta.core.raft.Message.Append;
 import aitta.core.raft.Message.Appended;
 import aitta.core.raft.Message.Body;
+import aitta.core.raft.Message.Holdings;
 import aitta.core.raft.Message.RecoveryRequest;
 import aitta.core.raft.Message.RecoveryResponse;
 import aitta.core.raft.Message.RequestVote;
@@ -115,12 +117,12 @@ class LeadershipTransferTest {
    */
   @Test
   void wipedReplicaRecoversFromTheLeaderEvenIfARemovedReplicaIsUnreachable() {
-    long id = start(A, HardState.fresh().lost());
+    long id = start(A, HardState.fresh().lost(Loss.SUSPECTED));
     assertThat(raft.role).isInstanceOf(Recovering.class);
     assertThat(receive(B, 2, new Append(BEGUN, List.of(), 2, 0)))
         .singleElement()
         .isInstanceOf(RecoveryRequest.class);
-    receive(B, 2, new RecoveryResponse(id, BEGUN, BEGUN, false, false));
+    receive(B, 2, new RecoveryResponse(id, BEGUN, Holdings.of(BEGUN), false, Loss.NONE));
     input(new Fact.PeerGone(C));
     assertThat(raft.role).isInstanceOf(Follower.class);
   }
@@ -137,7 +139,10 @@ class LeadershipTransferTest {
     long id = ((RecoveryRequest) input(Fact.Signal.TICK).get(0)).id();
     MEMBERS
         .owners()
-        .forEach(owner -> receive(owner, 1, new RecoveryResponse(id, LAST, LAST, false, false)));
+        .forEach(
+            owner ->
+                receive(
+                    owner, 1, new RecoveryResponse(id, LAST, Holdings.of(LAST), false, Loss.NONE)));
     return id;
   }
 

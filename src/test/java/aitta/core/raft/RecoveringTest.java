@@ -3,6 +3,9 @@ package aitta.core.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.NodeId;
+import aitta.core.raft.HardState.Loss;
+import aitta.core.raft.HardState.Table;
+import aitta.core.raft.Message.Holdings;
 import aitta.core.raft.Message.RecoveryRequest;
 import aitta.core.raft.Message.RecoveryResponse;
 import aitta.core.raft.Message.RequestVote;
@@ -31,17 +34,21 @@ class RecoveringTest {
     PersistentState saved =
         new PersistentState(
             HardState.fresh().epoch(1).vote(1, A), LogOutline.after(six), 6, Map.of());
-    RaftProtocol raft = LoadsAll.start(A, members, saved.lost(), () -> 1L << 33);
+    RaftProtocol raft = LoadsAll.start(A, members, saved.lost(Loss.SUSPECTED), () -> 1L << 33);
     Effects started = raft.on(Fact.Signal.TICK, 0);
     raft.on(new Fact.Persisted(started.write().number()), 0);
     long id = ((RecoveryRequest) started.messages().get(0).message().body()).id();
 
-    receive(raft, B, new RecoveryResponse(id, six, six, false, false));
-    receive(raft, D, new RecoveryResponse(id, Position.START, Position.START, false, false));
+    receive(raft, B, new RecoveryResponse(id, six, Holdings.of(six), false, Loss.NONE));
+    receive(
+        raft,
+        D,
+        new RecoveryResponse(id, Position.START, Holdings.of(Position.START), false, Loss.NONE));
     assertThat(raft.role).isInstanceOf(Recovering.class);
 
     Position seven = new Position(1, 1, 7);
-    Effects effects = receive(raft, C, new RecoveryResponse(id, seven, seven, true, false));
+    Effects effects =
+        receive(raft, C, new RecoveryResponse(id, seven, Holdings.of(seven), true, Loss.NONE));
     raft.on(new Fact.Persisted(effects.write().number()), 0);
     assertThat(receive(raft, B, new RequestVote(six, true)).messages()).isEmpty();
     assertThat(receive(raft, C, new RequestVote(seven, true)).messages()).hasSize(1);
@@ -58,7 +65,8 @@ class RecoveringTest {
     assertThat(raft.isBlockedByDataLoss()).as("an operator can accept the loss").isTrue();
 
     Position seven = new Position(1, 1, 7);
-    Effects effects = receive(raft, C, new RecoveryResponse(id, seven, seven, true, false));
+    Effects effects =
+        receive(raft, C, new RecoveryResponse(id, seven, Holdings.of(seven), true, Loss.NONE));
     raft.on(new Fact.Persisted(effects.write().number()), 0);
     assertThat(receive(raft, B, new RequestVote(Position.START, true)).messages()).isEmpty();
     assertThat(receive(raft, C, new RequestVote(seven, true)).messages()).hasSize(1);
@@ -68,7 +76,11 @@ class RecoveringTest {
   void incompleteTableIsRebuiltOnlyAfterAnAcceptedLossAndOutranksAnEmptyOne() {
     Position six = new Position(1, 1, 6);
     PersistentState saved =
-        new PersistentState(HardState.fresh().damaged(six), LogOutline.after(six), 6, Map.of());
+        new PersistentState(
+            HardState.fresh().damaged(six).table(HardState.Table.COPYING),
+            LogOutline.after(six),
+            6,
+            Map.of());
     for (List<NodeId> owners : List.of(List.of(B), List.of(A, B))) {
       RaftProtocol raft = LoadsAll.start(B, new Members(1, owners, List.of()), saved, () -> 7);
       assertThat(raft.on(Fact.Signal.TICK, 0).notifications()).isEmpty();
@@ -77,7 +89,8 @@ class RecoveringTest {
       Effects effects = raft.on(Fact.Signal.LOSS_ACCEPTED, 0);
       if (owners.contains(A)) {
         RecoveryResponse empty =
-            new RecoveryResponse(7, Position.START, Position.START, false, true);
+            new RecoveryResponse(
+                7, Position.START, Holdings.of(Position.START), false, Loss.SUSPECTED);
         effects = raft.on(new Fact.Received(A, new Message(1, 0, empty)), 0);
       }
 
@@ -108,10 +121,11 @@ class RecoveringTest {
             index,
             Map.of());
     Members members = new Members(2, List.of(A, B), List.of(A));
-    RaftProtocol raft = LoadsAll.start(A, members, saved.lost(), () -> 1L << 33);
+    RaftProtocol raft = LoadsAll.start(A, members, saved.lost(Loss.SUSPECTED), () -> 1L << 33);
     raft.on(Fact.Signal.TICK, 0);
     long id = ((Recovering) raft.role).id();
-    RecoveryResponse empty = new RecoveryResponse(id, Position.START, Position.START, false, false);
+    RecoveryResponse empty =
+        new RecoveryResponse(id, Position.START, Holdings.of(Position.START), false, Loss.NONE);
 
     receive(raft, B, empty);
     assertThat(raft.isBlockedByDataLoss()).isEqualTo(isBlocked);
@@ -124,7 +138,7 @@ class RecoveringTest {
   /** The lost disk may also have held the only record that a second owner was added. */
   @Test
   void soleOwnerThatLostItsDiskWaitsForAnOperator() {
-    PersistentState saved = PersistentState.of(HardState.fresh()).lost();
+    PersistentState saved = PersistentState.of(HardState.fresh()).lost(Loss.SUSPECTED);
     RaftProtocol raft =
         LoadsAll.start(A, new Members(1, List.of(A), List.of()), saved, () -> 1L << 33);
     raft.on(Fact.Signal.TICK, 0);
@@ -147,25 +161,101 @@ class RecoveringTest {
 
     raft.on(Fact.Signal.LOSS_ACCEPTED, 0);
     long id = ((Recovering) raft.role).id();
-    receive(raft, B, new RecoveryResponse(id, Position.START, Position.START, false, false));
+    receive(
+        raft,
+        B,
+        new RecoveryResponse(id, Position.START, Holdings.of(Position.START), false, Loss.NONE));
     for (int round = 0; round < 10; round++) {
       raft.on(Fact.Signal.TICK, raft.wakeAt);
     }
     Position newest = new Position(1, 1, 200);
-    receive(raft, C, new RecoveryResponse(id, newest, newest, false, false));
+    receive(raft, C, new RecoveryResponse(id, newest, Holdings.of(newest), false, Loss.NONE));
     assertThat(raft.newest()).as("the oldest log for which A votes").isEqualTo(newest);
+  }
+
+  /** No peer remembers the entries that all journals have lost, so equal logs prove nothing. */
+  @ParameterizedTest
+  @CsvSource({
+    "DAMAGED, 6, DAMAGED, 6, true",
+    "DAMAGED, 0, DAMAGED, 0, true",
+    "DAMAGED, 5, NONE, 6, false",
+    "COPIED, 6, COPIED, 6, false",
+    "COPIED, 0, COPIED, 1, false",
+    "COPIED, 1, COPIED, 0, false",
+    "COPIED, 1, SUSPECTED, 0, true",
+    "SUSPECTED, 0, COPIED, 1, true",
+    "SUSPECTED, 0, SUSPECTED, 0, false"
+  })
+  void copiedDisksResumeButDamagedOrWipedOnesWaitForAnOperator(
+      Loss own, long last, Loss ofPeers, long lastOfPeers, boolean isBlocked) {
+    RaftProtocol raft = startAt(at(last), own, Table.WHOLE, A, B, C);
+    Position newest = at(lastOfPeers);
+    for (NodeId peer : List.of(B, C)) {
+      receive(raft, peer, new RecoveryResponse(7, newest, Holdings.of(newest), false, ofPeers));
+    }
+    assertThat(raft.state.isLost()).isEqualTo(isBlocked);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"DAMAGED, true", "COPIED, false"})
+  void soleOwnerWaitsForAnOperatorAfterDamage(Loss loss, boolean isBlocked) {
+    assertThat(startAt(at(6), loss, Table.WHOLE, A).isBlockedByDataLoss()).isEqualTo(isBlocked);
+  }
+
+  /** B has applied entry 6, and holds entry 20 behind a gap. */
+  @ParameterizedTest
+  @CsvSource({
+    "WHOLE, 7, true",
+    "WHOLE, 6, true",
+    "WHOLE, 5, false",
+    "INEXACT, 7, true",
+    "COPYING, 7, false"
+  })
+  void newestAppliedTableIsRebuiltAndAHalfCopiedOneRanksLast(
+      Table table, long applied, boolean isOwn) {
+    RaftProtocol raft = startAt(at(applied), Loss.DAMAGED, table, A, B);
+    raft.on(Fact.Signal.LOSS_ACCEPTED, 0);
+    Holdings has = new Holdings(at(6), at(6), at(20));
+    Effects effects = receive(raft, B, new RecoveryResponse(7, at(6), has, false, Loss.DAMAGED));
+
+    assertThat(effects.notifications()).hasSize(isOwn ? 1 : 0);
+    assertThat(effects.messages())
+        .filteredOn(sent -> sent.message().body() == Message.Signal.LOSS_ACCEPTED)
+        .hasSize(isOwn ? 0 : 1);
+    assertThat(raft.state.table()).isEqualTo(isOwn ? Table.INEXACT : table);
+    assertThat(raft.newest()).as("the oldest log for which A votes").isEqualTo(at(20));
+  }
+
+  private static Position at(long index) {
+    return index == 0 ? Position.START : new Position(2, 1, index);
+  }
+
+  private static RaftProtocol startAt(Position last, Loss loss, Table table, NodeId... owners) {
+    HardState state = new HardState(2, 1, null, Position.START, table, loss);
+    PersistentState saved =
+        new PersistentState(state, LogOutline.after(last), last.index(), Map.of());
+    RaftProtocol raft =
+        LoadsAll.start(A, new Members(2, List.of(owners), List.of()), saved, () -> 7);
+    raft.on(Fact.Signal.TICK, 0);
+    return raft;
   }
 
   private static RaftProtocol emptyAmongEmptyOwners() {
     Members members = new Members(2, List.of(A, B, D), List.of(A, B, C));
-    PersistentState saved = PersistentState.of(HardState.fresh()).lost();
+    PersistentState saved = PersistentState.of(HardState.fresh()).lost(Loss.SUSPECTED);
     RaftProtocol raft = LoadsAll.start(A, members, saved, () -> 1L << 33);
     Effects started = raft.on(Fact.Signal.TICK, 0);
     raft.on(new Fact.Persisted(started.write().number()), 0);
     long id = ((RecoveryRequest) started.messages().get(0).message().body()).id();
     raft.on(new Fact.PeerGone(C), 0);
-    receive(raft, B, new RecoveryResponse(id, Position.START, Position.START, false, false));
-    receive(raft, D, new RecoveryResponse(id, Position.START, Position.START, false, false));
+    receive(
+        raft,
+        B,
+        new RecoveryResponse(id, Position.START, Holdings.of(Position.START), false, Loss.NONE));
+    receive(
+        raft,
+        D,
+        new RecoveryResponse(id, Position.START, Holdings.of(Position.START), false, Loss.NONE));
     assertThat(raft.role).isInstanceOf(Recovering.class);
     return raft;
   }

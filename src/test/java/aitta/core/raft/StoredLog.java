@@ -1,6 +1,7 @@
 package aitta.core.raft;
 
 import aitta.core.model.NodeId;
+import aitta.core.raft.HardState.Loss;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,7 @@ record StoredLog(
   static final StoredLog EMPTY =
       new StoredLog(HardState.fresh(), Position.START, List.of(), 0, Map.of());
   static final StoredLog LOST =
-      new StoredLog(HardState.fresh().lost(), Position.START, List.of(), 0, Map.of());
+      new StoredLog(HardState.fresh().lost(Loss.SUSPECTED), Position.START, List.of(), 0, Map.of());
 
   /**
    * Returns the contents of the disk after a write.
@@ -33,7 +34,7 @@ record StoredLog(
 
   /** Returns a copy that is marked as possibly stale. */
   StoredLog lost() {
-    return new StoredLog(state.lost(), base, entries, applied, promises);
+    return new StoredLog(state.lost(Loss.COPIED), base, entries, applied, promises);
   }
 
   Position last() {

@@ -47,7 +47,7 @@ record Text(String text) implements Entry.Content {
           + response.newest()
           + " requesterLostData="
           + response.isForgotten()
-          + (response.isLost() ? " responderMayHaveLostData" : "");
+          + (response.loss() != HardState.Loss.NONE ? " responderMayHaveLostData" : "");
     }
     if (body instanceof Message.RecoveryRequest request) {
       return "RecoveryRequest newest=" + request.newest();
@@ -56,6 +56,7 @@ record Text(String text) implements Entry.Content {
       case NEWER_TERM -> "NewerTerm";
       case FIND_LEADER -> "FindLeader";
       case TAKE_OVER -> "TimeoutNow";
+      case LOSS_ACCEPTED -> "LossAccepted";
       case COPYING -> "InstallingSnapshot";
     };
   }

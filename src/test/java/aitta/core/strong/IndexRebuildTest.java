@@ -83,6 +83,23 @@ class IndexRebuildTest {
     assertThat(rows.rebuild()).containsExactly(LIST);
   }
 
+  @Test
+  void objectThatIsNewerThanTheLogIsKept() {
+    DecidedRows ahead = new DecidedRows();
+    for (int i = 0; i < 50; i++) {
+      ahead.run(objects -> objects.setValue(VALUE, bytes(2), rows.millis + 1_000));
+    }
+    byte[] newer = ahead.get(Layout.object(VALUE));
+    rows.rows.put(Layout.object(VALUE), newer);
+
+    assertThat(rows.rebuild()).isEmpty();
+    assertThat(rows.get(Layout.object(VALUE))).isEqualTo(newer);
+    rows.run(
+        objects ->
+            assertThat(objects.rows().beforeFirst())
+                .isGreaterThan(StoredObject.decode(VALUE, newer).change()));
+  }
+
   private static byte[] bytes(int number) {
     return Integer.toString(number).getBytes(UTF_8);
   }

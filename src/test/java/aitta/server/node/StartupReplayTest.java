@@ -1,5 +1,6 @@
 package aitta.server.node;
 
+import aitta.server.strong.table.RaftTable;
 import static aitta.server.node.InProcessCluster.awaitReady;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
@@ -102,6 +103,17 @@ class StartupReplayTest {
     await().until(() -> areReplicasRead() && data.actors().local().hintStatistics().hasReplayed());
     assertThat(node.context().directory().id()).isNotEqualTo(before);
     expectToWaitUntilReleased();
+
+    // The lost events may have held strong writes of any range, so none resumes by itself.
+    await().until(() -> data.actors().lostLogs().ranges().isEmpty());
+    int ranges = node.context().settings().ring().ranges();
+    Path state = node.context().directory().path().resolve("state");
+    stop();
+    try (StateStore store = StateStore.open(state, StateSettings.defaults())) {
+      for (int range = 0; range < ranges; range++) {
+        assertThat(new RaftTable(TableId.log(range), store).hardState().isLost()).isTrue();
+      }
+    }
   }
 
   @ParameterizedTest

@@ -96,9 +96,6 @@ final class ActiveRaftReplica {
    */
   private static final long TICK_SLACK_MILLIS = 20;
 
-  /** The indexes that a rebuilt table skips, because lost entries may have used them. */
-  private static final long ENTRIES_SKIPPED = 1 << 20;
-
   /** The rows without which the leader can execute no request. */
   private static final List<byte[]> SHARED_ROWS =
       List.of(RaftTable.MILLIS, Layout.REBUILD, Layout.LOG_TIME, Layout.PLACES, Layout.NEXT_CHANGE);
@@ -128,7 +125,7 @@ final class ActiveRaftReplica {
   private final SnapshotSender snapshotSender;
   private final HoleFiller filler;
   private final LogRepair repair;
-  private final HoleFiller.EntryGatherer gatherer;
+  private final TableRebuild rebuild;
   private final EntryLoader loader;
   private final Permit receivedEntries;
   // keyed by the id of the leadership check
@@ -136,8 +133,8 @@ final class ActiveRaftReplica {
   private final Deque<Barrier> barriers = new ArrayDeque<>(); // ordered by index
 
   private State state;
-  private Position tableAt; // the last entry that has been applied to the table
-  private Position batchAt; // the same after the batch in flight
+  private Position batchAt; // the last applied entry after the batch in flight
+  private Position detached; // the newest detached entry, or the start if there is none
   private volatile int owners; // in the newest epoch; also read by long-running requests
   private Set<NodeId> voters; // in the newest epoch; their clocks determine the log time
   private CommittedRows committed;
@@ -193,7 +190,11 @@ final class ActiveRaftReplica {
             wake);
     raft =
         new RaftProtocol(
-            setup.self(), members, isLost ? stored.lost() : stored, loader, setup.random());
+            setup.self(),
+            members,
+            isLost ? stored.lost(setup.lost().evidence()) : stored,
+            loader,
+            setup.random());
     committed = new CommittedRows(new StoredRows(table, setup.store()), stored.applied());
     clock = new EntryClock(setup.clock(), setup.peers().clusterClock());
     clock.committed(rows.lastMillis());
@@ -212,13 +213,14 @@ final class ActiveRaftReplica {
             pending,
             cleaning,
             new Host());
-    tableAt = raft.applied();
-    batchAt = tableAt;
+    batchAt = state.at();
     repair = new LogRepair(table, setup.store());
+    detached = repair.visit(LogRepair.DETACHED, entry -> {});
+    raft.holdDetached(detached);
     filler =
         new HoleFiller(
             table, setup, raft, self.narrow(), millis -> startTimer(Timeout.FILL_HOLES, millis));
-    gatherer = filler.new EntryGatherer();
+    rebuild = new TableRebuild(repair, setup, self.narrow());
     snapshotSender = new SnapshotSender(table, setup, wake);
     snapshotReceiver =
         new SnapshotReceiver(
@@ -248,7 +250,7 @@ final class ActiveRaftReplica {
   /** Handles a command. Client requests are only queued here; {@link #advance} executes them. */
   void handle(Command command) {
     if (command instanceof Execute execute) {
-      boolean isDamagedOnlyCopy = !raft.isWhole() && voters.equals(Set.of(setup.self()));
+      boolean isDamagedOnlyCopy = raft.isIncomplete() && voters.equals(Set.of(setup.self()));
       if (isDamagedOnlyCopy || filler.isStuck() && isLeader() && lacksSharedRows()) {
         String detail =
             "range "
@@ -294,9 +296,9 @@ final class ActiveRaftReplica {
       step(Fact.Signal.LOSS_ACCEPTED);
     } else if (command instanceof RaftReplica.FetchRows fetch) {
       learnCommit(RaftFormat.readPosition(new Input(fetch.request().applied())));
-      fetch.replyTo().tell(filler.read(fetch.request(), tableAt));
+      fetch.replyTo().tell(filler.read(fetch.request(), state.at()));
     } else if (command instanceof RaftReplica.RowsReceived received) {
-      gatherer.take(received.response());
+      rebuild.take(received.response());
       learnCommit(filler.take(received.from(), received.response()));
     } else if (command instanceof FetchSnapshotChunk fetch) {
       snapshotSender.add(fetch, nowMillis());
@@ -365,7 +367,7 @@ final class ActiveRaftReplica {
         filler.onTimeout();
       }
       case GATHER_ENTRIES -> {
-        if (gatherer.request()) {
+        if (rebuild.request()) {
           startTimer(timeout, HoleFiller.RETRY_MILLIS);
         }
       }
@@ -548,26 +550,22 @@ final class ActiveRaftReplica {
     } else if (answer instanceof Effects.OwnershipEnded) {
       pending.fail();
       snapshotReceiver.end();
-      gatherer.close();
+      rebuild.close();
+      repair.delete(LogRepair.DETACHED);
       events.discardObjects(true);
-    } else if (answer instanceof Effects.RebuildTable rebuild) {
+    } else if (answer instanceof Effects.RebuildTable wanted) {
       events.discardObjects(false);
       snapshotReceiver.end();
-      gatherer.begin(() -> rebuildTable(rebuild.at()));
-      startTimer(Timeout.GATHER_ENTRIES, HoleFiller.RETRY_MILLIS);
+      events.applyCommitted();
+      detached = wanted.at();
+      rebuild.begin(wanted.at(), voters);
+      onTimeout(Timeout.GATHER_ENTRIES);
     } else {
-      gatherer.close();
+      rebuild.close();
       pending.fail();
       events.discardObjects(false);
       snapshotReceiver.begin(((Effects.FetchSnapshot) answer).leader());
     }
-  }
-
-  private void rebuildTable(Position at) {
-    repair.applyDetached(tableAt);
-    setup.store().flush(); // The journal is about to call the table complete, but lacks these rows.
-    long index = Math.max(at.index(), rows.lastChangingEntry()) + ENTRIES_SKIPPED;
-    snapshotReceiver.keepOwnRows(new Position(at.epoch(), at.term(), index));
   }
 
   private long nowMillis() {
@@ -647,7 +645,7 @@ final class ActiveRaftReplica {
             range,
             settledEpoch,
             raft.isBlockedByDataLoss() || filler.isStuck(),
-            !raft.isWhole() || hasHoles);
+            raft.isIncomplete() || hasHoles);
     return batch;
   }
 
@@ -716,7 +714,11 @@ final class ActiveRaftReplica {
     }
     EventBatch batch =
         events.next(state, committed.commitIndex(), snapshotReceiver.part(), raft.promises());
-    if (batch != null) {
+    Position rebuilt = batch == null ? rebuild.finish(state.at()) : null;
+    if (rebuilt != null) {
+      snapshotReceiver.keepOwnRows(rebuilt);
+      return nextBatch();
+    } else if (batch != null) {
       batchAt = raft.applied();
       loader.batchStarted();
       timers.cancel(Timeout.APPLY_COMMITTED);
@@ -747,17 +749,9 @@ final class ActiveRaftReplica {
     }
   }
 
-  /**
-   * Rewrites the rows of a damaged log that are also in memory, so that they are not lost.
-   *
-   * @return false if a batch is in flight, and nothing was written
-   */
-  boolean saveLog() {
-    if (!events.isInFlight()) {
-      repair.write(events.recordedRows());
-      repair.write(List.of(RaftTable.putBase(tableAt)));
-    }
-    return !events.isInFlight();
+  /** Returns the position of the last entry that the batch in flight applies. */
+  Position batchAt() {
+    return batchAt;
   }
 
   /**
@@ -777,7 +771,6 @@ final class ActiveRaftReplica {
    */
   boolean written(State next) {
     state = next;
-    tableAt = batchAt;
     PendingEvents.InFlight written = events.written();
     if (snapshotReceiver.hasGivenUpLast(written.part())) {
       return false;
@@ -787,11 +780,14 @@ final class ActiveRaftReplica {
     releaseBarriers();
     if (written.part() != null && snapshotReceiver.isCompleteWith(written.part())) {
       Position at = written.part().at();
-      tableAt = at;
-      repair.delete(LogRepair.DETACHED);
       clock.committed(rows.lastMillis());
       committed = new CommittedRows(new StoredRows(table, setup.store()), at.index());
       step(new Fact.SnapshotInstalled(at));
+    }
+    boolean isSuperseded = detached.index() > 0 && state.at().compareTo(detached) >= 0;
+    if (isSuperseded && raft.leader().isPresent() && setup.store().holes(table).isEmpty()) {
+      repair.delete(LogRepair.DETACHED);
+      detached = Position.START;
     }
     if (written.write() != null) {
       setup.lost().noted(range);
@@ -814,7 +810,7 @@ final class ActiveRaftReplica {
     setup.diskBudget().release(range);
     loader.close();
     filler.close();
-    gatherer.close();
+    rebuild.close();
     receivedEntries.release();
     committed.releaseScan();
     snapshotSender.close();

@@ -2,13 +2,11 @@ package aitta.server.strong.replica;
 
 import static aitta.server.strong.replica.LogRepair.DETACHED;
 
-import aitta.core.codec.Input;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Members;
 import aitta.core.raft.Position;
 import aitta.core.raft.RaftProtocol;
 import aitta.core.strong.IndexRebuild;
-import aitta.core.strong.row.EntryEffects;
 import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Rows.Row;
 import aitta.server.cluster.peer.Peers;
@@ -35,6 +33,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,6 +67,7 @@ final class HoleFiller {
   private final RaftSetup setup;
   private final RowStore store;
   private final RaftTable rows;
+  private final LogRepair repair;
   private final RaftProtocol raft;
   private final ActorRef<RaftReplica.Command> replica;
   private final LongConsumer startTimer;
@@ -101,6 +101,7 @@ final class HoleFiller {
     this.startTimer = startTimer;
     store = setup.store();
     rows = new RaftTable(table, store);
+    repair = new LogRepair(table, store);
     slot = setup.transfers().snapshots().newSlot(() -> replica.tell(RaftReplica.Resume.INSTANCE));
   }
 
@@ -109,7 +110,7 @@ final class HoleFiller {
    */
   StrongMessage.RowsPage read(StrongMessage.FetchRows fetch, Position tableAt) {
     byte[] from = fetch.from();
-    Span hole = raft.isWhole() ? holeFrom(from) : new Span(from, fetch.to());
+    Span hole = raft.isWhole() ? holeIn(from, fetch.to()) : new Span(from, fetch.to());
     boolean isComplete = hole == null || !Arrays.equals(hole.from(), from);
     byte[] to = hole == null ? fetch.to() : min(fetch.to(), isComplete ? hole.from() : hole.to());
     List<Row> found = new ArrayList<>();
@@ -119,7 +120,7 @@ final class HoleFiller {
         SnapshotChunk chunk =
             SnapshotChunk.read(scan, tableAt, from, setup.transfers().minBatchBytes());
         found.addAll(chunk.rows());
-        to = min(to, chunk.end());
+        to = chunk.next().length == 0 ? to : chunk.next();
       }
     }
     if (rows.unlessLost(Layout.REBUILD) != null) {
@@ -129,11 +130,8 @@ final class HoleFiller {
         fetch.id(), new SnapshotChunk(tableAt, found, to).encode(), isComplete);
   }
 
-  /** Returns the first span of missing objects that begins at or after a row, or null. */
-  private @Nullable Span holeFrom(byte[] row) {
-    return store.holes(table).within(row, SnapshotChunk.END).spans().stream()
-        .findFirst()
-        .orElse(null);
+  private @Nullable Span holeIn(byte[] from, byte[] to) {
+    return store.holes(table).within(from, to).spans().stream().findFirst().orElse(null);
   }
 
   /** Records a response, and returns the committed entry that it reveals, or null. */
@@ -205,7 +203,7 @@ final class HoleFiller {
       if (isComplete
           && index <= applied
           && applied - index <= PendingEvents.MAX_COMPACTED_ENTRIES
-          && chunk.at().equals(rows.positionAt(index))) {
+          && chunk.at().equals(rows.positionOf(index))) {
         fill(new Span(span.from(), min(span.to(), chunk.end())), chunk, applied);
         return true;
       } else if (!isComplete || rounds > 1 && !members.owners().contains(page.getKey())) {
@@ -231,7 +229,7 @@ final class HoleFiller {
   }
 
   private void request(List<NodeId> nodes) {
-    Span span = wanted != null ? wanted : holeFrom(cursor);
+    Span span = wanted != null ? wanted : holeIn(cursor, SnapshotChunk.END);
     if (span == null) {
       continueAt(SnapshotChunk.FIRST, RETRY_MILLIS);
     } else if (wanted != null || slot.acquire()) {
@@ -264,14 +262,7 @@ final class HoleFiller {
     changes.remove(Layout.REBUILD);
     collect(chunk.rows(), span, changes);
     for (long index = chunk.at().index() + 1; index <= applied; index++) {
-      EntryEffects effects = rows.effectsOf(index);
-      if (effects != null) {
-        collect(effects.rows(), span, changes);
-        collect(
-            List.of(new Row(RaftTable.MILLIS, RaftTable.putMillis(effects.millis()).value())),
-            span,
-            changes);
-      }
+      collect(LogRepair.rowsOf(rows.entry(index)).toList(), span, changes);
     }
     store.fill(table, span, List.copyOf(changes.values()));
     continueAt(span.to(), 0);
@@ -280,10 +271,21 @@ final class HoleFiller {
   private void giveUp(Span span) {
     LOG.warn("range {}: an operator has accepted the loss of {}", table.range(), describe(span));
     Map<byte[], RowChange> changes = new TreeMap<>(Arrays::compareUnsigned);
-    pages.values().stream()
-        .map(Page::chunk)
-        .sorted(Comparator.comparing(SnapshotChunk::at))
-        .forEach(chunk -> collect(chunk.rows(), span, changes));
+    // The pages and the detached entries are replayed in the order of their positions.
+    Queue<SnapshotChunk> copies =
+        pages.values().stream()
+            .map(Page::chunk)
+            .sorted(Comparator.comparing(SnapshotChunk::at))
+            .collect(Collectors.toCollection(ArrayDeque::new));
+    repair.visit(
+        DETACHED,
+        entry -> {
+          while (!copies.isEmpty() && copies.element().at().compareTo(entry.at()) < 0) {
+            collect(copies.remove().rows(), span, changes);
+          }
+          collect(LogRepair.rowsOf(entry).toList(), span, changes);
+        });
+    copies.forEach(chunk -> collect(chunk.rows(), span, changes));
     changes.keySet().removeIf(row -> rows.unlessLost(row) != null);
     changes.put(Layout.REBUILD, RowChange.put(Layout.REBUILD, new byte[0]));
     store.fill(table, span, List.copyOf(changes.values()));
@@ -369,72 +371,5 @@ final class HoleFiller {
     wanted = null;
     rounds = 0;
     isActive = false;
-  }
-
-  /** Fetches the {@linkplain LogRepair#keep detached entries} of all reachable owners in pages. */
-  final class EntryGatherer {
-    private final Queue<NodeId> owners = new ArrayDeque<>();
-    private byte[] cursor = DETACHED.from();
-    private long id;
-    private Runnable whenDone = () -> {};
-
-    void begin(Runnable then) {
-      close();
-      whenDone = then;
-      owners.addAll(setup.members().apply(table.range()).owners());
-      owners.remove(setup.self());
-      continueAt(DETACHED.from());
-    }
-
-    /** Sends or repeats the current request, if there is one. Returns whether pages are left. */
-    boolean request() {
-      NodeId owner = owners.peek();
-      if (owner != null && setup.states().reachable().contains(owner)) {
-        int range = table.range();
-        byte[] at = RaftFormat.encode(Position.START);
-        Peers peers = setup.peers();
-        peers.ask(
-            owner, new StrongMessage.FetchRows(id, range, cursor, DETACHED.to(), at, true), 0);
-      } else if (owner != null) {
-        continueAt(DETACHED.to());
-      }
-      return !owners.isEmpty();
-    }
-
-    void take(PeerMessage.PeerResponse response) {
-      if (owners.isEmpty() || response.id() != id) {
-        return;
-      } else if (response instanceof StrongMessage.RowsPage page) {
-        SnapshotChunk chunk = SnapshotChunk.decode(page.part());
-        chunk.rows().stream()
-            .filter(row -> row.startsWith(DETACHED.from()))
-            .map(row -> RaftFormat.readEntry(new Input(row.value())))
-            .forEach(new LogRepair(table, store)::keep);
-        continueAt(chunk.end());
-      } else if (response instanceof PeerMessage.Refused refused
-          && refused.reason() == PeerMessage.Reason.NOT_UNDERSTOOD) {
-        continueAt(DETACHED.to()); // Release 1.1.0 keeps no such entries.
-      }
-    }
-
-    private void continueAt(byte[] row) {
-      setup.peers().close(id);
-      cursor = row;
-      if (Arrays.equals(row, DETACHED.to())) {
-        owners.remove();
-        cursor = DETACHED.from();
-      }
-      if (owners.isEmpty()) {
-        whenDone.run();
-      } else {
-        id = setup.peers().open(replica, RaftReplica.RowsReceived::new);
-        request();
-      }
-    }
-
-    void close() {
-      setup.peers().close(id);
-      owners.clear();
-    }
   }
 }

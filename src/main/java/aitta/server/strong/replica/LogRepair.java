@@ -5,9 +5,7 @@ import aitta.core.codec.Output;
 import aitta.core.raft.Entry;
 import aitta.core.raft.HardState;
 import aitta.core.raft.Position;
-import aitta.core.strong.row.Layout;
-import aitta.core.strong.row.Transaction;
-import aitta.server.persistence.state.table.CorruptionException;
+import aitta.core.strong.row.Rows.Row;
 import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.Holes.Span;
 import aitta.server.persistence.state.table.RowChange;
@@ -22,19 +20,21 @@ import aitta.server.strong.table.RaftTable;
 import aitta.server.strong.table.SnapshotChunk;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repairs, in place, a table that has lost rows of its Raft log or events of its journal. No object
- * is deleted. Alagappan et al., <em>Protocol-Aware Recovery</em>, FAST 2018.
+ * Repairs, in place, a table that has lost rows of its Raft log or events of its journal. Alagappan
+ * et al., <em>Protocol-Aware Recovery</em>, FAST 2018.
  *
  * <p>Usually only applied entries are missing, and the log is compacted. Otherwise the replica may
- * have lost a vote or an acknowledged entry. It then recovers from its peers like a replica without
- * a disk, and keeps its objects as an incomplete table until a snapshot overwrites them.
+ * have lost a vote or an acknowledged entry, and must recover from its peers. Its objects stay
+ * exact as of the last applied entry, where the log now ends. The readable entries are kept as
+ * <em>detached</em> entries, which only an accepted loss applies.
  *
  * <p>The methods block on disk I/O. The holes are closed last, so a crash repeats the repair.
  */
@@ -42,24 +42,12 @@ record LogRepair(TableId table, RowStore store) {
   private static final Logger LOG = LoggerFactory.getLogger(RaftReplica.class);
   private static final Span OBJECTS = new Span(SnapshotChunk.FIRST, SnapshotChunk.END);
   static final Span DETACHED = new Span(new byte[] {0, 'G'}, new byte[] {0, 'G' + 1});
+  static final Span ENTRIES = new Span(RaftTable.row(0), RaftTable.row(Long.MAX_VALUE));
   private static final Span UNUSED_ROW = Span.of(new byte[] {0, 'd'});
 
   boolean isNeeded() {
     Holes holes = store.holes(table);
     return !holes.isEmpty() && !holes.without(OBJECTS).isEmpty();
-  }
-
-  /** Returns whether the table has lost its {@link TableMark}, and then gives it an empty one. */
-  boolean resetMarkIfLost() {
-    if (!isNeeded()) {
-      return false;
-    }
-    try {
-      return store.mark(table).orElse(TableMark.NONE).seqNr() == 0;
-    } catch (CorruptionException e) {
-      store.apply(table, 0, List.of(), TableMark.NONE.note());
-      return true;
-    }
   }
 
   /** Changes rows without a journal event. */
@@ -70,20 +58,55 @@ record LogRepair(TableId table, RowStore store) {
     store.fill(table, UNUSED_ROW, changes);
   }
 
-  /** Stores a detached entry, which is one from behind a gap in this or another owner's journal. */
+  /** Stores a detached entry, unless one of a newer term has its index. */
   void keep(Entry entry) {
     byte[] row = new Output(10).putRaw(DETACHED.from()).putLong(entry.at().index()).toBytes();
-    Entry known = unlessLost(row, RaftFormat::readEntry);
-    if (known == null || known.at().compareTo(entry.at()) < 0) {
+    Position known = positionIn(row);
+    if (known == null || known.compareTo(entry.at()) < 0) {
       write(List.of(RowChange.put(row, RaftTable.putEntry(entry).value())));
     }
   }
 
-  /** Applies the detached entries that the objects lack. Only an accepted loss allows this. */
-  void applyDetached(Position tableAt) {
-    long changed = new RaftTable(table, store).lastChangingEntry();
-    // An unfinished snapshot may have brought newer objects.
-    apply(DETACHED, tableAt, Math.max(changed, tableAt.index()));
+  /** Visits the entries that no newer term has replaced, and returns the newest position. */
+  Position visit(Span entries, Consumer<Entry> visitor) {
+    Position newest = Position.START;
+    try (RowScan scan = store.scanReadable(table, entries.from(), entries.to())) {
+      while (scan.next()) {
+        Entry entry = RaftFormat.readEntry(new Input(scan.value()));
+        if (entry.at().compareTo(newest) > 0) {
+          newest = entry.at();
+          visitor.accept(entry);
+        }
+      }
+    }
+    return newest;
+  }
+
+  /** Returns the rows that applying an entry writes or deletes. */
+  static Stream<Row> rowsOf(Entry entry) {
+    if (!(entry.content() instanceof Change change)) {
+      return Stream.empty();
+    }
+    Row millis = new Row(RaftTable.MILLIS, RaftTable.putMillis(change.effects().millis()).value());
+    return Stream.concat(change.effects().rows().stream(), Stream.of(millis));
+  }
+
+  /**
+   * Applies all entries that the objects lack, and returns the index of the newest one they had.
+   */
+  long applyAllAfter(Position tableAt) {
+    // An unfinished snapshot or rebuild may have brought newer objects.
+    long had = Math.max(tableAt.index(), new RaftTable(table, store).lastChangingEntry());
+    visit(ENTRIES, this::keep);
+    visit(
+        DETACHED,
+        entry -> {
+          if (entry.at().index() > had && entry.at().compareTo(tableAt) > 0) {
+            write(rowsOf(entry).map(row -> new RowChange(row.name(), row.value())).toList());
+          }
+        });
+    store.flush(); // The journal is about to call the table complete, but lacks these rows.
+    return had;
   }
 
   void delete(Span span) {
@@ -96,73 +119,39 @@ record LogRepair(TableId table, RowStore store) {
 
   /** Rewrites the log, and returns the state that must be persisted before {@link #end}. */
   State begin(State state, boolean hasLostEvents) {
-    HardState hard = unlessLost(RaftTable.STATE, RaftFormat::readState);
-    Position base = unlessLost(RaftTable.BASE, RaftFormat::readPosition);
-    if (base == null || base.index() < state.applied()) {
-      Position applied = positionOf(state.applied());
-      base = applied != null ? applied : Objects.requireNonNullElse(base, Position.START);
+    RaftTable rows = new RaftTable(table, store);
+    HardState hard = rows.hardState();
+    Position at = state.at();
+    boolean isExact = !store.hasLostHead(table);
+    if (!isExact) {
+      at = new Position(0, 0, rows.lastChangingEntry());
+    } else if (at.epoch() == 0) { // Release 1.1.0 stores only the index.
+      Position known =
+          Objects.requireNonNullElse(positionIn(RaftTable.row(at.index())), rows.base());
+      isExact = known.index() == at.index();
+      at = new Position(known.epoch(), known.term(), at.index());
     }
     long last = state.last();
     if (hasLostEvents
-        || hard == null
-        || base.index() != state.applied()
-        || LongStream.rangeClosed(base.index() + 1, last).anyMatch(i -> positionOf(i) == null)) {
+        || !isExact
+        || LongStream.rangeClosed(at.index() + 1, last)
+            .anyMatch(i -> positionIn(RaftTable.row(i)) == null)) {
       LOG.error(
           "range {}: the Raft log is damaged; recovering from the other owners", table.range());
-      hard = Objects.requireNonNullElse(hard, HardState.fresh());
-      write(List.of(RaftTable.putHardState(hard.damaged(base))));
-      base = applyReadableEntries(state, base);
-      last = base.index();
-      write(List.of(RaftTable.putHardState(hard.damaged(base))));
+      visit(ENTRIES, this::keep);
+      hard = hard.damaged(Position.newer(at, visit(DETACHED, entry -> {})));
+      write(List.of(RaftTable.putHardState(isExact ? hard : hard.table(HardState.Table.COPYING))));
+      delete(ENTRIES);
+      last = at.index();
     }
-    write(List.of(RaftTable.putBase(base)));
-    delete(new Span(RaftTable.row(0), RaftTable.row(base.index() + 1)));
-    return new State(base.index(), base.index() + 1, last);
+    write(List.of(RaftTable.putBase(at)));
+    delete(new Span(ENTRIES.from(), RaftTable.row(at.index() + 1)));
+    return new State(at, at.index() + 1, last);
   }
 
-  /** Keeps the writes that may exist nowhere else, and returns the newest known position. */
-  private Position applyReadableEntries(State state, Position base) {
-    Long nextChange = unlessLost(Layout.NEXT_CHANGE, Input::getVarint);
-    long applied =
-        Math.max(state.applied(), nextChange == null ? 0 : Transaction.entryOf(nextChange - 1));
-    if (nextChange == null && store.mark(table).orElseThrow().seqNr() == 0) {
-      // Without the mark, only the objects show how recent this table is.
-      applied = new RaftTable(table, store).lastChangingEntry();
-    }
-    Span entries = new Span(RaftTable.row(base.index() + 1), RaftTable.row(Long.MAX_VALUE));
-    Position newest = apply(entries, base, applied);
-    long index = Math.max(Math.max(newest.index(), state.last()), Math.max(applied, 1));
-    return new Position(newest.epoch(), newest.term(), index);
-  }
-
-  /** Applies the entries that no newer term has replaced, and returns the newest position. */
-  private Position apply(Span entries, Position base, long applied) {
-    Position newest = base;
-    try (RowScan scan = store.scanReadable(table, entries.from(), entries.to())) {
-      while (scan.next()) {
-        Entry entry = RaftFormat.readEntry(new Input(scan.value()));
-        if (entry.at().compareTo(newest) <= 0) {
-          continue;
-        }
-        newest = entry.at();
-        if (newest.index() > applied && entry.content() instanceof Change change) {
-          write(
-              change.effects().rows().stream()
-                  .map(row -> new RowChange(row.name(), row.value()))
-                  .toList());
-        }
-      }
-    }
-    return newest;
-  }
-
-  private @Nullable Position positionOf(long index) {
-    return unlessLost(RaftTable.row(index), in -> RaftFormat.readEntry(in).at());
-  }
-
-  private <T> @Nullable T unlessLost(byte[] row, Function<Input, T> decode) {
-    byte[] value = new RaftTable(table, store).unlessLost(row);
-    return value == null ? null : decode.apply(new Input(value));
+  private @Nullable Position positionIn(byte[] row) {
+    byte[] entry = new RaftTable(table, store).unlessLost(row);
+    return entry == null ? null : RaftFormat.readPosition(new Input(entry));
   }
 
   /** Closes the holes that existed before {@link #begin}, except those among the objects. */

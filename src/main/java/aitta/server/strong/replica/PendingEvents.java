@@ -9,7 +9,6 @@ import aitta.core.raft.Position;
 import aitta.core.raft.Promise;
 import aitta.core.raft.Write;
 import aitta.server.persistence.state.table.Holes.Span;
-import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
@@ -139,11 +138,6 @@ final class PendingEvents {
   void discardObjects(boolean hasLeftRange) {
     isDiscarding = hasLeftRange;
     isApplyDue |= hasLeftRange;
-  }
-
-  /** Returns the rows for the persisted hard state and promises. No batch may be in flight. */
-  List<RowChange> recordedRows() {
-    return List.of(RaftTable.putHardState(recordedState), RaftTable.putPromises(recordedPromises));
   }
 
   boolean isInFlight() {

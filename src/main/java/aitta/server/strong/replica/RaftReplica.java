@@ -263,15 +263,16 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
    * The index bounds of the stored Raft log. The rest of the replica's state is in the table's
    * rows, which {@link RaftTable} describes.
    *
-   * @param applied index of the last entry that has been applied to the objects
+   * @param at the last entry that has been applied to the objects. Its epoch and term are 0 if
+   *     release 1.1.0 has stored the state
    * @param first index of the first stored entry
    * @param last index of the last stored entry, or {@code first - 1} if there is none
    */
-  public record State(long applied, long first, long last) {
-    static final State EMPTY = after(0);
+  public record State(Position at, long first, long last) {
+    static final State EMPTY = new State(Position.START, 1, 0);
 
-    private static State after(long index) {
-      return new State(index, index + 1, index);
+    public long applied() {
+      return at.index();
     }
 
     static State of(TableMark mark) {
@@ -279,11 +280,16 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
         return EMPTY;
       }
       Input note = new Input(mark.note());
-      return new State(note.getVarint(), note.getVarint(), note.getVarint());
+      long applied = note.getVarint();
+      long first = note.getVarint();
+      long last = note.getVarint();
+      int epoch = (int) note.optional().getVarint();
+      return new State(new Position(epoch, note.getVarint(), applied), first, last);
     }
 
     private byte[] toNote() {
-      return new Output(24).putVarint(applied).putVarint(first).putVarint(last).toBytes();
+      Output note = new Output(32).putVarint(applied()).putVarint(first).putVarint(last);
+      return note.putVarint(at.epoch()).putVarint(at.term()).toBytes();
     }
 
     /**
@@ -296,37 +302,39 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
         long seqNr,
         RowStore store,
         TableId table,
-        LongFunction<@Nullable EntryEffects> effects) {
+        LongFunction<@Nullable EntryEffects> effects,
+        LongFunction<Position> positions) {
       List<RowChange> rows = new ArrayList<>();
       State next = this;
       for (Event event : batch.events()) {
-        next = next.apply(event, effects, rows);
+        if (event instanceof EntriesApplied committed) {
+          next.applyEntries(committed.upTo(), effects, rows);
+          next = new State(positions.apply(committed.upTo()), next.first, next.last);
+        } else {
+          next = next.apply(event, rows);
+        }
       }
       store.apply(table, seqNr, rows, next.toNote());
       return next;
     }
 
-    private State apply(
-        Event event, LongFunction<@Nullable EntryEffects> effects, List<RowChange> rows) {
+    private State apply(Event event, List<RowChange> rows) {
       if (event instanceof EntriesAppended appended) {
         appended.entries().forEach(entry -> rows.add(RaftTable.putEntry(entry)));
         Entry newest = appended.entries().get(appended.entries().size() - 1);
-        return new State(applied, first, newest.at().index());
-      } else if (event instanceof EntriesApplied committed) {
-        applyEntries(committed.upTo(), effects, rows);
-        return new State(committed.upTo(), first, last);
+        return new State(at, first, newest.at().index());
       } else if (event instanceof EntriesTruncated truncated) {
         deleteEntries(truncated.keep() + 1, last, rows);
-        return new State(applied, first, truncated.keep());
+        return new State(at, first, truncated.keep());
       } else if (event instanceof LogCompacted compacted) {
         long base = compacted.base().index();
         deleteEntries(first, Math.min(base, last), rows);
         rows.add(RaftTable.putBase(compacted.base()));
-        return new State(applied, base + 1, Math.max(base, last));
+        return new State(at, base + 1, Math.max(base, last));
       } else if (event instanceof SnapshotCompleted snapshot) {
         deleteEntries(first, last, rows);
         rows.add(RaftTable.putBase(snapshot.at()));
-        return after(snapshot.at().index());
+        return new State(snapshot.at(), snapshot.at().index() + 1, snapshot.at().index());
       } else if (event instanceof TermAndVoteRecorded recorded) {
         rows.add(RaftTable.putHardState(recorded.state()));
       } else if (event instanceof PromisesRecorded recorded) {
@@ -344,7 +352,7 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
     private void applyEntries(
         long upTo, LongFunction<@Nullable EntryEffects> effects, List<RowChange> rows) {
       long millis = 0;
-      for (long index = applied + 1; index <= upTo; index++) {
+      for (long index = applied() + 1; index <= upTo; index++) {
         EntryEffects entry = effects.apply(index);
         if (entry != null) {
           millis = entry.millis();
@@ -378,7 +386,8 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
           if (seqNr != mark.seqNr() + 1) {
             return false;
           }
-          State.of(mark).apply((EventBatch) batch, seqNr, store, table, log::effectsOf);
+          State.of(mark)
+              .apply((EventBatch) batch, seqNr, store, table, log::effectsOf, log::positionOf);
           return true;
         });
   }
@@ -410,7 +419,7 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
     this.table = table;
     this.setup = setup;
     this.repair = new LogRepair(table, setup.store());
-    this.hasLostEvents = repair.resetMarkIfLost() || setup.states().unreplayable.contains(range);
+    this.hasLostEvents = setup.states().unreplayable.contains(range);
     this.supervisor = supervisor;
     this.rows = new RaftTable(table, setup.store());
   }
@@ -445,10 +454,17 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
         .build();
   }
 
+  /** Applies a batch. Behind a gap or an unreadable entry, only keeps the entries of the batch. */
   private void onReplayed(EventBatch batch) {
-    if (lastSequenceNr() == seqNr + 1) {
-      writeToTable(batch);
-      return;
+    try {
+      if (lastSequenceNr() == seqNr + 1 && !setup.store().hasLostHead(table)) {
+        writeToTable(batch);
+        return;
+      }
+    } catch (CorruptionException e) {
+      if (!repair.isNeeded()) {
+        throw e; // Events are given up only for damage that the store has confirmed.
+      }
     }
     for (Event event : batch.events()) {
       if (event instanceof EntriesAppended appended) {
@@ -475,6 +491,7 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   private void activate() {
     setup.states().noteOpened(range);
     PersistentState stored = rows.read(state.applied());
+    state = new State(rows.positionOf(state.applied()), state.first(), state.last());
     Members members = setup.members().apply(range);
     if (members.epoch() < stored.state().epoch()) {
       awaitEpoch(stored.state().epoch(), members.owners());
@@ -542,7 +559,7 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   }
 
   private void advance() {
-    if (repair.isNeeded() && active().saveLog()) {
+    if (repair.isNeeded()) {
       getContext().stop(getSelf()); // The log is repaired after the restart.
       return;
     }
@@ -577,7 +594,9 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
   }
 
   private void writeToTable(EventBatch batch) {
-    state = state.apply(batch, seqNr + 1, setup.store(), table, this::effectsOf);
+    LongFunction<Position> positions =
+        active == null ? rows::positionOf : any -> active().batchAt();
+    state = state.apply(batch, seqNr + 1, setup.store(), table, this::effectsOf, positions);
     seqNr++;
   }
 
@@ -610,9 +629,7 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
 
   @Override
   public void onRecoveryFailure(Throwable cause, Option<Object> event) {
-    // Events are given up only for damage that the journal or the store has confirmed.
-    if (Damage.isDamageOfDisk(cause)
-        && (!(cause instanceof CorruptionException) || repair.isNeeded())) {
+    if (Damage.isDamageOfDisk(cause) && !(cause instanceof CorruptionException)) {
       setup.states().unreplayable.add(range);
     }
     restart(cause);

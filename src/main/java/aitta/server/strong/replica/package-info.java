@@ -12,8 +12,8 @@
  * <ul>
  *   <li>A response is sent only after a majority of the owners has stored the entry that it depends
  *       on. If it depends on no new entry, a majority has confirmed that this node still leads.
- *   <li>Objects change only by committed entries, in log order, by a snapshot, or by filling a
- *       hole. A table is never dropped because of damage.
+ *   <li>Objects change only by committed entries, in log order, by a snapshot, by filling a hole,
+ *       or after an accepted loss. A table is never dropped because of damage.
  *   <li>An owner votes for the range's next replica set only after its log has an entry of the
  *       present epoch.
  * </ul>

@@ -1,5 +1,6 @@
 package aitta.server.strong.table;
 
+import aitta.core.raft.HardState.Loss;
 import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.Set;
@@ -18,6 +19,7 @@ public final class LostRaftLogs {
   private final Set<Integer> ranges = ConcurrentHashMap.newKeySet();
   private final ObjLongConsumer<Set<Integer>> disk;
   private final long loss;
+  private final Loss evidence;
   private volatile boolean hasChanged;
 
   /**
@@ -28,9 +30,11 @@ public final class LostRaftLogs {
    * @param disk persists the ranges and the loss number, blocking until done; may throw an {@link
    *     UncheckedIOException}
    */
-  public LostRaftLogs(Collection<Integer> ranges, long loss, ObjLongConsumer<Set<Integer>> disk) {
+  public LostRaftLogs(
+      Collection<Integer> ranges, long loss, Loss evidence, ObjLongConsumer<Set<Integer>> disk) {
     this.ranges.addAll(ranges);
     this.loss = loss;
+    this.evidence = evidence;
     this.disk = disk;
   }
 
@@ -46,6 +50,10 @@ public final class LostRaftLogs {
   /** Returns the number that identifies the most recent data loss. */
   public long loss() {
     return loss;
+  }
+
+  public Loss evidence() {
+    return evidence;
   }
 
   /** Removes a range from the set, after its replica has recorded the loss in its table. */

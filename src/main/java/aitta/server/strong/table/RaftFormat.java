@@ -6,7 +6,10 @@ import aitta.core.codec.Output;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Entry;
 import aitta.core.raft.HardState;
+import aitta.core.raft.HardState.Loss;
+import aitta.core.raft.HardState.Table;
 import aitta.core.raft.Message;
+import aitta.core.raft.Message.Holdings;
 import aitta.core.raft.Position;
 import aitta.core.raft.Promise;
 import java.util.ArrayList;
@@ -23,6 +26,7 @@ import java.util.TreeMap;
 public final class RaftFormat {
   private static final Message.Signal[] SIGNALS = Message.Signal.values();
   private static final int FIRST_SIGNAL = 32;
+  private static final List<Loss> LOSSES = List.of(Loss.SUSPECTED, Loss.COPIED, Loss.DAMAGED);
 
   private RaftFormat() {}
 
@@ -55,24 +59,31 @@ public final class RaftFormat {
     return new Entry(at, content.length == 0 ? Entry.Content.NONE : new Change(content));
   }
 
+  /** Release 1.1.0 knows only the last two flags, and ignores the details above the epoch. */
   public static byte[] encode(HardState state) {
-    Output out = new Output(64).putVarint(state.epoch()).putVarint(state.term());
-    out.putString(state.vote() == null ? "" : state.vote().value());
-    write(state.floor(), out).putByte(state.table().ordinal());
+    long details = detailOf(state.loss()) + (state.table() == Table.INEXACT ? 4 : 0);
+    Output out = new Output(64).putVarint(details << Integer.SIZE | state.epoch());
+    out.putVarint(state.term()).putString(state.vote() == null ? "" : state.vote().value());
+    write(state.floor(), out).putByte(state.table() == Table.WHOLE ? 0 : 1);
     return out.putByte(state.isLost() ? 1 : 0).toBytes();
   }
 
+  private static int detailOf(Loss loss) {
+    return Math.max(0, LOSSES.indexOf(loss));
+  }
+
   public static HardState readState(Input in) {
-    int epoch = (int) in.getVarint();
+    long epoch = in.getVarint();
+    int details = (int) (epoch >> Integer.SIZE);
     long term = in.getVarint();
     String vote = in.getString();
     return new HardState(
-        epoch,
+        (int) epoch,
         term,
         vote.isEmpty() ? null : new NodeId(vote),
         readPosition(in),
-        HardState.Table.values()[in.getByte()],
-        in.getByte() == 1);
+        in.getByte() == 0 ? Table.WHOLE : (details & 4) == 0 ? Table.COPYING : Table.INEXACT,
+        in.getByte() == 0 ? Loss.NONE : LOSSES.get(details & 3));
   }
 
   public static byte[] encode(Map<NodeId, Promise> promises) {
@@ -131,8 +142,10 @@ public final class RaftFormat {
     } else if (body instanceof Message.SnapshotRequired needed) {
       write(needed.base(), out.putByte(9));
     } else if (body instanceof Message.RecoveryResponse recalled) {
-      write(recalled.has(), write(recalled.newest(), out.putByte(10).putLong(recalled.id())));
-      out.putByte((recalled.isForgotten() ? 1 : 0) + (recalled.isLost() ? 2 : 0));
+      Holdings has = recalled.has();
+      write(has.log(), write(recalled.newest(), out.putByte(10).putLong(recalled.id())));
+      out.putByte((recalled.isForgotten() ? 1 : 0) + (recalled.loss() == Loss.NONE ? 0 : 2));
+      write(has.entry(), write(has.table(), out)).putByte(detailOf(recalled.loss()));
     } else if (body instanceof Message.RecoveryRequest recall) {
       write(recall.newest(), out.putByte(11).putLong(recall.id()))
           .putByte(recall.hasVoted() ? 1 : 0);
@@ -175,9 +188,14 @@ public final class RaftFormat {
       case 10:
         long asked = in.getLong();
         Position newest = readPosition(in);
-        Position has = readPosition(in);
+        Position log = readPosition(in);
         int known = in.getByte();
-        return new Message.RecoveryResponse(asked, newest, has, (known & 1) != 0, (known & 2) != 0);
+        Holdings has =
+            in.remaining() > 0
+                ? new Holdings(log, readPosition(in), readPosition(in))
+                : Holdings.of(log);
+        Loss loss = (known & 2) == 0 ? Loss.NONE : LOSSES.get(in.optional().getByte());
+        return new Message.RecoveryResponse(asked, newest, has, (known & 1) != 0, loss);
       case 11:
         long id = in.getLong();
         Position last = readPosition(in);

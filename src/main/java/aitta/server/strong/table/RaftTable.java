@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@code e} and an 8-byte index: one log entry; see {@link RaftFormat}
- *   <li>{@code G} and an 8-byte index: an entry from behind a gap in a journal
+ *   <li>{@code G} and an 8-byte index: an entry that is detached from a damaged log
  *   <li>{@code h}: the {@link HardState}, with term and vote
  *   <li>{@code l}: the sequence number of the last data loss that the hard state reflects; see
  *       {@link LostRaftLogs}
@@ -47,10 +47,10 @@ import org.jspecify.annotations.Nullable;
  * TableMark#note}.
  */
 public final class RaftTable {
-  public static final byte[] STATE = {0, 'h'};
+  private static final byte[] STATE = {0, 'h'};
   private static final byte[] LOSS = {0, 'l'};
   private static final byte[] PROMISES = {0, 'p'};
-  public static final byte[] BASE = {0, 'z'};
+  private static final byte[] BASE = {0, 'z'};
   private static final byte[] ENTRIES = {0, 'e'};
   private static final byte[] END_OF_ENTRIES = {0, 'e' + 1};
   public static final byte[] MILLIS = {0, 'S', 'a'};
@@ -87,7 +87,7 @@ public final class RaftTable {
   }
 
   /** Returns the position of an applied entry, or the log's base if the entry is compacted. */
-  Position positionOf(long index) {
+  public Position positionOf(long index) {
     byte[] entry = store.get(table, row(index));
     Position base = base(); // The running replica may compact the entry at any time.
     return entry == null || index <= base.index()
@@ -156,13 +156,7 @@ public final class RaftTable {
     }
   }
 
-  /** Returns the position of an applied entry, or that of the log's base if it is compacted. */
-  public Position positionAt(long index) {
-    Position base = base();
-    return index <= base.index() ? base : entry(index).at();
-  }
-
-  private Position base() {
+  public Position base() {
     byte[] row = store.get(table, BASE);
     return row == null ? Position.START : RaftFormat.readPosition(new Input(row));
   }

@@ -8,10 +8,14 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
+import aitta.core.raft.Entry;
+import aitta.core.raft.HardState;
 import aitta.core.raft.Members;
 import aitta.core.raft.Position;
 import aitta.core.request.Outcome;
+import aitta.core.strong.row.EntryEffects;
 import aitta.core.strong.row.Layout;
+import aitta.core.strong.row.Rows.Row;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.StoreDamage;
@@ -21,6 +25,7 @@ import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.strong.replica.RaftReplica.State;
+import aitta.server.strong.table.Change;
 import aitta.server.strong.table.RaftTable;
 import aitta.server.strong.table.SnapshotChunk;
 import aitta.testing.FileDamage;
@@ -52,7 +57,7 @@ class DamagedRangeTest {
   private static final NodeId A = new NodeId("a");
   private static final NodeId B = new NodeId("b");
   private static final NodeId C = new NodeId("c");
-  private static final Span LOG = new Span(SnapshotChunk.END, Holes.END);
+  private static final Span LOG = new Span(RaftTable.row(0), RaftTable.row(Long.MAX_VALUE));
   private static final String ABSENT = "$-1\r\n";
 
   @TempDir Path dir;
@@ -136,19 +141,21 @@ class DamagedRangeTest {
   }
 
   @Test
-  void runningReplicaRestoresItsLogFromMemory() {
+  void lossOfAppliedEntriesNeedsNoOperator() {
     begin(A);
+    stop(A);
     damage(A, LOG);
+    start(A);
     assertNothingIsLost();
   }
 
   @Test
-  void replicaWithoutItsHardStateRecoversFromDamagedPeers() {
+  void replicaWithADamagedLogSuppliesTheOnlyIntactCopyOfAKey() {
     begin(A, B, C);
     members.owners().forEach(this::stop);
-    damage(A, new Span(row("rye").from(), Holes.END));
-    damage(B, row("oats"));
-    damage(C, row("rye"));
+    markLogAsDamaged(A);
+    damage(A, row("rye"));
+    List.of(B, C).forEach(node -> damage(node, row("oats")));
     members.owners().forEach(this::start);
     assertNothingIsLost();
   }
@@ -157,7 +164,7 @@ class DamagedRangeTest {
   void acceptedLossJoinsTheRowsOfIncompleteTables() {
     begin(A, B, C);
     members.owners().forEach(this::stop);
-    members.owners().forEach(node -> damage(node, LOG));
+    members.owners().forEach(this::markAsHalfCopied);
     List.of(A, B).forEach(node -> damage(node, row("oats")));
     List.of(A, C).forEach(node -> damage(node, row("rye")));
     members.owners().forEach(this::start);
@@ -186,9 +193,7 @@ class DamagedRangeTest {
   void acceptedLossJoinsTheEntriesBehindTheGapsInAllJournals(FileDamage damage) throws IOException {
     begin(A, B, C);
     run("SET", "deleted", "1");
-    for (NodeId node : members.owners()) {
-      Files.move(store(node).checkpoint(), dir.resolve("earlier-" + node));
-    }
+    flushTables();
     for (int i = 0; i < 7; i++) {
       run("MSET", "key" + i, value(i), "newest", "number " + i);
       awaitEqualTables();
@@ -197,15 +202,7 @@ class DamagedRangeTest {
     awaitEqualTables();
     members.owners().forEach(this::stop);
     for (NodeId node : members.owners()) {
-      systems.remove(node).close();
-      Path home = dir.resolve(node.toString());
-      TestSystem.loseUnflushedRows(home);
-      Files.move(dir.resolve("earlier-" + node), home.resolve("state"));
-      damageValue(
-          value(2 * members.owners().indexOf(node) + 1),
-          home.resolve("journal"),
-          ".segment",
-          damage);
+      crashWithAGapAt(node, 2 * members.owners().indexOf(node) + 1, damage);
     }
     members.owners().forEach(this::start);
     acceptLoss(A, B, C);
@@ -249,7 +246,7 @@ class DamagedRangeTest {
   void leaderGivesUpAHoleWhileAllFollowersWaitForItsSnapshot() {
     begin(A, B, C);
     members.owners().forEach(this::stop);
-    List.of(B, C).forEach(node -> damage(node, LOG));
+    List.of(B, C).forEach(this::markAsHalfCopied);
     damage(A, row("oats"));
     members.owners().forEach(this::start);
     acceptLoss(B, C);
@@ -260,18 +257,67 @@ class DamagedRangeTest {
   }
 
   @Test
-  void newerTablesWithDamagedLogsWinOverACompleteOneThatLags() {
+  void newerTableWithADamagedLogWinsOverACompleteOneThatLags() {
     begin(A, B, C);
     run("SET", "oats", "stale");
+    awaitEqualTables();
+    stop(A);
+    replicas.values().forEach(replica -> replica.reach(Set.of(B, C)));
+    run("SET", "oats", "rolled");
+    await().until(() -> new String(rowsOf(B), ISO_8859_1).contains("rolled"));
+    List.of(B, C).forEach(this::stop);
+    markLogAsDamaged(B);
+    damage(B, row("rye"));
+    damage(A, row("oats"));
+    markAsHalfCopied(C);
+    members.owners().forEach(this::start);
+    acceptLoss(B, C);
+    assertNothingIsLost();
+  }
+
+  /** C has the newest table, and is not blocked, so the operator's command does not reach it. */
+  @Test
+  void entriesBehindAGapExtendAnOlderIntactLog() throws IOException {
+    begin(A, B, C);
+    flushTables();
+    run("SET", "oats", value(0));
     awaitEqualTables();
     stop(C);
     replicas.values().forEach(replica -> replica.reach(Set.of(A, B)));
     run("SET", "oats", "rolled");
     List.of(A, B).forEach(this::stop);
-    List.of(A, B).forEach(node -> damage(node, Span.of(RaftTable.STATE)));
-    List.of(A, B).forEach(node -> damage(node, row("rye")));
+    crashWithAGapAt(A, 0, FileDamage.FLIPPED_BIT);
+    crashWithAGapAt(B, 0, FileDamage.FLIPPED_BIT);
     members.owners().forEach(this::start);
     acceptLoss(A, B);
+    assertNothingIsLost();
+  }
+
+  @Test
+  void uncommittedEntryIsNotAppliedIfAnEntryBehindAGapHasReplacedIt() {
+    begin(A, B, C);
+    members.owners().forEach(this::stop);
+    Position last = lastOf(A);
+    repair(A).write(List.of(RaftTable.putEntry(deletion("oats", last.term(), last.index() + 1))));
+    repair(B).keep(deletion("other", last.term() + 1, last.index() + 1));
+    List.of(B, C).forEach(this::markLogAsDamaged);
+    members.owners().forEach(this::start);
+    acceptLoss(B, C);
+    assertNothingIsLost();
+  }
+
+  @Test
+  void olderRowDoesNotUndoADeletionInAHole() {
+    begin(A, B, C);
+    run("SET", "deleted", "1");
+    awaitEqualTables();
+    members.owners().forEach(this::stop);
+    markLogAsDamaged(A);
+    damage(A, row("deleted"));
+    List.of(B, C).forEach(this::markAsHalfCopied);
+    repair(B).keep(deletion("deleted", lastOf(B).term(), lastOf(B).index() + 2));
+    members.owners().forEach(this::start);
+    acceptLoss(A, B, C);
     assertNothingIsLost();
   }
 
@@ -328,6 +374,44 @@ class DamagedRangeTest {
     if (replicas.containsKey(node)) {
       replicas.get(node).router.damageFound(RANGE);
     }
+  }
+
+  private LogRepair repair(NodeId node) {
+    return new LogRepair(TABLE, store(node));
+  }
+
+  private void markLogAsDamaged(NodeId node) {
+    HardState state = new RaftTable(TABLE, store(node)).hardState();
+    repair(node).write(List.of(RaftTable.putHardState(state.damaged(Position.START))));
+  }
+
+  private void markAsHalfCopied(NodeId node) {
+    HardState state = new RaftTable(TABLE, store(node)).hardState().damaged(Position.START);
+    repair(node).write(List.of(RaftTable.putHardState(state.table(HardState.Table.COPYING))));
+  }
+
+  private Position lastOf(NodeId node) {
+    return new RaftTableWriter(store(node), TABLE).read().log().last();
+  }
+
+  private static Entry deletion(String key, long term, long index) {
+    EntryEffects effects = new EntryEffects(1, List.of(new Row(row(key).from(), null)));
+    return new Entry(new Position(1, term, index), new Change(effects));
+  }
+
+  private void flushTables() throws IOException {
+    for (NodeId node : members.owners()) {
+      Files.move(store(node).checkpoint(), dir.resolve("earlier-" + node));
+    }
+  }
+
+  /** Returns a stopped node's table to {@link #flushTables}, and damages a value in its journal. */
+  private void crashWithAGapAt(NodeId node, int value, FileDamage damage) throws IOException {
+    systems.remove(node).close();
+    Path home = dir.resolve(node.toString());
+    TestSystem.loseUnflushedRows(home);
+    Files.move(dir.resolve("earlier-" + node), home.resolve("state"));
+    damageValue(value(value), home.resolve("journal"), ".segment", damage);
   }
 
   /** Damages every stored copy of a value. */

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Entry;
+import aitta.core.raft.HardState.Loss;
 import aitta.core.raft.Message;
+import aitta.core.raft.Message.Holdings;
 import aitta.core.raft.Position;
 import aitta.core.request.Outcome;
 import aitta.core.request.Request;
@@ -44,11 +46,14 @@ class DeposedLeaderTest {
   @BeforeEach
   void proposeAndLoseTheLeadership(@TempDir Path dir) {
     system = TestSystem.onVirtualTime(new TestJournal(), dir);
-    LostRaftLogs none = new LostRaftLogs(List.of(), 1, (ranges, loss) -> {});
+    LostRaftLogs none = new LostRaftLogs(List.of(), 1, Loss.SUSPECTED, (ranges, loss) -> {});
     replica = new RaftReplicaUnderTest(system, TableId.log(RaftReplicaUnderTest.RANGE), none, B, C);
     replica.reach(Set.of(RaftReplicaUnderTest.SELF, B));
     long id = awaitSent(Message.RecoveryRequest.class).id();
-    receive(0, new Message.RecoveryResponse(id, Position.START, Position.START, false, false));
+    receive(
+        0,
+        new Message.RecoveryResponse(
+            id, Position.START, Holdings.of(Position.START), false, Loss.NONE));
     awaitSent(Message.RequestVote.class);
     receive(0, new Message.Vote(true));
     awaitSent(Message.RequestVote.class);

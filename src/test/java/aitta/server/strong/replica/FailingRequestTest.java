@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.feed.FeedPosition;
 import aitta.core.model.Key;
+import aitta.core.raft.HardState.Loss;
 import aitta.core.request.Outcome;
 import aitta.core.request.Request;
 import aitta.server.cluster.peer.message.PeerMessage;
@@ -42,7 +43,7 @@ class FailingRequestTest {
             system,
             PoisonedRows.of(system.store(), bug),
             TableId.log(RaftReplicaUnderTest.RANGE),
-            new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}));
+            new LostRaftLogs(List.of(), 1, Loss.SUSPECTED, (ranges, loss) -> {}));
     replica.run(command("SET", "leader", "elected"));
   }
 

@@ -3,10 +3,14 @@ package aitta.server.strong.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.model.NodeId;
 import aitta.core.raft.Entry;
 import aitta.core.raft.HardState;
+import aitta.core.raft.Message;
+import aitta.core.raft.Message.Holdings;
+import aitta.core.raft.Message.RecoveryResponse;
 import aitta.core.raft.Position;
 import aitta.core.raft.Promise;
 import aitta.server.persistence.state.table.RowChange;
@@ -23,6 +27,7 @@ import aitta.server.strong.replica.RaftReplica.SnapshotChunkInstalled;
 import aitta.server.strong.replica.RaftReplica.SnapshotCompleted;
 import aitta.server.strong.replica.RaftReplica.TermAndVoteRecorded;
 import aitta.server.strong.table.Change;
+import aitta.server.strong.table.RaftFormat;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
@@ -40,7 +45,7 @@ class RaftEventSerializerTest {
   private static final NodeId NODE = new NodeId("a");
   private static final Position AT = new Position(1, 2, 3);
   private static final HardState STATE =
-      new HardState(1, 2, NODE, Position.START, HardState.Table.WHOLE, false);
+      new HardState(1, 2, NODE, Position.START, HardState.Table.WHOLE, HardState.Loss.NONE);
   private static final List<RowChange> ROWS =
       List.of(RowChange.put(new byte[] {1}, new byte[] {2, 3}), RowChange.delete(new byte[] {4}));
 
@@ -66,6 +71,37 @@ class RaftEventSerializerTest {
         .isEqualTo(new EventBatch(List.of(new TermAndVoteRecorded(STATE))));
     assertThat(serializer.toBinary(serializer.fromBinary(sample("ObjectsSalvaged"), "raft-events")))
         .isEqualTo(sample("SnapshotChunkInstalled"));
+  }
+
+  @Test
+  void earlierReleaseReadsEveryLossAsLostAndEveryIncompleteTableAsCopying() {
+    for (HardState.Table table : HardState.Table.values()) {
+      for (HardState.Loss loss : HardState.Loss.values()) {
+        HardState state = STATE.table(table).lost(loss);
+        byte[] encoded = RaftFormat.encode(state);
+        assertThat(RaftFormat.readState(new Input(encoded))).isEqualTo(state);
+
+        Input earlier = new Input(encoded);
+        assertThat((int) earlier.getVarint()).isEqualTo(STATE.epoch());
+        assertThat(earlier.getRaw(earlier.remaining()))
+            .containsExactly(
+                2, 1, 'a', 0, 0, 0, Math.min(1, table.ordinal()), state.isLost() ? 1 : 0);
+      }
+    }
+  }
+
+  @Test
+  void recoveryResponseOfAnEarlierReleaseIsAPrefixOfTheCurrentOne() {
+    Holdings has = new Holdings(AT, new Position(1, 2, 1), new Position(1, 2, 9));
+    Message message =
+        new Message(1, 2, new RecoveryResponse(7, AT, has, true, HardState.Loss.COPIED));
+    byte[] encoded = RaftFormat.encode(message);
+    assertThat(RaftFormat.decodeMessage(encoded)).isEqualTo(message);
+
+    byte[] earlier = HexFormat.of().parseHex("01020a000000000000000701020301020303");
+    assertThat(encoded).startsWith(earlier);
+    assertThat(RaftFormat.decodeMessage(earlier).body())
+        .isEqualTo(new RecoveryResponse(7, AT, Holdings.of(AT), true, HardState.Loss.SUSPECTED));
   }
 
   private static byte[] sample(Event event) throws IOException {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import aitta.core.feed.FeedPosition;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
+import aitta.core.raft.HardState.Loss;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.cluster.peer.message.RangeMessage;
@@ -47,7 +48,7 @@ class RaftFeedTest {
   }
 
   private void start(NodeId... others) {
-    LostRaftLogs none = new LostRaftLogs(List.of(), 1, (ranges, loss) -> {});
+    LostRaftLogs none = new LostRaftLogs(List.of(), 1, Loss.SUSPECTED, (ranges, loss) -> {});
     replica = new RaftReplicaUnderTest(system, TABLE, none, others);
   }
 

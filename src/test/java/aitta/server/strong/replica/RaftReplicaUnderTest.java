@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
+import aitta.core.raft.HardState.Loss;
 import aitta.core.raft.Members;
 import aitta.core.request.ConsistencyLevel;
 import aitta.core.request.Outcome;
@@ -135,7 +136,7 @@ public final class RaftReplicaUnderTest {
   }
 
   public RaftReplicaUnderTest(TestSystem system, TableId table) {
-    this(system, table, new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}));
+    this(system, table, new LostRaftLogs(List.of(), 1, Loss.SUSPECTED, (ranges, loss) -> {}));
   }
 
   /** Starts a replica whose wall clock is ahead from the beginning. */
@@ -144,7 +145,7 @@ public final class RaftReplicaUnderTest {
         system,
         system.store(),
         table,
-        new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}),
+        new LostRaftLogs(List.of(), 1, Loss.SUSPECTED, (ranges, loss) -> {}),
         new Members(1, List.of(SELF), List.of()),
         aheadMillis,
         SELF,
@@ -188,7 +189,7 @@ public final class RaftReplicaUnderTest {
         system,
         system.store(),
         TableId.log(RANGE),
-        new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}),
+        new LostRaftLogs(List.of(), 1, Loss.SUSPECTED, (ranges, loss) -> {}),
         members,
         0,
         self,

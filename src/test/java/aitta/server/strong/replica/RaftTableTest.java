@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.model.Key;
 import aitta.core.raft.Entry;
 import aitta.core.raft.HardState;
+import aitta.core.raft.HardState.Loss;
 import aitta.core.raft.LogOutline;
 import aitta.core.raft.Position;
 import aitta.core.raft.Write;
@@ -270,7 +271,7 @@ class RaftTableTest {
   void missingRaftLogMeansAnUnusedRangeOnlyIfNoReconfigurationOrDataLossOccurred() {
     try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
       RaftTables tables = new RaftTables(store, TableId::log);
-      LostRaftLogs lost = new LostRaftLogs(List.of(2), 1, (ranges, loss) -> {});
+      LostRaftLogs lost = new LostRaftLogs(List.of(2), 1, Loss.SUSPECTED, (ranges, loss) -> {});
       new WrittenRaftLog(store, 1).append(objects -> {});
       assertThat(tables.isUnused(0, 1, lost)).isTrue();
       assertThat(tables.isUnused(0, 2, lost)).isFalse();
@@ -298,7 +299,7 @@ class RaftTableTest {
       RaftTable rows = new RaftTable(TABLE, store);
       assertThat(List.of(rows.entry(1), rows.entry(2))).containsExactly(empty(1, 1), empty(2, 2));
       assertThat(writer.read().log().last()).isEqualTo(empty(2, 2).at());
-      assertThat(writer.state()).isEqualTo(new State(1, 1, 2));
+      assertThat(writer.state()).isEqualTo(new State(empty(1, 1).at(), 1, 2));
     }
   }
 

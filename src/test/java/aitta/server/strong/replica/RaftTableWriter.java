@@ -76,6 +76,7 @@ public final class RaftTableWriter {
   }
 
   void replay(EventBatch batch) {
-    state().apply(batch, mark().seqNr() + 1, store, table, new RaftTable(table, store)::effectsOf);
+    RaftTable rows = new RaftTable(table, store);
+    state().apply(batch, mark().seqNr() + 1, store, table, rows::effectsOf, rows::positionOf);
   }
 }

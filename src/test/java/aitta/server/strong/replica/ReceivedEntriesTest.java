@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.NodeId;
 import aitta.core.raft.Entry;
+import aitta.core.raft.HardState.Loss;
 import aitta.core.raft.Members;
 import aitta.core.raft.Message;
+import aitta.core.raft.Message.Holdings;
 import aitta.core.raft.Position;
 import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.eventual.replica.TestJournal;
@@ -102,13 +104,15 @@ class ReceivedEntriesTest {
             system,
             system.store(),
             TableId.log(RANGE),
-            new LostRaftLogs(List.of(), 1, (ranges, loss) -> {}),
+            new LostRaftLogs(List.of(), 1, Loss.SUSPECTED, (ranges, loss) -> {}),
             new Members(1, List.of(LEADER, SELF), List.of()));
     follower.reach(Set.of(LEADER, SELF));
     system.awaitUntil(() -> !sentBy(follower).isEmpty());
     long id = ((Message.RecoveryRequest) sentBy(follower).get(0)).id();
     deliver(
-        follower, new Message.RecoveryResponse(id, Position.START, Position.START, false, false));
+        follower,
+        new Message.RecoveryResponse(
+            id, Position.START, Holdings.of(Position.START), false, Loss.NONE));
     system.awaitUntil(() -> sentBy(follower).contains(Message.Signal.FIND_LEADER));
     return follower;
   }

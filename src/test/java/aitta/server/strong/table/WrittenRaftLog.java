@@ -44,7 +44,9 @@ public final class WrittenRaftLog {
 
   /** Appends an entry and marks the table as being in the middle of a snapshot installation. */
   public void appendWhileCopying(Consumer<ObjectStore> change) {
-    append(new HardState(1, 1, null, Position.START, HardState.Table.COPYING, false), change);
+    append(
+        new HardState(1, 1, null, Position.START, HardState.Table.COPYING, HardState.Loss.NONE),
+        change);
   }
 
   private void append(HardState state, Consumer<ObjectStore> change) {
