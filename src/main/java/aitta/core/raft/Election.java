@@ -102,11 +102,12 @@ final class Election {
   static boolean canWin(RaftProtocol raft, Set<NodeId> voters) {
     Members members = raft.members;
     Set<NodeId> heard = voters;
-    if (raft.lossAcceptedIn == members.epoch()) {
+    boolean isAccepted = raft.lossAcceptedIn == members.epoch();
+    if (members.hasLostMajority()) {
+      return members.hasMajority(voters) && (isAccepted || raft.hasEntryOfCurrentEpoch());
+    } else if (isAccepted) {
       heard = new HashSet<>(voters);
       heard.addAll(members.departed());
-    } else if (!raft.hasEntryOfCurrentEpoch() && members.hasLostMajority()) {
-      return false;
     }
     return members.hasMajority(voters)
         && members.intersectsAllMajorities(heard, raft.hasEntryOfCurrentEpoch());

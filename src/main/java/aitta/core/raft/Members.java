@@ -48,15 +48,17 @@ public record Members(
     return all;
   }
 
-  /** Returns the owners of the previous epoch, unless an operator has given most of them up. */
+  /** Returns the owners of the previous epoch, except a majority that an operator gave up. */
   List<NodeId> formerVoters() {
-    return hasLostMajority() ? List.of() : previousOwners;
+    return hasLostMajority()
+        ? previousOwners.stream().filter(node -> !departed.contains(node)).toList()
+        : previousOwners;
   }
 
   /**
    * Returns whether an operator has removed a majority of the previous owners by force. No votes
    * can then prove that a candidate has the newest entries, so the first election waits until the
-   * operator accepts the loss. A new node with the name of a removed owner is no voter.
+   * operator accepts the loss.
    */
   boolean hasLostMajority() {
     long kept = previousOwners.stream().filter(owners::contains).count();

@@ -7,10 +7,13 @@ import aitta.core.raft.Message.Holdings;
 import aitta.core.raft.Message.RecoveryRequest;
 import aitta.core.raft.Message.RecoveryResponse;
 import aitta.core.raft.Message.Signal;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -280,38 +283,39 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
    * state machine rebuilds it from the entries of all replicas, and is then elected.
    */
   private void accept(RaftProtocol raft) {
-    Position newest = Position.START;
-    Position electable = Position.START;
-    Position best = null;
-    NodeId source = raft.self;
-    List<NodeId> voters = List.copyOf(raft.members.all());
-    for (NodeId voter : voters) {
-      PeerReport report = responses.get(voter);
-      if (report != null || voter.equals(raft.self)) {
-        Holdings has = report == null ? held(raft) : report.body().has();
-        newest = Position.newer(newest, has.entry());
-        electable = Position.newer(electable, has.log());
-        if (best == null || has.table().compareTo(best) > 0) {
-          best = has.table();
-          source = voter;
-        }
-      }
-    }
+    Position newest = heldBy(raft, best(raft, Holdings::entry)).entry();
+    boolean isElectable = heldBy(raft, best(raft, Holdings::log)).log().equals(newest);
+    NodeId source = best(raft, isElectable ? Holdings::log : Holdings::table);
     long term = Math.max(newestTerm(raft), newest.term()) + (1L << TERM_BITS);
     end(raft, raft.state.recovered(term, raft.self, newest, raft.state.table()));
-    if (electable.equals(newest)) {
+    // The operator's command affects only owners that are blocked themselves.
+    if (raft.isOther(source) && !(isElectable && raft.members.owners().contains(source))) {
+      raft.send(source, Signal.LOSS_ACCEPTED);
+    }
+    if (isElectable) {
       awaitSnapshotIfEmpty(raft);
-    } else if (raft.isOther(source)) {
-      raft.send(
-          source, Signal.LOSS_ACCEPTED); // The operator's command affects only blocked replicas.
-    } else {
+    } else if (source.equals(raft.self)) {
       raft.state = raft.isWhole() ? raft.state.table(Table.INEXACT) : raft.state;
       // No log has this term, which precedes the loss. If a partition makes two owners rebuild
       // their tables, the one that follows the other sees a conflict and fetches a snapshot.
-      long unused = (term >> TERM_BITS << TERM_BITS) - 1 - voters.indexOf(source);
+      long unused =
+          (term >> TERM_BITS << TERM_BITS) - 1 - List.copyOf(raft.members.all()).indexOf(source);
       raft.notifyShell(
           new Effects.RebuildTable(new Position(raft.epoch(), unused, newest.index())));
     }
+  }
+
+  /** Returns the first of the responding voters with the highest rank. */
+  private NodeId best(RaftProtocol raft, Function<Holdings, Position> rank) {
+    return raft.members.all().stream()
+        .filter(voter -> voter.equals(raft.self) || responses.containsKey(voter))
+        .reduce(BinaryOperator.maxBy(Comparator.comparing(one -> rank.apply(heldBy(raft, one)))))
+        .orElseThrow();
+  }
+
+  private Holdings heldBy(RaftProtocol raft, NodeId voter) {
+    PeerReport report = responses.get(voter);
+    return report == null ? held(raft) : report.body().has();
   }
 
   private static void awaitSnapshotIfEmpty(RaftProtocol raft) {

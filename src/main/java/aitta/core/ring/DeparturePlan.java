@@ -5,6 +5,7 @@ import aitta.core.ring.ReplicationPlan.Region;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -160,12 +161,12 @@ public final class DeparturePlan {
       Set<NodeId> gone = next.removedOwnersOf(replicaSet);
       List<NodeId> left =
           replicaSet.owners().stream().filter(owner -> !gone.contains(owner)).toList();
-      forced.add(
-          new ReplicaSet(
-              replicaSet.range(),
-              replicaSet.epoch() + FORCED_EPOCH_GAP,
-              left.isEmpty() ? target.get(replicaSet.range()) : left,
-              replicaSet.owners()));
+      List<NodeId> owners = left.isEmpty() ? target.get(replicaSet.range()) : left;
+      // If the last change of owners was unfinished, a former owner may have the only copy.
+      Set<NodeId> before = new LinkedHashSet<>(replicaSet.owners());
+      replicaSet.before().stream().filter(former -> !owners.contains(former)).forEach(before::add);
+      int epoch = replicaSet.epoch() + FORCED_EPOCH_GAP;
+      forced.add(new ReplicaSet(replicaSet.range(), epoch, owners, List.copyOf(before)));
     }
     return next.withForced(forced);
   }

@@ -13,8 +13,8 @@ import java.util.List;
  * @param epoch the sequence number of this replica set within its range, starting at 1
  * @param owners 1 to 16 distinct nodes in preference order, the primary first. Quorum sizes are
  *     computed from their number
- * @param before the owners of the previous epoch, or an empty list. The epoch determines them, so
- *     {@code equals} ignores them
+ * @param before the owners of the previous epoch, or an empty list. After a forced change, their
+ *     predecessors follow. The epoch determines them, so {@code equals} ignores them
  */
 public record ReplicaSet(int range, int epoch, List<NodeId> owners, List<NodeId> before) {
   private static final Comparator<ReplicaSet> ORDER =

@@ -152,7 +152,7 @@ class RecoveringTest {
   @Test
   void survivorOfAForcedRemovalWaitsForAnOperatorAndThenForEveryReachableOwner() {
     List<NodeId> seven = Stream.of("a", "b", "c", "d", "e", "f", "g").map(NodeId::new).toList();
-    Members members = new Members(2, List.of(A, B, C), seven);
+    Members members = new Members(2, List.of(A, B, C), seven, Set.copyOf(seven.subList(3, 7)));
     RaftProtocol raft =
         LoadsAll.start(A, members, PersistentState.of(HardState.fresh()), () -> 1L << 33);
     raft.on(Fact.Signal.TICK, 0);

@@ -1,6 +1,5 @@
 package aitta.server.node;
 
-import aitta.server.strong.table.RaftTable;
 import static aitta.server.node.InProcessCluster.awaitReady;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
@@ -21,6 +20,7 @@ import aitta.server.persistence.state.StateSettings;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.store.RequestScope;
+import aitta.server.strong.table.RaftTable;
 import aitta.server.support.config.Settings;
 import aitta.server.support.security.Credentials;
 import aitta.testing.TestLimits;

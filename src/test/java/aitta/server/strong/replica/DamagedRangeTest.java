@@ -13,6 +13,10 @@ import aitta.core.raft.HardState;
 import aitta.core.raft.Members;
 import aitta.core.raft.Position;
 import aitta.core.request.Outcome;
+import aitta.core.ring.DeparturePlan;
+import aitta.core.ring.ReplicaSet;
+import aitta.core.ring.Ring;
+import aitta.core.ring.RingMember;
 import aitta.core.strong.row.EntryEffects;
 import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Rows.Row;
@@ -335,6 +339,25 @@ class DamagedRangeTest {
     assertThat(run("HGET", "cart", "sacks")).isEqualTo(ABSENT);
     assertThat(run("DBSIZE")).isEqualTo(":2\r\n");
     await().until(() -> replicas.get(A).states.isSettled(RANGE, 1));
+  }
+
+  /** A replaces C, and the other owner is lost before A has copied anything. */
+  @Test
+  void forcedRemovalKeepsWhatOnlyAFormerOwnerHolds() {
+    members = new Members(1, List.of(B, C), List.of());
+    members.owners().forEach(this::start);
+    run("MSET", "oats", "rolled", "rye", "dark");
+    run("HSET", "cart", "sacks", "many");
+    members.owners().forEach(this::stop);
+    List<RingMember> nodes = Stream.of(A, B, C).map(id -> new RingMember(id, "zone", 1)).toList();
+    Ring ring =
+        Ring.create("ring", nodes, 16, 2)
+            .withReplicaSets(new ReplicaSet(RANGE, 2, List.of(A, B), List.of(B, C)));
+    ReplicaSet forced = DeparturePlan.removedByForce(ring, B).replicaSetOf(RANGE);
+    members = new Members(forced.epoch(), forced.owners(), forced.before(), Set.of(B));
+    List.of(A, C).forEach(this::start);
+    acceptLoss(A);
+    assertNothingIsLost();
   }
 
   private void begin(NodeId... owners) {
