@@ -134,6 +134,15 @@ public final class RaftProtocol {
     return state.epoch();
   }
 
+  /** Returns the configuration of that epoch. */
+  public Members members() {
+    return members;
+  }
+
+  public boolean isLeader() {
+    return role instanceof Leader;
+  }
+
   /** Returns the current leader as far as this replica knows, which may be the replica itself. */
   public Optional<NodeId> leader() {
     return role instanceof Leader

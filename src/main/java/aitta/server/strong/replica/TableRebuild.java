@@ -8,6 +8,7 @@ import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.persistence.state.table.Holes.Span;
+import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.table.RaftFormat;
 import aitta.server.strong.table.SnapshotChunk;
 import java.util.ArrayDeque;
@@ -32,17 +33,37 @@ final class TableRebuild {
   private final ActorRef<RaftReplica.Command> replica;
   private final Deque<Source> sources = new ArrayDeque<>();
   private @Nullable Position target; // null while no rebuild is running
+  private Position detached; // no detached entry is newer; the start if there is none
   private long id;
 
-  TableRebuild(LogRepair repair, RaftSetup setup, ActorRef<RaftReplica.Command> replica) {
-    this.repair = repair;
+  TableRebuild(TableId table, RaftSetup setup, ActorRef<RaftReplica.Command> replica) {
+    this.repair = new LogRepair(table, setup.store());
     this.setup = setup;
     this.replica = replica;
+    detached = repair.visit(LogRepair.DETACHED, entry -> {});
+  }
+
+  Position newestDetached() {
+    return detached;
+  }
+
+  /** Deletes the detached entries once neither the table nor a hole in it can need them. */
+  void deleteDetachedIfObsolete(Position tableAt) {
+    boolean isSuperseded = detached.index() > 0 && tableAt.compareTo(detached) >= 0;
+    if (isSuperseded && setup.store().holes(repair.table()).isEmpty()) {
+      deleteDetached();
+    }
+  }
+
+  void deleteDetached() {
+    repair.delete(LogRepair.DETACHED);
+    detached = Position.START;
   }
 
   void begin(Position at, Set<NodeId> voters) {
     close();
     target = at;
+    detached = at;
     for (NodeId node : voters) {
       if (!node.equals(setup.self())) {
         sources.add(new Source(node, LogRepair.ENTRIES));
