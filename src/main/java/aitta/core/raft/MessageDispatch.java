@@ -31,7 +31,7 @@ final class MessageDispatch {
     if (body instanceof RecoveryRequest recoveryRequest) {
       Recovering.respond(raft, from, message.term(), recoveryRequest);
     } else if (body == Signal.LOSS_ACCEPTED) {
-      if (message.term() >= raft.state.term() && raft.isWhole() && raft.leader().isEmpty()) {
+      if (message.term() >= raft.state.term() && raft.leader().isEmpty()) {
         Recovering.lossAccepted(raft);
       }
     } else if (raft.role instanceof Recovering recovering) {

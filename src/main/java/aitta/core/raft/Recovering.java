@@ -95,7 +95,7 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
     Position entry = Position.newer(raft.entries.last(), raft.detached);
     if (raft.isWhole()) {
       return new Holdings(raft.entries.last(), raft.applied(), entry);
-    } else if (!raft.members.owners().contains(raft.self)) {
+    } else if (raft.state.table() == Table.COPYING && !raft.members.owners().contains(raft.self)) {
       return Holdings.of(Position.START); // A former owner is deleting its data.
     }
     Position applied = raft.state.table() == Table.INEXACT ? raft.applied() : Position.START;

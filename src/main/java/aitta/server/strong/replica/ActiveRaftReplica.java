@@ -176,8 +176,7 @@ final class ActiveRaftReplica {
       step(Fact.Signal.HAND_OVER);
     } else if (command == AcceptLoss.INSTANCE) {
       filler.acceptLoss();
-      reportUnreachableVoters(); // The replica will wait for all other voters.
-      step(Fact.Signal.LOSS_ACCEPTED);
+      acceptLoss(Fact.Signal.LOSS_ACCEPTED);
     } else if (command instanceof RaftReplica.FetchRows fetch) {
       learnCommit(RaftFormat.readPosition(new Input(fetch.request().applied())));
       fetch.replyTo().tell(filler.read(fetch.request(), state.at()));
@@ -205,7 +204,19 @@ final class ActiveRaftReplica {
     }
   }
 
+  /** A repeated acceptance must not interrupt a rebuild or the write that completes it. */
+  private void acceptLoss(Fact acceptance) {
+    if (!rebuild.isRunning() && snapshotReceiver.part() == null) {
+      reportUnreachableVoters(); // The replica will wait for all other voters.
+      step(acceptance);
+    }
+  }
+
   private void receive(NodeId from, Message message) {
+    if (message.body() == Message.Signal.LOSS_ACCEPTED) {
+      acceptLoss(new Fact.Received(from, message));
+      return;
+    }
     requests.heardFrom(from);
     if (raft.isLeader()) {
       loader.received(from, message.body());

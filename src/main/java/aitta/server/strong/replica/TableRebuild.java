@@ -72,6 +72,10 @@ final class TableRebuild {
     }
   }
 
+  boolean isRunning() {
+    return target != null;
+  }
+
   /** Sends or repeats the current request, if there is one. Returns whether pages are left. */
   boolean request() {
     while (!sources.isEmpty() && !setup.states().reachable().contains(sources.element().node())) {
