@@ -276,10 +276,8 @@ public final class AittaCommand implements Runnable, Subcommand.Root {
       String word = unmatched.get(0);
       List<String> known = new ArrayList<>(command.getSubcommands().keySet());
       command.getCommandSpec().options().forEach(option -> known.addAll(List.of(option.names())));
-      return "'"
-          + word
-          + "' is not a known subcommand, option or argument"
-          + NearestName.hint(word, known);
+      return "'%s' is not a known subcommand, option or argument%s"
+          .formatted(word, NearestName.hint(word, known));
     }
     return String.valueOf(exception.getMessage())
         .replaceFirst(" is not an? (int|long|double)$", " is not a valid number");

@@ -156,9 +156,7 @@ public final class AsyncAittaClient {
    */
   public CompletionStage<ExplainReport> explain(Key key) {
     HttpCall call = ObjectRequests.explain(key);
-    return dispatcher
-        .send(call)
-        .thenApply(reply -> ResultParser.json(call, reply, ExplainReport.class));
+    return ResultParser.fetch(dispatcher, call, ExplainReport.class);
   }
 
   private <T> CompletableFuture<T> send(HttpCall call, BiFunction<HttpCall, HttpReply, T> parser) {

@@ -17,7 +17,6 @@ import aitta.client.transport.HttpReply;
 import aitta.client.transport.TargetBuilder;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
-import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -94,16 +93,11 @@ final class BatchCodec {
    * operation.
    */
   private static RetrySafety repeat(List<BatchOperation> operations) {
-    RetrySafety repeat = RetrySafety.READ;
-    for (BatchOperation operation : operations) {
-      if (!isRepeatable(operation)) {
-        return RetrySafety.HARMFUL;
-      }
-      if (!(operation instanceof BatchOperation.Get)) {
-        repeat = RetrySafety.HARMLESS;
-      }
+    if (!operations.stream().allMatch(BatchCodec::isRepeatable)) {
+      return RetrySafety.HARMFUL;
     }
-    return repeat;
+    boolean reads = operations.stream().allMatch(one -> one instanceof BatchOperation.Get);
+    return reads ? RetrySafety.READ : RetrySafety.HARMLESS;
   }
 
   static boolean isRepeatable(BatchOperation operation) {
@@ -113,27 +107,8 @@ final class BatchCodec {
 
   private static BatchRequest.Operation operation(BatchOperation operation, String id) {
     Key key = operation.key();
-    if (operation instanceof BatchOperation.Put put) {
-      Value value = put.value();
-      return operation("put", key, value, put.options(), put.options().ttl(), null, id);
-    }
-    if (operation instanceof BatchOperation.Delete delete) {
-      return operation("delete", key, null, delete.options(), null, null, id);
-    }
-    if (operation instanceof BatchOperation.Add add) {
-      return operation("add", key, null, add.options(), add.options().ttl(), add.number(), id);
-    }
-    return operation("get", key, null, WriteOptions.DEFAULT, null, null, null);
-  }
-
-  private static BatchRequest.Operation operation(
-      String op,
-      Key key,
-      @Nullable Value value,
-      WriteOptions options,
-      @Nullable Duration ttl,
-      @Nullable BigDecimal number,
-      @Nullable String id) {
+    WriteOptions options = operation.options();
+    Value value = operation instanceof BatchOperation.Put put ? put.value() : null;
     WriteOptions.Basis basis = options.basis();
     String context = null;
     if (basis instanceof WriteOptions.After after) {
@@ -142,7 +117,7 @@ final class BatchCodec {
       context = "none";
     }
     return new BatchRequest.Operation(
-        op,
+        name(operation),
         key.bucket(),
         key.encodedName(),
         field(key, PartKind.MAP),
@@ -154,15 +129,24 @@ final class BatchCodec {
         value == null ? null : value.contentType(),
         value == null ? null : value.contentEncoding(),
         context,
-        ObjectRequests.text(ttl),
+        operation instanceof BatchOperation.Delete ? null : ObjectRequests.text(options.ttl()),
         basis instanceof WriteOptions.IfMatch match ? ObjectRequests.tags(match) : null,
         basis == WriteOptions.IfAbsent.INSTANCE ? "*" : null,
-        number == null ? null : number.toPlainString(),
+        operation instanceof BatchOperation.Add add ? add.number().toPlainString() : null,
         id);
   }
 
   private static @Nullable String field(Key key, PartKind kind) {
     return key.kind() == kind ? key.encodedPart() : null;
+  }
+
+  private static String name(BatchOperation operation) {
+    if (operation instanceof BatchOperation.Put) {
+      return "put";
+    } else if (operation instanceof BatchOperation.Delete) {
+      return "delete";
+    }
+    return operation instanceof BatchOperation.Add ? "add" : "get";
   }
 
   static List<BatchResult> results(

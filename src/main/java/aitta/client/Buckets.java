@@ -86,7 +86,7 @@ public final class Buckets {
         new Listing<P, T>(
             cursor -> {
               HttpCall call = HttpCall.read(cursor == null ? first : first + "&cursor=" + cursor);
-              return dispatcher.send(call).thenApply(reply -> ResultParser.json(call, reply, type));
+              return ResultParser.fetch(dispatcher, call, type);
             },
             entries,
             next));
@@ -125,10 +125,7 @@ public final class Buckets {
   }
 
   private BucketDocument document(HttpCall call) {
-    return CompletionStages.await(
-        dispatcher
-            .send(call)
-            .thenApply(reply -> ResultParser.json(call, reply, BucketDocument.class)));
+    return CompletionStages.await(ResultParser.fetch(dispatcher, call, BucketDocument.class));
   }
 
   /** Resets a bucket to the default properties without deleting its keys. */
@@ -222,10 +219,7 @@ public final class Buckets {
           "'" + location + "' is not the path of a deletion; pass the result of deleteKeys");
     }
     HttpCall call = HttpCall.read(location).withDefaultTimeout(REPORT_TIMEOUT);
-    return CompletionStages.await(
-        dispatcher
-            .send(call)
-            .thenApply(reply -> ResultParser.json(call, reply, DeletionReport.class)));
+    return CompletionStages.await(ResultParser.fetch(dispatcher, call, DeletionReport.class));
   }
 
   private static <T> Stream<T> stream(Listing<?, T> listing) {

@@ -4,8 +4,6 @@ import aitta.client.transport.ClientSettings;
 import aitta.client.transport.Dispatcher;
 import aitta.client.transport.HttpTransport;
 import aitta.client.transport.InFlightLimit;
-import aitta.client.transport.NodeHealth;
-import aitta.client.transport.TopologyRefresher;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
@@ -13,7 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -187,10 +184,8 @@ public final class ClientBuilder {
             nodes, followsRing, ringInterval, deadline, networkAllowance, region, nanos);
     if (maxInFlight < 1 || maxInFlight > MAX_IN_FLIGHT || maxWaiting < 0) {
       throw new IllegalArgumentException(
-          "maxInFlight must be 1 to 4096 and maxWaiting must be at least 0, but they are "
-              + maxInFlight
-              + " and "
-              + maxWaiting);
+          "maxInFlight must be 1 to 4096 and maxWaiting must be at least 0, but they are %s and %s"
+              .formatted(maxInFlight, maxWaiting));
     }
     if (maxAnswerBytes < MIN_ANSWER) {
       throw new IllegalArgumentException(
@@ -213,10 +208,8 @@ public final class ClientBuilder {
     HttpTransport transport =
         new HttpTransport(
             http.build(), token == null || token.isEmpty() ? null : token, maxAnswerBytes);
-    NodeHealth health = new NodeHealth();
-    int salt = ThreadLocalRandom.current().nextInt(1 << 20);
-    TopologyRefresher ring = new TopologyRefresher(transport, health, settings, salt);
+
     InFlightLimit slots = new InFlightLimit(maxInFlight, maxWaiting);
-    return new AittaClient(new Dispatcher(transport, ring, health, slots, settings));
+    return new AittaClient(new Dispatcher(transport, slots, settings));
   }
 }

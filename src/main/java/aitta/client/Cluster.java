@@ -109,8 +109,8 @@ public final class Cluster {
 
   /** Makes all reachable nodes verify their files. Use {@link #scrubs} to follow the progress. */
   public ScrubReport scrub() {
-    HttpCall call = HttpCall.change("POST", "/v1/cluster/scrub", RetrySafety.HARMLESS);
-    return sent(call.withDefaultTimeout(CHANGE_TIMEOUT), ScrubReport.class);
+    HttpCall call = post("/v1/cluster/scrub", RetrySafety.HARMLESS);
+    return sent(call, ScrubReport.class);
   }
 
   /** Returns the anti-entropy status of each range. */
@@ -136,9 +136,7 @@ public final class Cluster {
   public LossReport acceptLoss(@Nullable Integer range) {
     TargetBuilder target =
         TargetBuilder.at("/v1/cluster/repair").with("range", range).with("accept-loss", true);
-    HttpCall call =
-        HttpCall.change("POST", target.toString(), RetrySafety.HARMLESS)
-            .withDefaultTimeout(CHANGE_TIMEOUT);
+    HttpCall call = post(target.toString(), RetrySafety.HARMLESS);
     return sent(call, LossReport.class);
   }
 
@@ -197,10 +195,7 @@ public final class Cluster {
   }
 
   private BackupReport backup(Map<String, ?> fields, RetrySafety repeat) {
-    HttpCall call =
-        HttpCall.change("POST", "/v1/cluster/backup", repeat)
-            .withDefaultTimeout(CHANGE_TIMEOUT)
-            .withJson(fields);
+    HttpCall call = post("/v1/cluster/backup", repeat).withJson(fields);
     return sent(call, BackupReport.class);
   }
 
@@ -221,13 +216,10 @@ public final class Cluster {
    */
   public CompletionStage<RestoreReport> restore(byte[] piece, boolean merge) {
     HttpCall call =
-        HttpCall.change("POST", "/v1/cluster/restore?merge=" + merge, RetrySafety.HARMLESS)
-            .withDefaultTimeout(CHANGE_TIMEOUT)
+        post("/v1/cluster/restore?merge=" + merge, RetrySafety.HARMLESS)
             .with("Content-Type", "application/octet-stream")
             .with(piece);
-    return dispatcher
-        .send(call)
-        .thenApply(reply -> ResultParser.json(call, reply, RestoreReport.class));
+    return ResultParser.fetch(dispatcher, call, RestoreReport.class);
   }
 
   /**
@@ -274,9 +266,7 @@ public final class Cluster {
    * @throws aitta.client.error.RefusedException if a node is unreachable or runs an older release
    */
   public ClusterReport.Upgrade finalizeUpgrade() {
-    HttpCall call =
-        HttpCall.change("POST", "/v1/cluster/finalize-upgrade", RetrySafety.HARMLESS)
-            .withDefaultTimeout(CHANGE_TIMEOUT);
+    HttpCall call = post("/v1/cluster/finalize-upgrade", RetrySafety.HARMLESS);
     return sent(call, ClusterReport.Upgrade.class);
   }
 
@@ -317,16 +307,17 @@ public final class Cluster {
     return KeyText.encode(name.getBytes(StandardCharsets.UTF_8));
   }
 
+  private static HttpCall post(String target, RetrySafety repeat) {
+    return HttpCall.change("POST", target, repeat).withDefaultTimeout(CHANGE_TIMEOUT);
+  }
+
   private <T> T dryRun(TargetBuilder target, Class<T> type) {
-    HttpCall call =
-        HttpCall.change("POST", target.with("dry-run", "true").toString(), RetrySafety.READ)
-            .withDefaultTimeout(CHANGE_TIMEOUT);
+    HttpCall call = post(target.with("dry-run", "true").toString(), RetrySafety.READ);
     return sent(call, type);
   }
 
   private void accepted(TargetBuilder target, RetrySafety repeat) {
-    HttpCall call =
-        HttpCall.change("POST", target.toString(), repeat).withDefaultTimeout(CHANGE_TIMEOUT);
+    HttpCall call = post(target.toString(), repeat);
     CompletionStages.await(
         dispatcher.send(call).thenAccept(reply -> ResultParser.expect(call, reply, 202)));
   }
@@ -337,7 +328,6 @@ public final class Cluster {
   }
 
   private <T> T sent(HttpCall call, Class<T> type) {
-    return CompletionStages.await(
-        dispatcher.send(call).thenApply(reply -> ResultParser.json(call, reply, type)));
+    return CompletionStages.await(ResultParser.fetch(dispatcher, call, type));
   }
 }

@@ -121,10 +121,8 @@ final class KeyStreamReader extends Spliterators.AbstractSpliterator<ListedKey> 
   private void pause(IOException failure) {
     if (++interruptions > MAX_INTERRUPTIONS) {
       throw new NoAnswerException(
-          "the listing of bucket "
-              + bucket
-              + " was interrupted repeatedly without progress: "
-              + failure.getMessage(),
+          "the listing of bucket %s was interrupted repeatedly without progress: %s"
+              .formatted(bucket, failure.getMessage()),
           false,
           failure);
     }

@@ -5,6 +5,7 @@ import aitta.api.Json;
 import aitta.api.KeyText;
 import aitta.api.SiblingList;
 import aitta.client.error.BadAnswerException;
+import aitta.client.transport.Dispatcher;
 import aitta.client.transport.Failures;
 import aitta.client.transport.HttpCall;
 import aitta.client.transport.HttpReply;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Converts HTTP responses into the client's result types. */
@@ -168,6 +170,11 @@ final class ResultParser {
       throw Failures.bad(call, reply, "is not a " + type.getSimpleName(), e);
     }
     throw Failures.bad(call, reply, "is not a " + type.getSimpleName(), null);
+  }
+
+  /** Sends a request whose response is a JSON document. */
+  static <T> CompletableFuture<T> fetch(Dispatcher dispatcher, HttpCall call, Class<T> type) {
+    return dispatcher.send(call).thenApply(reply -> json(call, reply, type));
   }
 
   /** Throws unless the response has the expected status code. */

@@ -216,11 +216,8 @@ public final class WatchCommand extends ClientSubcommand {
       String again =
           cursorFile == null ? "" : "; run the same command again to resume from the saved cursor";
       printNotice(
-          "aitta: the command failed at "
-              + names.format(change.key())
-              + " with code "
-              + code
-              + again);
+          "aitta: the command failed at %s with code %s%s"
+              .formatted(names.format(change.key()), code, again));
     }
     return code == 0;
   }

@@ -137,11 +137,8 @@ public final class LoadRun {
             progress("filling"));
     if (fill.missing() > 0) {
       throw new CannotRunException(
-          fill.missing()
-              + " of "
-              + plan.keys()
-              + " keys could not be written: "
-              + statistics.failures());
+          "%s of %s keys could not be written: %s"
+              .formatted(fill.missing(), plan.keys(), statistics.failures()));
     }
   }
 
@@ -205,10 +202,8 @@ public final class LoadRun {
     HttpResponse<String> response = sendRequest(client, put);
     if (response.statusCode() != 200) {
       throw new CannotRunException(
-          "setting the bucket's conflict policy failed with HTTP status "
-              + response.statusCode()
-              + ": "
-              + response.body());
+          "setting the bucket's conflict policy failed with HTTP status %s: %s"
+              .formatted(response.statusCode(), response.body()));
     }
     if (!before.equals(plan.conflicts())) {
       progressOutput.accept("conflicts: " + before + " -> " + plan.conflicts());

@@ -42,10 +42,8 @@ final class FreePorts {
       if (lock.tryLock() == null) {
         String holder = Files.readString(file).strip();
         throw new CannotStartException(
-            node.id()
-                + " is still running as "
-                + holder
-                + "; stop it, or wait until it has exited");
+            "%s is still running as %s; stop it, or wait until it has exited"
+                .formatted(node.id(), holder));
       }
     } catch (IOException e) {
       return; // The lock file does not exist yet; the node itself reports any other problem.
@@ -100,17 +98,10 @@ final class FreePorts {
       bind(port);
     } catch (IOException e) {
       throw new CannotStartException(
-          "port "
-              + port
-              + " ("
-              + purpose
-              + ") cannot be used: "
-              + e.getMessage()
-              + "; free it, or choose other ports with "
-              + flag
-              + " (the first of "
-              + nodes
-              + " consecutive ports)",
+          String.format(
+              "port %s (%s) cannot be used: %s; free it, or choose other ports with %s (the first"
+                  + " of %s consecutive ports)",
+              port, purpose, e.getMessage(), flag, nodes),
           e);
     }
   }

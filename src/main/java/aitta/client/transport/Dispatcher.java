@@ -5,6 +5,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Sends calls to the cluster: chooses nodes, retries failed attempts and enforces the deadline.
@@ -13,21 +14,16 @@ import java.util.concurrent.CompletableFuture;
 public final class Dispatcher {
   private final HttpTransport transport;
   private final TopologyRefresher ring;
-  private final NodeHealth health;
+  private final NodeHealth health = new NodeHealth();
   private final InFlightLimit slots;
   private final ClientSettings settings;
   private volatile boolean answered; // True once any node has responded.
   private volatile boolean closed;
 
-  public Dispatcher(
-      HttpTransport transport,
-      TopologyRefresher ring,
-      NodeHealth health,
-      InFlightLimit slots,
-      ClientSettings settings) {
+  public Dispatcher(HttpTransport transport, InFlightLimit slots, ClientSettings settings) {
     this.transport = transport;
-    this.ring = ring;
-    this.health = health;
+    int salt = ThreadLocalRandom.current().nextInt(1 << 20);
+    this.ring = new TopologyRefresher(transport, health, settings, salt);
     this.slots = slots;
     this.settings = settings;
   }

@@ -43,12 +43,9 @@ public record FeatureLevel(int number, String build, String what) {
    * that it requires.
    */
   public String describeRequirement() {
-    return "feature level "
-        + number
-        + " ("
-        + what
-        + "), which this version does not know; start version "
-        + build
-        + " or a newer one";
+    return String.format(
+        "feature level %s (%s), which this version does not know; start version %s or a newer"
+            + " one",
+        number, what, build);
   }
 }

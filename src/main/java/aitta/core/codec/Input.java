@@ -122,11 +122,8 @@ public final class Input {
     long count = getVarint();
     if (count < 0 || count > remaining() / Math.max(1, eachBytes)) {
       throw new MalformedException(
-          "a count of "
-              + Long.toUnsignedString(count)
-              + " elements does not fit into the remaining "
-              + remaining()
-              + " bytes");
+          "a count of %s elements does not fit into the remaining %s bytes"
+              .formatted(Long.toUnsignedString(count), remaining()));
     }
     return (int) count;
   }
@@ -174,12 +171,8 @@ public final class Input {
   private void need(int length) {
     if (length < 0 || end - position < length) {
       throw new MalformedException(
-          "truncated input: expected "
-              + length
-              + " bytes at offset "
-              + position
-              + ", but the input ends at "
-              + end);
+          "truncated input: expected %s bytes at offset %s, but the input ends at %s"
+              .formatted(length, position, end));
     }
   }
 }

@@ -29,11 +29,8 @@ public record ListEntry(
     sizes = List.copyOf(sizes);
     if (!versions.isEmpty() && versions.size() != sizes.size()) {
       throw new IllegalArgumentException(
-          "expected one size per version, but got "
-              + sizes.size()
-              + " sizes for "
-              + versions.size()
-              + " versions");
+          "expected one size per version, but got %s sizes for %s versions"
+              .formatted(sizes.size(), versions.size()));
     }
   }
 

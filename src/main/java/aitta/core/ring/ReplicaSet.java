@@ -25,19 +25,13 @@ public record ReplicaSet(int range, int epoch, List<NodeId> owners, List<NodeId>
     before = List.copyOf(before);
     if (range < 0 || epoch < 1) {
       throw new IllegalArgumentException(
-          "the range must be at least 0 and the epoch at least 1, but got range "
-              + range
-              + " and epoch "
-              + epoch);
+          "the range must be at least 0 and the epoch at least 1, but got range %s and epoch %s"
+              .formatted(range, epoch));
     }
     if (owners.isEmpty() || owners.size() > Placement.MAX_REPLICAS) {
       throw new IllegalArgumentException(
-          "range "
-              + range
-              + " must have 1 to "
-              + Placement.MAX_REPLICAS
-              + " owners, not "
-              + owners);
+          "range %s must have 1 to %s owners, not %s"
+              .formatted(range, Placement.MAX_REPLICAS, owners));
     }
     if (owners.stream().distinct().count() != owners.size()) {
       throw new IllegalArgumentException("range " + range + " names an owner twice: " + owners);

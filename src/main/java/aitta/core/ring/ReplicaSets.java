@@ -30,10 +30,8 @@ record ReplicaSets(List<ReplicaSet> byRange, Set<Integer> forced) {
     for (int range = 0; range < byRange.size(); range++) {
       if (byRange.get(range).range() != range) {
         throw new IllegalArgumentException(
-            "the replica set of range "
-                + byRange.get(range).range()
-                + " is out of order, at index "
-                + range);
+            "the replica set of range %s is out of order, at index %s"
+                .formatted(byRange.get(range).range(), range));
       }
     }
   }

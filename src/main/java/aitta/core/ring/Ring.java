@@ -63,11 +63,8 @@ public final class Ring {
     Placement.checkReplicas(initialReplicas);
     if (replicaSets.byRange().size() != ranges) {
       throw new IllegalArgumentException(
-          "a ring needs one replica set per range, but got "
-              + replicaSets.byRange().size()
-              + " replica sets for "
-              + ranges
-              + " ranges");
+          "a ring needs one replica set per range, but got %s replica sets for %s ranges"
+              .formatted(replicaSets.byRange().size(), ranges));
     }
     this.id = id;
     this.ranges = ranges;

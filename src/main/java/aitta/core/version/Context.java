@@ -214,11 +214,8 @@ public final class Context {
   Dot entryAt(long index) {
     if (index < 0 || index >= writers.length) {
       throw new MalformedException(
-          "index "
-              + index
-              + " is out of bounds for a version vector with "
-              + writers.length
-              + " entries");
+          "index %s is out of bounds for a version vector with %s entries"
+              .formatted(index, writers.length));
     }
     return new Dot(writers[(int) index], counters[(int) index]);
   }

@@ -68,11 +68,8 @@ public final class ContextTokens {
   public ClientContext decode(Key key, String text) throws InvalidContextException {
     if (text.length() > maxCharacters) {
       throw new InvalidContextException(
-          "the context has "
-              + text.length()
-              + " characters; at most "
-              + maxCharacters
-              + " are allowed");
+          "the context has %s characters; at most %s are allowed"
+              .formatted(text.length(), maxCharacters));
     }
     byte[] bytes;
     try {

@@ -89,12 +89,8 @@ public record Siblings(Context context, List<Version> versions, Newest newest) {
     boolean beaten = version.latest() && !version.dot().equals(after.dot());
     if (beaten && (seen.covers(Objects.requireNonNull(newest.dot())) || !has(newest.dot()))) {
       throw new IllegalArgumentException(
-          "version "
-              + version
-              + " with timestamp "
-              + version.timestamp()
-              + " must be newer than the superseded "
-              + newest);
+          "version %s with timestamp %s must be newer than the superseded %s"
+              .formatted(version, version.timestamp(), newest));
     }
     List<Version> kept = new ArrayList<>(versions.size() + 1);
     for (Version old : versions) {

@@ -131,10 +131,8 @@ public final class NodeLoop {
         if (shortRuns > MAX_SHORT_RUNS) {
           reason =
               ExitReason.failure(
-                  "the node gave up after "
-                      + shortRuns
-                      + " restarts in quick succession: "
-                      + reason.reason());
+                  "the node gave up after %s restarts in quick succession: %s"
+                      .formatted(shortRuns, reason.reason()));
         }
       }
       return lifecycle.end(reason instanceof ExitReason.Restart ? stopRequested.join() : reason);

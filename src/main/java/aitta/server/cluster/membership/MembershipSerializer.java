@@ -17,26 +17,21 @@ public final class MembershipSerializer extends ManifestSerializer {
     super(
         7601,
         List.of(
-            message("probe", Membership.Probe.class),
-            message("answer", Membership.StatusResponse.class),
-            message("ping", Membership.Ping.class),
-            message("pong", Membership.Pong.class),
-            message("share", OutsiderReplicator.Share.class),
-            message("shared", OutsiderReplicator.Shared.class),
-            message("propose", RingBootstrap.Propose.class),
-            message("voted", RingBootstrap.Voted.class),
-            message("hand-out", RingBootstrap.DeliverRing.class),
-            message("kept", RingBootstrap.RingStored.class),
-            message("wanted", RingBootstrap.RingRequest.class),
+            format(CBOR, "probe", Membership.Probe.class),
+            format(CBOR, "answer", Membership.StatusResponse.class),
+            format(CBOR, "ping", Membership.Ping.class),
+            format(CBOR, "pong", Membership.Pong.class),
+            format(CBOR, "share", OutsiderReplicator.Share.class),
+            format(CBOR, "shared", OutsiderReplicator.Shared.class),
+            format(CBOR, "propose", RingBootstrap.Propose.class),
+            format(CBOR, "voted", RingBootstrap.Voted.class),
+            format(CBOR, "hand-out", RingBootstrap.DeliverRing.class),
+            format(CBOR, "kept", RingBootstrap.RingStored.class),
+            format(CBOR, "wanted", RingBootstrap.RingRequest.class),
             new Format<>(
                 "ring-registry",
                 RingRegistry.class,
                 registry -> CBOR.encode(registry.states(), RingState[].class),
                 bytes -> RingRegistry.of(CBOR.decode(bytes, RingState[].class)))));
-  }
-
-  private static <T> Format<T> message(String manifest, Class<T> type) {
-    return new Format<>(
-        manifest, type, message -> CBOR.encode(message, type), bytes -> CBOR.decode(bytes, type));
   }
 }

@@ -25,11 +25,8 @@ final class WriteOutcomes {
     }
     NextVersion.NeverAssigned never = (NextVersion.NeverAssigned) outcome;
     return new Outcome.InvalidContext(
-        "names write "
-            + never.counter()
-            + " of a writer that has made only "
-            + never.assigned()
-            + " writes");
+        "names write %s of a writer that has made only %s writes"
+            .formatted(never.counter(), never.assigned()));
   }
 
   static Outcome notMet(Route route, Request.Write write, int received) {
@@ -120,9 +117,7 @@ final class WriteOutcomes {
     if (owners.isEmpty()) {
       return "";
     }
-    return "; "
-        + owners.size()
-        + " more answered, but recovering replicas do not count until they have caught up: "
-        + owners;
+    return "; %s more answered, but recovering replicas do not count until they have caught up: %s"
+        .formatted(owners.size(), owners);
   }
 }

@@ -74,9 +74,7 @@ final class ConnectionCommands {
   }
 
   private static CompletionStage<Reply> authenticate(Invocation call) {
-    if (call.size() > 3) {
-      throw new RedisError(RedisError.SYNTAX);
-    }
+    RedisError.syntaxErrorIf(call.size() > 3);
     boolean hasUser = call.size() == 3;
     authenticate(call, hasUser ? call.text(1) : "default", call.text(hasUser ? 2 : 1));
     return Reply.OK.now();

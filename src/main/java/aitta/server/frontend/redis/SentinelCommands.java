@@ -79,11 +79,8 @@ final class SentinelCommands {
 
   private static RedisError noQuorum(Sentinel.View view) {
     return new RedisError(
-        "NOQUORUM this node reaches "
-            + view.reachable()
-            + " of "
-            + view.size()
-            + " nodes, which is not a majority; ask another node");
+        "NOQUORUM this node reaches %s of %s nodes, which is not a majority; ask another node"
+            .formatted(view.reachable(), view.size()));
   }
 
   private static Reply address(Endpoint endpoint) {

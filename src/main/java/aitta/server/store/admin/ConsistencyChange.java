@@ -384,11 +384,8 @@ public final class ConsistencyChange {
   private static CompletionStage<NodeReply<BucketProperties>> notReady(String obstacle) {
     return CompletableFuture.completedStage(
         new NodeReply.NotReady<>(
-            "'"
-                + BucketProperty.CONSISTENCY.label()
-                + "' must change on all nodes at once, but "
-                + obstacle
-                + "; nothing was changed, try again later"));
+            "'%s' must change on all nodes at once, but %s; nothing was changed, try again later"
+                .formatted(BucketProperty.CONSISTENCY.label(), obstacle)));
   }
 
   /**

@@ -126,11 +126,8 @@ record ReplicationAdmin(
     int placed = ring.target().get(0).size();
     if (placed < n) {
       warnings.add(
-          "There are nodes for only "
-              + placed
-              + " of the "
-              + n
-              + " replicas. Add nodes, or change the plan.");
+          "There are nodes for only %s of the %s replicas. Add nodes, or change the plan."
+              .formatted(placed, n));
     }
     List<String> idle =
         ring.members().values().stream()

@@ -176,11 +176,6 @@ public final class Backups {
     return continuous;
   }
 
-  /** Returns the component that writes restored data into this cluster. */
-  public RestoreIntake intake() {
-    return intake;
-  }
-
   public CompletionStage<BackupCoordinator.Started> startBackup(String name) {
     BackupSchedule schedule = settings.current().backupSchedule();
     return schedule != null && schedule.name().equals(name)
@@ -193,10 +188,8 @@ public final class Backups {
     BackupSchedule now = settings.current().backupSchedule();
     if (now != null && !now.name().equals(name)) {
       String other =
-          "continuous backup '"
-              + now.name()
-              + "' already runs every "
-              + DurationText.format(now.every());
+          "continuous backup '%s' already runs every %s"
+              .formatted(now.name(), DurationText.format(now.every()));
       return conflict(other + "; stop it first");
     }
     if (now != null) {

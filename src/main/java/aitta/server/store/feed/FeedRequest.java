@@ -33,11 +33,8 @@ public record FeedRequest(
     places = List.copyOf(places);
     if (places.size() != ranges.size()) {
       throw new IllegalArgumentException(
-          "expected one start position per range, but got "
-              + places.size()
-              + " positions for "
-              + ranges.size()
-              + " ranges");
+          "expected one start position per range, but got %s positions for %s ranges"
+              .formatted(places.size(), ranges.size()));
     }
   }
 }

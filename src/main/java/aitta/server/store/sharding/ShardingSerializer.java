@@ -2,6 +2,7 @@ package aitta.server.store.sharding;
 
 import aitta.api.DeletionReport;
 import aitta.api.Json;
+import aitta.cli.transfer.Format;
 import aitta.server.support.serialization.Cbor;
 import aitta.server.support.serialization.ManifestSerializer;
 import java.util.List;
@@ -44,10 +45,5 @@ public final class ShardingSerializer extends ManifestSerializer {
         format(cbor, "deletion-progress", BulkDeletion.Progress.class),
         format(cbor, "deletion-unknown", BulkDeletion.Unknown.class),
         format(cbor, "deletion-forget", BulkDeletion.Forget.class));
-  }
-
-  private static <T> Format<T> format(Cbor cbor, String manifest, Class<T> type) {
-    return new Format<>(
-        manifest, type, message -> cbor.encode(message, type), bytes -> cbor.decode(bytes, type));
   }
 }

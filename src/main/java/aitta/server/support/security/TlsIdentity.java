@@ -93,11 +93,8 @@ final class TlsIdentity {
     }
     if (now.isBefore(from)) {
       throw new BadCredentialsException(
-          "the certificate of "
-              + subject
-              + " is not valid before "
-              + from
-              + "; is the clock right?");
+          "the certificate of %s is not valid before %s; is the clock right?"
+              .formatted(subject, from));
     }
   }
 

@@ -1,5 +1,6 @@
 package aitta.server.support.serialization;
 
+import aitta.cli.transfer.Format;
 import aitta.core.codec.MalformedException;
 import java.util.List;
 import java.util.function.Function;
@@ -74,5 +75,10 @@ public abstract class ManifestSerializer extends SerializerWithStringManifest {
       }
     }
     throw new MalformedException("unknown type '" + manifest + "'");
+  }
+
+  protected static <T> Format<T> format(Cbor cbor, String manifest, Class<T> type) {
+    return new Format<>(
+        manifest, type, message -> cbor.encode(message, type), bytes -> cbor.decode(bytes, type));
   }
 }

@@ -73,21 +73,16 @@ public record BucketHandlers(
       Optional<BucketProperty> property = BucketProperty.find(one.getKey());
       if (property.isEmpty()) {
         throw Refusal.invalid(
-            "property '"
-                + one.getKey()
-                + "' is unknown; supported properties: "
-                + BucketProperty.labels());
+            "property '%s' is unknown; supported properties: %s"
+                .formatted(one.getKey(), BucketProperty.labels()));
       }
       update = update.with(property.get(), value(property.get(), one.getValue(), replicas));
     }
     BucketProperty fixed = update.fixedIn(bucket);
     if (fixed != null) {
       throw Refusal.invalid(
-          "'"
-              + fixed.label()
-              + "' of "
-              + bucket
-              + " cannot be changed, because the bucket is a Redis database");
+          "'%s' of %s cannot be changed, because the bucket is a Redis database"
+              .formatted(fixed.label(), bucket));
     }
     return update;
   }

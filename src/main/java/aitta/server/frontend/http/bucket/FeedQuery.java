@@ -102,11 +102,8 @@ record FeedQuery(
               + " restored here");
     } catch (InvalidCursorException e) {
       throw Refusal.invalid(
-          what
-              + ": "
-              + e.getMessage()
-              + "; use a cursor from this feed, 'now' for new changes only, or '0' for all"
-              + " keys");
+          "%s: %s; use a cursor from this feed, 'now' for new changes only, or '0' for all keys"
+              .formatted(what, e.getMessage()));
     }
     if (!cursor.part().equals(part)) {
       throw Refusal.invalid(

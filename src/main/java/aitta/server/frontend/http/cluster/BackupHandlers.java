@@ -55,10 +55,8 @@ public record BackupHandlers(Administration admin, BodyReader bodies, StoreCall 
     for (var field : body.properties()) {
       if (!FIELDS.contains(field.getKey())) {
         throw Refusal.invalid(
-            "field '"
-                + field.getKey()
-                + "' is unknown; supported fields: "
-                + String.join(", ", FIELDS));
+            "field '%s' is unknown; supported fields: %s"
+                .formatted(field.getKey(), String.join(", ", FIELDS)));
       }
     }
     boolean isScheduled = body.has("every") || body.has("keep");

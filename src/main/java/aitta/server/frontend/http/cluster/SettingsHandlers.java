@@ -61,10 +61,8 @@ public record SettingsHandlers(Administration admin, BodyReader bodies, StoreCal
       JsonNode value = field.getValue();
       if (!RuntimeSetting.isKnown(key)) {
         throw Refusal.invalid(
-            "setting '"
-                + Refusal.truncate(key)
-                + "' is unknown; supported settings: "
-                + String.join(", ", RuntimeSetting.keys()));
+            "setting '%s' is unknown; supported settings: %s"
+                .formatted(Refusal.truncate(key), String.join(", ", RuntimeSetting.keys())));
       }
       boolean isForm = RuntimeSetting.isNumber(key) ? value.isIntegralNumber() : value.isTextual();
       String wrong = RuntimeSetting.validationError(key, isForm ? value.asText() : "");

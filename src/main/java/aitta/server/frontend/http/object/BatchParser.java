@@ -130,12 +130,8 @@ final class BatchParser {
       if (fields.get(kind.label()) != null) {
         if (found != null) {
           throw Refusal.invalid(
-              at
-                  + " may name only one collection type, but has both '"
-                  + found.label()
-                  + "' and '"
-                  + kind.label()
-                  + "'");
+              "%s may name only one collection type, but has both '%s' and '%s'"
+                  .formatted(at, found.label(), kind.label()));
         }
         found = kind;
       }

@@ -73,10 +73,8 @@ record BatchRequests(
   Request request(BatchItem operation, Key key, Duration timeout) throws Refusal {
     if (key.part().length > settings.maxValueBytes()) {
       throw Refusal.invalid(
-          "a field name may have at most "
-              + settings.maxValueBytes()
-              + " bytes (aitta.limits.max-value-size), not "
-              + key.part().length);
+          "a field name may have at most %s bytes (aitta.limits.max-value-size), not %s"
+              .formatted(settings.maxValueBytes(), key.part().length));
     }
     BucketProperties bucket = store.properties(key.bucket());
     if (operation.kind() == BatchItem.Kind.GET) {

@@ -152,11 +152,8 @@ public record FieldHandlers(Store store, HttpServerSettings settings, StoreCall 
   public static Key fieldInUrl(Key object, PartKind kind, byte[] name) throws Refusal {
     if (FieldNames.isLong(name)) {
       throw Refusal.invalid(
-          "a URL can name a field of at most "
-              + FieldNames.MAX_SHORT_BYTES
-              + " bytes, not "
-              + name.length
-              + "; use a batch for longer names");
+          "a URL can name a field of at most %s bytes, not %s; use a batch for longer names"
+              .formatted(FieldNames.MAX_SHORT_BYTES, name.length));
     }
     return field(object, kind, name);
   }

@@ -60,10 +60,8 @@ final class FieldValues {
   static void checkNumber(String what, byte[] value) throws Refusal {
     if (value.length > DecimalText.MAX_LENGTH || DecimalText.parse(value) == null) {
       throw Refusal.invalid(
-          what
-              + " must be a decimal number of up to "
-              + DecimalText.MAX_LENGTH
-              + " characters, such as 12, -3 or 0.25");
+          "%s must be a decimal number of up to %s characters, such as 12, -3 or 0.25"
+              .formatted(what, DecimalText.MAX_LENGTH));
     }
   }
 }

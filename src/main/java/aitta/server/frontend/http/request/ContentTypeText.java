@@ -45,10 +45,8 @@ public final class ContentTypeText {
   public static String checked(String name, String type) throws Refusal {
     if (!isMediaType(type)) {
       throw Refusal.invalid(
-          name
-              + " is '"
-              + Refusal.truncate(type)
-              + "'; it must be type/subtype, with parameters as ;name=value");
+          "%s is '%s'; it must be type/subtype, with parameters as ;name=value"
+              .formatted(name, Refusal.truncate(type)));
     }
     return type;
   }

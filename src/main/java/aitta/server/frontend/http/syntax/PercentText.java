@@ -67,10 +67,8 @@ public final class PercentText {
     for (int i = 0; i < text.length(); i++) {
       if (text.charAt(i) <= ' ' || text.charAt(i) > '~') {
         throw Refusal.invalid(
-            "the request target has an unescaped character that must be written as %XX,"
-                + " at '"
-                + text.substring(i, Math.min(text.length(), i + 12))
-                + "'");
+            "the request target has an unescaped character that must be written as %%XX, at '%s'"
+                .formatted(text.substring(i, Math.min(text.length(), i + 12))));
       }
     }
     return text;

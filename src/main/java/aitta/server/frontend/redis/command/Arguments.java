@@ -36,9 +36,7 @@ public class Arguments {
    * @throws RedisError a syntax error if the command has too few arguments
    */
   public byte[] bytes(int at) {
-    if (at >= size()) {
-      throw new RedisError(RedisError.SYNTAX);
-    }
+    RedisError.syntaxErrorIf(at >= size());
     return arguments.get(at);
   }
 

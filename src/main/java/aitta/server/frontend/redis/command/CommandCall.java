@@ -421,6 +421,16 @@ public final class CommandCall extends Arguments {
     return collect(fields, (field, add) -> add.accept(field.name()));
   }
 
+  /** Returns the names and the values of the fields, alternating. */
+  public List<byte[]> namesAndValues(Iterable<Field> fields) {
+    return collect(
+        fields,
+        (field, add) -> {
+          add.accept(field.name());
+          add.accept(field.value().bytes());
+        });
+  }
+
   /**
    * Collects arrays from many items. Only the arrays count against the meter, so {@code extract}
    * must keep nothing else.

@@ -45,9 +45,7 @@ public record ScanOptions(Glob pattern, int count, @Nullable String type, boolea
         isBare = true;
       }
     }
-    if (count < 1) {
-      throw new RedisError(RedisError.SYNTAX);
-    }
+    RedisError.syntaxErrorIf(count < 1);
     return new ScanOptions(
         pattern, (int) Math.min(MAX_COUNT, Math.max(MIN_COUNT, count)), type, isBare);
   }

@@ -18,14 +18,10 @@ final class BitCommands {
   }
 
   private static int offset(CommandCall call) {
-    long offset;
-    try {
-      offset = call.integer(2);
-    } catch (RedisError e) {
-      offset = -1;
-    }
-    if (offset < 0 || offset >= 1L << 32) {
-      throw new RedisError("ERR bit offset is not an integer or out of range");
+    String error = "ERR bit offset is not an integer or out of range";
+    long offset = call.atLeast(0, 2, error);
+    if (offset >= 1L << 32) {
+      throw new RedisError(error);
     }
     return (int) Math.min(offset, Integer.MAX_VALUE);
   }
@@ -79,9 +75,7 @@ final class BitCommands {
      */
     static BitRange of(CommandCall call, int at, boolean clampsEnd, byte[] value) {
       String unit = call.size() > at + 2 ? call.word(at + 2) : "BYTE";
-      if (call.size() > at + 3 || !unit.equals("BYTE") && !unit.equals("BIT")) {
-        throw new RedisError(RedisError.SYNTAX);
-      }
+      RedisError.syntaxErrorIf(call.size() > at + 3 || !unit.equals("BYTE") && !unit.equals("BIT"));
       int bits = unit.equals("BIT") ? 1 : 8;
       int length = value.length * 8 / bits;
       long start = call.size() > at ? call.integer(at) : 0;
@@ -94,9 +88,7 @@ final class BitCommands {
   }
 
   private static Reply count(CommandCall call) {
-    if (call.size() == 3) {
-      throw new RedisError(RedisError.SYNTAX);
-    }
+    RedisError.syntaxErrorIf(call.size() == 3);
     byte[] value = value(call);
     BitRange part = BitRange.of(call, 2, false, value);
     int count = 0;

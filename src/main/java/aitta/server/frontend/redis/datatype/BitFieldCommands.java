@@ -33,13 +33,12 @@ final class BitFieldCommands {
   private record BitField(long offset, int bits, boolean isSigned) {
     static BitField of(CommandCall call, int at) {
       String type = call.text(at);
-      if (!type.matches("[iu][1-9][0-9]?")) {
-        throw invalidType();
-      }
-      boolean isSigned = type.charAt(0) == 'i';
-      int bits = Integer.parseInt(type.substring(1));
-      if (bits > (isSigned ? 64 : 63)) {
-        throw invalidType();
+      boolean isSigned = type.startsWith("i");
+      int bits = type.matches("[iu][1-9][0-9]?") ? Integer.parseInt(type.substring(1)) : 0;
+      if (bits == 0 || bits > (isSigned ? 64 : 63)) {
+        throw new RedisError(
+            "ERR Invalid bitfield type. Use something like i16 u8. Note that u64 is not supported"
+                + " but i64 is.");
       }
       String offset = call.text(at + 1);
       boolean isCounted = offset.startsWith("#");
@@ -50,12 +49,6 @@ final class BitFieldCommands {
         throw new RedisError("ERR bit offset is not an integer or out of range");
       }
       return new BitField(first, bits, isSigned);
-    }
-
-    private static RedisError invalidType() {
-      return new RedisError(
-          "ERR Invalid bitfield type. Use something like i16 u8. Note that u64 is not supported but"
-              + " i64 is.");
     }
 
     /** Returns the minimum length in bytes of a string that contains this field. */
@@ -142,9 +135,7 @@ final class BitFieldCommands {
         overflow = overflow(call.word(++i));
         continue;
       }
-      if (!List.of("GET", "SET", "INCRBY").contains(what)) {
-        throw new RedisError(RedisError.SYNTAX);
-      }
+      RedisError.syntaxErrorIf(!List.of("GET", "SET", "INCRBY").contains(what));
       BitField field = BitField.of(call, i + 1);
       i += 2;
       long before = field.get(value);
@@ -189,9 +180,7 @@ final class BitFieldCommands {
 
   private static Reply combine(CommandCall call) {
     String operation = call.word(1);
-    if (!List.of("AND", "OR", "XOR", "NOT").contains(operation)) {
-      throw new RedisError(RedisError.SYNTAX);
-    }
+    RedisError.syntaxErrorIf(!List.of("AND", "OR", "XOR", "NOT").contains(operation));
     boolean isNot = operation.equals("NOT");
     if (isNot && call.size() > 4) {
       throw new RedisError("ERR BITOP NOT must be called with a single source key.");

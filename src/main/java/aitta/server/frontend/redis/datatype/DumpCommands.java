@@ -56,13 +56,7 @@ final class DumpCommands {
       return Reply.of(Dump.ofStream(dumpStream(call)).bytes(call.meter()));
     }
     Map<byte[], byte[]> values = Dump.byName();
-    List<byte[]> pairs =
-        call.collect(
-            call.fields(found.kind()).all(),
-            (field, add) -> {
-              add.accept(field.name());
-              add.accept(field.value().bytes());
-            });
+    List<byte[]> pairs = call.namesAndValues(call.fields(found.kind()).all());
     for (int i = 0; i < pairs.size(); i += 2) {
       call.meter().poll(0);
       values.put(pairs.get(i), pairs.get(i + 1));

@@ -127,9 +127,7 @@ final class FieldCommands {
   }
 
   private static Reply pop(CommandCall call) {
-    if (call.size() > 3) {
-      throw new RedisError(RedisError.SYNTAX);
-    }
+    RedisError.syntaxErrorIf(call.size() > 3);
     boolean isOne = call.size() == 2;
     int count = isOne ? 1 : call.count(2);
     Fields members = call.fields(ObjectType.SET);

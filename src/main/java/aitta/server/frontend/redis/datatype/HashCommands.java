@@ -91,13 +91,7 @@ final class HashCommands {
   }
 
   private static Reply all(CommandCall call) {
-    List<byte[]> pairs =
-        call.collect(
-            call.fields(ObjectType.MAP).all(),
-            (field, add) -> {
-              add.accept(field.name());
-              add.accept(field.value().bytes());
-            });
+    List<byte[]> pairs = call.namesAndValues(call.fields(ObjectType.MAP).all());
     return out -> {
       out.map(pairs.size() / 2);
       pairs.forEach(out::bulk);

@@ -97,9 +97,7 @@ final class KeyCommands {
       return Reply.all(MEMORY_HELP.stream().map(Reply::simple).toList());
     }
     CommandOptions options = CommandOptions.of(call, 3, "SAMPLES:1");
-    if (options.has("SAMPLES") && call.integer(options.at("SAMPLES")) < 0) {
-      throw new RedisError(RedisError.SYNTAX);
-    }
+    RedisError.syntaxErrorIf(options.has("SAMPLES") && call.integer(options.at("SAMPLES")) < 0);
     StoredObject found = call.objects().find(call.key(2));
     return found == null
         ? Reply.NIL

@@ -13,7 +13,6 @@ import aitta.server.frontend.redis.protocol.Reply;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Predicate;
 
 /**
  * Commands that work on all keys of a database or, in cluster mode, of one key range. WATCH is here
@@ -58,33 +57,17 @@ final class KeyspaceCommands {
   private static Reply keys(CommandCall call) {
     Glob pattern = new Glob(call.bytes(1));
     List<byte[]> names = new ArrayList<>();
-    each(
-        call,
-        pattern,
-        CommandCall.EMPTY,
-        found -> {
-          byte[] name = found.key().name();
-          if (pattern.matches(name)) {
-            names.add(call.meter().keep(name));
-          }
-          return true;
-        });
-    return Reply.values(names);
-  }
-
-  /**
-   * Calls {@code step} for each key that starts with the pattern's literal prefix. Keys are visited
-   * in order, beginning at {@code from}, until {@code step} returns false.
-   */
-  private static void each(
-      CommandCall call, Glob pattern, byte[] from, Predicate<StoredObject> step) {
     byte[] prefix = pattern.prefix();
-    byte[] first = Arrays.compareUnsigned(from, prefix) > 0 ? from : prefix;
-    for (StoredObject found : call.meter().discardingEach(bucket(call).objects(first, null))) {
-      if (!startsWith(found.key().name(), prefix) || !step.test(found)) {
-        return;
+    for (StoredObject found : call.meter().discardingEach(bucket(call).objects(prefix, null))) {
+      byte[] name = found.key().name();
+      if (!startsWith(name, prefix)) {
+        break;
+      }
+      if (pattern.matches(name)) {
+        names.add(call.meter().keep(name));
       }
     }
+    return Reply.values(names);
   }
 
   private static boolean startsWith(byte[] name, byte[] prefix) {
@@ -103,26 +86,26 @@ final class KeyspaceCommands {
                 call.meter().discardingEach(bucket(call).objects()),
                 found -> found.key().name());
     List<byte[]> names = new ArrayList<>();
-    long[] next = {0};
-    int[] looked = {0};
-    each(
-        call,
-        options.pattern(),
-        from,
-        found -> {
-          byte[] name = found.key().name();
-          if (looked[0]++ == options.count()) {
-            next[0] = call.cursors().at(call.bucket(), null, name);
-            return false;
-          }
-          boolean isOfType =
-              options.type() == null || options.type().equalsIgnoreCase(call.typeOf(found));
-          if (isOfType && options.pattern().matches(name)) {
-            names.add(call.meter().keep(name));
-          }
-          return true;
-        });
-    return ScanOptions.page(next[0], names.stream().map(Reply::of).toList());
+    long next = 0;
+    int looked = 0;
+    byte[] prefix = options.pattern().prefix();
+    byte[] first = Arrays.compareUnsigned(from, prefix) > 0 ? from : prefix;
+    for (StoredObject found : call.meter().discardingEach(bucket(call).objects(first, null))) {
+      byte[] name = found.key().name();
+      if (!startsWith(name, prefix)) {
+        break;
+      }
+      if (looked++ == options.count()) {
+        next = call.cursors().at(call.bucket(), null, name);
+        break;
+      }
+      boolean isOfType =
+          options.type() == null || options.type().equalsIgnoreCase(call.typeOf(found));
+      if (isOfType && options.pattern().matches(name)) {
+        names.add(call.meter().keep(name));
+      }
+    }
+    return ScanOptions.page(next, names.stream().map(Reply::of).toList());
   }
 
   /**
@@ -139,9 +122,8 @@ final class KeyspaceCommands {
    * transaction, deletes all keys at once.
    */
   private static Reply flush(CommandCall call) {
-    if (call.size() > 2 || call.size() == 2 && !List.of("SYNC", "ASYNC").contains(call.word(1))) {
-      throw new RedisError(RedisError.SYNTAX);
-    }
+    RedisError.syntaxErrorIf(
+        call.size() > 2 || call.size() == 2 && !List.of("SYNC", "ASYNC").contains(call.word(1)));
     int most = call.isInTransaction() ? Integer.MAX_VALUE : MAX_DELETED;
     boolean hasMore = bucket(call).delete(CommandCall.EMPTY, most);
     return hasMore ? Reply.simple("MORE") : Reply.OK;

@@ -86,9 +86,7 @@ final class ListCommands {
 
   private static Reply insert(CommandCall call) {
     boolean isAfter = call.word(2).equals("AFTER");
-    if (!isAfter && !call.word(2).equals("BEFORE")) {
-      throw new RedisError(RedisError.SYNTAX);
-    }
+    RedisError.syntaxErrorIf(!isAfter && !call.word(2).equals("BEFORE"));
     StoredList list = call.list();
     if (list.object() == null) {
       return Reply.of(0);

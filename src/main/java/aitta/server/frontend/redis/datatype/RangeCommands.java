@@ -106,9 +106,7 @@ final class RangeCommands {
   }
 
   private static void check(boolean byScore, boolean byName, boolean withScores, long most) {
-    if (byScore && byName) {
-      throw new RedisError(RedisError.SYNTAX);
-    }
+    RedisError.syntaxErrorIf(byScore && byName);
     if (!byScore && !byName && most != -1) {
       throw new RedisError(
           "ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX");

@@ -46,17 +46,11 @@ record RankRange(StoredSortedSet members, long first, long count) {
   static RankRange ofNames(StoredSortedSet members, byte[] least, byte[] max) {
     checkName(least);
     checkName(max);
-    List<Field> first = members.count() == 0 ? List.of() : List.of(first(members));
-    return first.isEmpty()
-        ? new RankRange(members, 0, 0)
-        : between(
-            members,
-            name(least, false, Score.of(first.get(0))),
-            name(max, true, Score.of(first.get(0))));
-  }
-
-  private static Field first(StoredSortedSet members) {
-    return members.fromRank(0, false).iterator().next();
+    if (members.count() == 0) {
+      return new RankRange(members, 0, 0);
+    }
+    double score = Score.of(members.fromRank(0, false).iterator().next());
+    return between(members, name(least, false, score), name(max, true, score));
   }
 
   private static void checkName(byte[] text) {

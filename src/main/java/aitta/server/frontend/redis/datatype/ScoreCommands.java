@@ -26,9 +26,7 @@ final class ScoreCommands {
     while (List.of("NX", "XX", "GT", "LT", "CH", "INCR").contains(call.word(at))) {
       options.add(call.word(at++));
     }
-    if ((call.size() - at) % 2 != 0) {
-      throw new RedisError(RedisError.SYNTAX);
-    }
+    RedisError.syntaxErrorIf((call.size() - at) % 2 != 0);
     if (options.containsAll(List.of("NX", "XX"))) {
       throw new RedisError("ERR XX and NX options at the same time are not compatible");
     }

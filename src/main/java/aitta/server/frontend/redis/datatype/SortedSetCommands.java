@@ -75,9 +75,7 @@ final class SortedSetCommands {
   }
 
   private static Reply pop(CommandCall call, boolean reversed) {
-    if (call.size() > 3) {
-      throw new RedisError(RedisError.SYNTAX);
-    }
+    RedisError.syntaxErrorIf(call.size() > 3);
     boolean isOne = call.size() == 2;
     int count = isOne ? 1 : call.count(2);
     return pairs(pop(call, call.key(), reversed, count), isOne ? 4 : 3);
@@ -114,9 +112,7 @@ final class SortedSetCommands {
   private static Reply popSeveral(CommandCall call, int at) {
     List<Key> keys = call.countedKeys(at, RedisError.NO_KEYS, RedisError.SYNTAX);
     CommandOptions options = CommandOptions.of(call, at + 1 + keys.size(), "MIN MAX COUNT:1");
-    if (options.has("MIN") == options.has("MAX")) {
-      throw new RedisError(RedisError.SYNTAX);
-    }
+    RedisError.syntaxErrorIf(options.has("MIN") == options.has("MAX"));
     if (options.has("COUNT")) {
       call.atLeast(1, options.at("COUNT"), "ERR count should be greater than 0");
     }

@@ -188,9 +188,7 @@ final class StringCommands {
       return Reply.of(call.delete(call.key()));
     }
     boolean ifEqual = call.word(2).equals("IFEQ");
-    if (call.size() != 4 || !ifEqual && !call.word(2).equals("IFNE")) {
-      throw new RedisError(RedisError.SYNTAX);
-    }
+    RedisError.syntaxErrorIf(call.size() != 4 || !ifEqual && !call.word(2).equals("IFNE"));
     return deleteIf(call, 3, ifEqual);
   }
 
@@ -208,9 +206,8 @@ final class StringCommands {
     }
     String option = call.word(2);
     boolean persists = option.equals("PERSIST");
-    if (call.size() != (persists ? 3 : 4) || !persists && !CommandCall.isTime(option)) {
-      throw new RedisError(RedisError.SYNTAX);
-    }
+    RedisError.syntaxErrorIf(
+        call.size() != (persists ? 3 : 4) || !persists && !CommandCall.isTime(option));
     long expires = persists ? ObjectStore.NEVER : call.expiry(option, 3);
     byte[] value = call.value(call.key());
     KeyCommands.expireAt(call, expires, before -> !persists || before != ObjectStore.NEVER);

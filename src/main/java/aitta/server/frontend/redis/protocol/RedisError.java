@@ -51,6 +51,13 @@ public final class RedisError extends RuntimeException {
     }
   }
 
+  /** Throws Redis's generic syntax error if the condition holds. */
+  public static void syntaxErrorIf(boolean isWrong) {
+    if (isWrong) {
+      throw new RedisError(SYNTAX);
+    }
+  }
+
   /** Returns true for a server-side failure, and false for an invalid or forbidden command. */
   public boolean isFailure() {
     return isFailure;

@@ -96,9 +96,7 @@ public final class PendingCommands {
 
   /** Executes {@code XPENDING key group [IDLE ms] start end count [consumer]}. */
   private static Reply list(CommandCall call) {
-    if (call.size() < 6 || call.size() > 9) {
-      throw new RedisError(RedisError.SYNTAX);
-    }
+    RedisError.syntaxErrorIf(call.size() < 6 || call.size() > 9);
     boolean hasIdle = call.word(3).equals("IDLE");
     long minIdle = hasIdle ? call.integer(4) : 0;
     int at = hasIdle ? 5 : 3;

@@ -60,9 +60,7 @@ public final class StreamReads {
       }
       boolean isGroupRead = call.word(0).equals("XREADGROUP");
       int rest = call.size() - at - 1;
-      if (rest == 0) {
-        throw new RedisError(RedisError.SYNTAX);
-      }
+      RedisError.syntaxErrorIf(rest == 0);
       if (rest % 2 == 1) {
         throw new RedisError(
             String.format(

@@ -101,9 +101,7 @@ record StreamTrim(
     while (parser.at < call.size() && parser.next(isXadd)) {
       // The loop condition consumes one option per iteration.
     }
-    if (!isXadd && parser.at < call.size()) {
-      throw new RedisError(RedisError.SYNTAX);
-    }
+    RedisError.syntaxErrorIf(!isXadd && parser.at < call.size());
     if (!isXadd && !parser.trims()) {
       throw new RedisError("ERR syntax error, XTRIM must be called with a trimming strategy");
     }
