@@ -76,12 +76,16 @@ final class SimulatedListings {
     listings =
         context.spawnAnonymous(
             Listings.create(
-                shared,
-                this::routes,
-                () -> cluster.bug().tracksStaleOwners() ? reports.staleness(node.view()) : Map.of(),
-                bucket -> Spread.APART,
-                range -> null,
-                this::submit));
+                new Listings.Setup(
+                    shared,
+                    this::routes,
+                    () ->
+                        cluster.bug().tracksStaleOwners()
+                            ? reports.staleness(node.view())
+                            : Map.of(),
+                    bucket -> Spread.APART,
+                    range -> null,
+                    this::submit)));
     DeletionRunner.Access access =
         new DeletionRunner.Access(
             request ->

@@ -326,12 +326,13 @@ final class DataWiring {
       ActorContext<?> guardian, NodeStorage storage, Supplier<ClusterView> views) {
     Behavior<Listings.Submit> pages =
         Listings.create(
-            shared,
-            routes::all,
-            () -> reports.staleness(views.get()),
-            bucket -> buckets.propertiesOf(bucket).spread(),
-            engines.leaders()::of,
-            this::submit);
+            new Listings.Setup(
+                shared,
+                routes::all,
+                () -> reports.staleness(views.get()),
+                bucket -> buckets.propertiesOf(bucket).spread(),
+                engines.leaders()::of,
+                this::submit));
     Behavior<RowLister.Command> rows =
         RowLister.create(
             shared.clock(),

@@ -185,18 +185,19 @@ public final class Node extends AbstractBehavior<Node.Command> {
     ActorRef<SettingsKeeper.Command> settingsKeeper =
         context.spawn(
             SettingsKeeper.create(
-                directory,
-                replicator.narrow(),
-                (scope, values) -> {
-                  if (scope.equals(SettingsTable.NODES)) {
-                    runtimeSettings.publish(values);
-                  } else {
-                    snapshot.publish(scope, values);
-                  }
-                },
-                () -> Instant.ofEpochMilli(wiring.clock().ownMillis()),
-                wiring.settings().clock().maxSkew(),
-                () -> pushFactor(board.get())),
+                new SettingsKeeper.Setup(
+                    directory,
+                    replicator.narrow(),
+                    (scope, values) -> {
+                      if (scope.equals(SettingsTable.NODES)) {
+                        runtimeSettings.publish(values);
+                      } else {
+                        snapshot.publish(scope, values);
+                      }
+                    },
+                    () -> Instant.ofEpochMilli(wiring.clock().ownMillis()),
+                    wiring.settings().clock().maxSkew(),
+                    () -> pushFactor(board.get()))),
             "settings-keeper",
             DispatcherSelector.blocking());
     List.of(replicator, membership, keeper, bootstrap, settingsKeeper).forEach(context::watch);

@@ -47,6 +47,11 @@ public final class ControlPlane implements ControlRequests {
     topics.put(topic, answer);
   }
 
+  /** Registers a handler that runs on {@code executor}, and whose result is sent as JSON. */
+  public void on(String topic, Executor executor, Function<String, Object> answer) {
+    on(topic, sent -> CompletableFuture.supplyAsync(() -> Json.text(answer.apply(sent)), executor));
+  }
+
   public void answer(
       ControlMessage.ControlRequest ask, ActorRef<PeerMessage.PeerResponse> replyTo) {
     Function<String, CompletionStage<String>> topic = topics.get(ask.topic());

@@ -109,11 +109,7 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
     }
   }
 
-  private final DataDirectory directory;
-  private final Listener listener;
-  private final InstantSource clock;
-  private final Duration maxSkew;
-  private final Supplier<TimeFactor> pushFactor;
+  private final Setup setup;
   private final TimerScheduler<Command> timers;
   private final ReplicatorClient<Command, SettingsTable> replicator;
   private SettingsTable table;
@@ -121,57 +117,37 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
   private boolean unsaved;
 
   /**
-   * Returns the actor's behavior.
+   * What the keeper needs from the rest of the node.
    *
    * @param maxSkew the tolerated clock skew; a received timestamp that is further in the future
    *     does not advance the actor's hybrid logical clock
    * @param pushFactor extends the time for which a change waits for the other nodes
    */
-  public static Behavior<Command> create(
+  public record Setup(
       DataDirectory directory,
       ActorRef<Replicator.Command> replicator,
       Listener listener,
       InstantSource clock,
       Duration maxSkew,
-      Supplier<TimeFactor> pushFactor) {
+      Supplier<TimeFactor> pushFactor) {}
+
+  /** Returns the actor's behavior. */
+  public static Behavior<Command> create(Setup setup) {
     return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers ->
-                    new SettingsKeeper(
-                        context,
-                        timers,
-                        directory,
-                        replicator,
-                        listener,
-                        clock,
-                        maxSkew,
-                        pushFactor)));
+        context -> Behaviors.withTimers(timers -> new SettingsKeeper(context, timers, setup)));
   }
 
-  private SettingsKeeper(
-      ActorContext<Command> context,
-      TimerScheduler<Command> timers,
-      DataDirectory directory,
-      ActorRef<Replicator.Command> distributedData,
-      Listener listener,
-      InstantSource clock,
-      Duration maxSkew,
-      Supplier<TimeFactor> pushFactor)
+  private SettingsKeeper(ActorContext<Command> context, TimerScheduler<Command> timers, Setup setup)
       throws IOException {
     super(context);
+    this.setup = setup;
     context.setLoggerName(SettingsKeeper.class);
-    this.directory = directory;
-    this.listener = listener;
-    this.clock = clock;
-    this.maxSkew = maxSkew;
-    this.pushFactor = pushFactor;
     this.timers = timers;
-    this.table = load(directory);
+    this.table = load();
     this.replicator =
         new ReplicatorClient<>(
             context,
-            distributedData,
+            setup.replicator(),
             Duration.ofMinutes(
                 // A timeout makes the actor fail, so allow enough time for a very slow machine.
                 10));
@@ -189,12 +165,12 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
         .toList();
   }
 
-  private static SettingsTable load(DataDirectory directory) throws IOException {
-    byte[] saved = directory.settings().orElse(null);
+  private SettingsTable load() throws IOException {
+    byte[] saved = setup.directory().settings().orElse(null);
     try {
       return saved == null ? SettingsTable.EMPTY : SettingsTable.of(saved);
     } catch (MalformedException e) {
-      throw directory.settingsDamaged(e);
+      throw setup.directory().settingsDamaged(e);
     }
   }
 
@@ -278,10 +254,13 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
     // A timestamp that this node drew from a wrong clock must not spread to other scopes.
     long last =
         HybridTime.observe(
-            table.timestamp(scope), lastTimestamp, clock.millis(), maxSkew.toMillis());
+            table.timestamp(scope),
+            lastTimestamp,
+            setup.clock().millis(),
+            setup.maxSkew().toMillis());
     SettingsTable before = table;
     SettingsTable after =
-        table.with(scope, message.changes(), HybridTime.next(last, clock.millis()));
+        table.with(scope, message.changes(), HybridTime.next(last, setup.clock().millis()));
     if (after.size(SettingsTable.NODES) > MAX_SETTINGS) {
       message.replyTo().tell(StatusReply.error(TooManySettingsException.ofNodes(MAX_SETTINGS)));
       return;
@@ -309,7 +288,7 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
             new Replicator.Update<>(
                 new PartKey(SettingsTable.partOf(scope)),
                 SettingsTable.EMPTY,
-                new Replicator.WriteAll(pushFactor.get().dilate(PUSH)),
+                new Replicator.WriteAll(setup.pushFactor().get().dilate(PUSH)),
                 replyTo,
                 known -> known.mergeData(changed)),
         response -> new Pushed(response, changed.values(scope), client));
@@ -357,8 +336,11 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
   private void adopt(String scope) {
     lastTimestamp =
         HybridTime.observe(
-            lastTimestamp, table.timestamp(scope), clock.millis(), maxSkew.toMillis());
-    listener.changed(scope, table.values(scope));
+            lastTimestamp,
+            table.timestamp(scope),
+            setup.clock().millis(),
+            setup.maxSkew().toMillis());
+    setup.listener().changed(scope, table.values(scope));
   }
 
   private void saveSoon(Duration delay) {
@@ -379,7 +361,7 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
   }
 
   private void save() throws IOException {
-    directory.keepSettings(table.toBytes());
+    setup.directory().keepSettings(table.toBytes());
     unsaved = false;
   }
 }

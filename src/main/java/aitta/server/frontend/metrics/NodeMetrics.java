@@ -7,15 +7,12 @@ import aitta.core.request.Request;
 import aitta.server.frontend.http.request.RequestKind;
 import aitta.server.frontend.http.request.Telemetry;
 import aitta.server.frontend.redis.RedisTraffic;
-import aitta.server.frontend.redis.RedisTraffic.Result;
 import aitta.server.frontend.redis.command.CommandFamily;
 import aitta.server.support.metrics.MetricsHistory;
 import aitta.server.support.metrics.ScrapeBuilder;
 import aitta.server.support.security.Credentials;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
@@ -26,12 +23,10 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
 
 /**
@@ -43,7 +38,6 @@ public final class NodeMetrics implements Telemetry, RedisTraffic.Meter, AutoClo
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final JvmGcMetrics gc = new JvmGcMetrics();
   private final RequestMeters requests = new RequestMeters(registry);
-  private final CommandMeters commands = new CommandMeters(registry);
   private final Counter droppedWrites =
       Counter.builder("aitta.writes.dropped")
           .description("Writes that admission control refused before they started")
@@ -106,7 +100,7 @@ public final class NodeMetrics implements Telemetry, RedisTraffic.Meter, AutoClo
 
   @Override
   public void ended(CommandFamily family, RedisTraffic.Result result, long nanos) {
-    commands.ended(family, result, nanos);
+    requests.command(family, result).record(nanos, TimeUnit.NANOSECONDS);
   }
 
   @Override
@@ -140,41 +134,5 @@ public final class NodeMetrics implements Telemetry, RedisTraffic.Meter, AutoClo
   public void close() {
     gc.close();
     registry.close();
-  }
-
-  /**
-   * The latency timers of Redis commands, created on first use for each command family and result.
-   */
-  static final class CommandMeters {
-    private static final int RESULTS = Result.values().length;
-
-    private final MeterRegistry registry;
-    private final AtomicReferenceArray<Timer> timers =
-        new AtomicReferenceArray<>(CommandFamily.values().length * RESULTS);
-
-    CommandMeters(MeterRegistry registry) {
-      this.registry = registry;
-      timer(CommandFamily.STRING, Result.DONE); // Export the metric before the first command.
-    }
-
-    void ended(CommandFamily family, Result result, long nanos) {
-      timer(family, result).record(nanos, TimeUnit.NANOSECONDS);
-    }
-
-    private Timer timer(CommandFamily family, Result result) {
-      int index = family.ordinal() * RESULTS + result.ordinal();
-      Timer timer = timers.get(index);
-      if (timer == null) {
-        timer =
-            Timer.builder("aitta.redis.commands")
-                .description("Time from a complete command to its reply")
-                .tag("family", family.label())
-                .tag("result", result.name().toLowerCase(Locale.ROOT))
-                .serviceLevelObjectives(RequestMeters.LATENCIES)
-                .register(registry); // Micrometer returns the existing timer if two threads race.
-        timers.set(index, timer);
-      }
-      return timer;
-    }
   }
 }

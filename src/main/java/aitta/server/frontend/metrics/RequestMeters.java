@@ -3,6 +3,8 @@ package aitta.server.frontend.metrics;
 import aitta.core.request.Outcome;
 import aitta.core.request.Request;
 import aitta.server.frontend.http.request.RequestKind;
+import aitta.server.frontend.redis.RedisTraffic;
+import aitta.server.frontend.redis.command.CommandFamily;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -40,6 +42,8 @@ final class RequestMeters {
   private static final int FIRST_STATUS = 100;
   private static final int STATUSES = 500;
 
+  private static final int RESULTS = RedisTraffic.Result.values().length;
+
   /** The values of the {@code outcome} tag, in the order of {@link #indexOf}. */
   private static final List<String> OUTCOMES =
       List.of("done", "quorum_not_met", "precondition_failed", "refused");
@@ -49,6 +53,9 @@ final class RequestMeters {
   private final MeterRegistry registry;
   private final AtomicReferenceArray<Timer> timers =
       new AtomicReferenceArray<>(RequestKind.values().length * STATUSES);
+
+  private final AtomicReferenceArray<Timer> commands =
+      new AtomicReferenceArray<>(CommandFamily.values().length * RESULTS);
   private final Counter[][] rounds = new Counter[ROUNDS.size()][OUTCOMES.size()];
   private final DistributionSummary siblings;
   private final DistributionSummary readBytes;
@@ -79,6 +86,7 @@ final class RequestMeters {
             .description("Reads that found a tombstone")
             .register(registry);
     answered(RequestKind.READ, 200); // Export the metric before the first request.
+    command(CommandFamily.STRING, RedisTraffic.Result.DONE);
   }
 
   private DistributionSummary sizes(String kind) {
@@ -107,6 +115,23 @@ final class RequestMeters {
               .serviceLevelObjectives(LATENCIES)
               .register(registry); // Micrometer returns the existing timer if two threads race.
       timers.set(index, timer);
+    }
+    return timer;
+  }
+
+  /** Returns the timer of the Redis commands that have the given family and result. */
+  Timer command(CommandFamily family, RedisTraffic.Result result) {
+    int index = family.ordinal() * RESULTS + result.ordinal();
+    Timer timer = commands.get(index);
+    if (timer == null) {
+      timer =
+          Timer.builder("aitta.redis.commands")
+              .description("Time from a complete command to its reply")
+              .tag("family", family.label())
+              .tag("result", result.name().toLowerCase(Locale.ROOT))
+              .serviceLevelObjectives(LATENCIES)
+              .register(registry);
+      commands.set(index, timer);
     }
     return timer;
   }

@@ -29,10 +29,7 @@ final class ClusterCommands {
     if (!call.session().isClusterPort()) {
       throw new RedisError("ERR This instance has cluster support disabled");
     }
-    String reason = call.store().notReadyBecause();
-    if (reason != null) { // A node that is not ready may not know the other nodes yet.
-      throw new RedisError("LOADING " + reason);
-    }
+    call.requireReady(); // A node that is not ready may not know the other nodes yet.
     return answer.apply(call.session().nodes());
   }
 

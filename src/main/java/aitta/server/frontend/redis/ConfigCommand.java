@@ -94,10 +94,7 @@ final class ConfigCommand {
           "ERR CONFIG SET failed (possibly related to argument 'notify-keyspace-events') - Invalid"
               + " event class character. Use 'Ag$lshzxeKEtmdn'.");
     }
-    String reason = call.store().notReadyBecause();
-    if (reason != null) {
-      throw new RedisError("LOADING " + reason);
-    }
+    call.requireReady();
     Administration administration = call.store().administration();
     return administration
         .changeSettings(Map.of(nameOfKeyEvents(session), letters))

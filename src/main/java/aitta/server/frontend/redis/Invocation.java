@@ -90,6 +90,14 @@ final class Invocation extends Arguments {
     return runner.store();
   }
 
+  /** Fails with {@code LOADING} unless the node is ready. */
+  void requireReady() {
+    String reason = store().notReadyBecause();
+    if (reason != null) {
+      throw new RedisError("LOADING " + reason);
+    }
+  }
+
   ConnectionMemory memory() {
     return loan.connection();
   }

@@ -48,10 +48,7 @@ final class SentinelCommands {
     if (subcommand.equals("HELP")) {
       return Reply.all(HELP.stream().map(Reply::simple).toList());
     }
-    String notReady = call.store().notReadyBecause();
-    if (notReady != null) {
-      throw new RedisError("LOADING " + notReady);
-    }
+    call.requireReady();
     String name = call.sentinel().masterName();
     if (call.size() == 3 && !call.text(2).equals(name)) {
       if (subcommand.equals("GET-MASTER-ADDR-BY-NAME")) {

@@ -1,6 +1,5 @@
 package aitta.server.store.activity;
 
-import aitta.api.Json;
 import aitta.api.SlowReport;
 import aitta.api.TopReport;
 import aitta.core.model.Key;
@@ -10,7 +9,6 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -35,17 +33,8 @@ public final class ActivityReports {
       ControlPlane control, Activity own, ToIntFunction<Key> rangeOf, Executor executor) {
     this.control = control;
     this.executor = executor;
-    control.on(
-        TOP,
-        order ->
-            CompletableFuture.supplyAsync(
-                () -> Json.text(own.traffic().top(TopReport.Order.valueOf(order), rangeOf)),
-                executor));
-    control.on(
-        SLOW,
-        none ->
-            CompletableFuture.supplyAsync(
-                () -> Json.text(new SlowReport(own.slow().entries(), List.of())), executor));
+    control.on(TOP, executor, order -> own.traffic().top(TopReport.Order.valueOf(order), rangeOf));
+    control.on(SLOW, executor, none -> new SlowReport(own.slow().entries(), List.of()));
   }
 
   /** Returns the traffic of the whole cluster, with at most {@code limit} entries per list. */

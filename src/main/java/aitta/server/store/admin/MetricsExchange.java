@@ -5,7 +5,6 @@ import aitta.api.MetricsReport;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.control.ControlPlane;
 import aitta.server.cluster.request.NodeReply;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.IntFunction;
@@ -27,11 +26,7 @@ public final class MetricsExchange {
    */
   public MetricsExchange(ControlPlane control, IntFunction<MetricsReport> own, Executor blocking) {
     this.control = control;
-    control.on(
-        TOPIC,
-        count ->
-            CompletableFuture.supplyAsync(
-                () -> Json.text(own.apply(Integer.parseInt(count))), blocking));
+    control.on(TOPIC, blocking, count -> own.apply(Integer.parseInt(count)));
   }
 
   CompletionStage<NodeReply<MetricsReport>> of(NodeId node, int count) {

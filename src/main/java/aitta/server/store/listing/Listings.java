@@ -44,33 +44,16 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
   /** Requests one page of a listing. */
   public record Submit(ListRequest request, ActorRef<ListOutcome> replyTo) {}
 
-  private final SharedContext shared;
-  private final Supplier<List<Route>> routes;
-  private final Supplier<Map<NodeId, Long>> lacking;
-  private final Function<String, Spread> spreads;
-  private final IntFunction<@Nullable NodeId> leaders;
-  private final Function<Request, CompletionStage<Outcome>> submit;
+  private final Setup setup;
   private final Map<ActorRef<?>, Integer> running = new HashMap<>(); // the weight of each page
 
-  private Listings(
-      ActorContext<Submit> context,
-      SharedContext shared,
-      Supplier<List<Route>> routes,
-      Supplier<Map<NodeId, Long>> lacking,
-      Function<String, Spread> spreads,
-      IntFunction<@Nullable NodeId> leaders,
-      Function<Request, CompletionStage<Outcome>> submit) {
+  private Listings(ActorContext<Submit> context, Setup setup) {
     super(context);
-    this.shared = shared;
-    this.routes = routes;
-    this.lacking = lacking;
-    this.spreads = spreads;
-    this.leaders = leaders;
-    this.submit = submit;
+    this.setup = setup;
   }
 
   /**
-   * Creates the actor's behavior.
+   * What the listings need from the rest of the node.
    *
    * @param routes supplies the current routes of all ranges, in ring order
    * @param lacking supplies the number of acknowledged versions that each node is known to be
@@ -80,15 +63,17 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
    * @param leaders returns the last known leader of a range, or null
    * @param submit executes the read of one key
    */
-  public static Behavior<Submit> create(
+  public record Setup(
       SharedContext shared,
       Supplier<List<Route>> routes,
       Supplier<Map<NodeId, Long>> lacking,
       Function<String, Spread> spreads,
       IntFunction<@Nullable NodeId> leaders,
-      Function<Request, CompletionStage<Outcome>> submit) {
-    return Behaviors.setup(
-        context -> new Listings(context, shared, routes, lacking, spreads, leaders, submit));
+      Function<Request, CompletionStage<Outcome>> submit) {}
+
+  /** Creates the actor's behavior. */
+  public static Behavior<Submit> create(Setup setup) {
+    return Behaviors.setup(context -> new Listings(context, setup));
   }
 
   @Override
@@ -115,13 +100,13 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
     ListingRound.Plan plan =
         new ListingRound.Plan(request.from(), request.limit(), request.maxBytes());
     String bucket = request.bucket();
-    Spread spread = bucket == null ? Spread.APART : spreads.apply(bucket);
+    Spread spread = bucket == null ? Spread.APART : setup.spreads().apply(bucket);
     boolean ledOnly = spread != Spread.APART;
     ActorRef<?> page =
         getContext()
             .spawnAnonymous(
                 PageCoordinator.create(
-                    shared,
+                    setup.shared(),
                     request,
                     ledOnly,
                     () ->
@@ -131,7 +116,7 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
                                 ? leadersFirst(Objects.requireNonNull(bucket), spread)
                                 : owners(request.r()),
                             request::keyOf),
-                    submit,
+                    setup.submit(),
                     message.replyTo()));
     running.put(page, weight);
     getContext().watch(page);
@@ -149,14 +134,15 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
    * other range.
    */
   private List<ListingRound.RangeOwners> leadersFirst(String bucket, Spread spread) {
-    List<Route> all = routes.get();
+    List<Route> all = setup.routes().get();
     Set<Integer> its = Set.copyOf(spread.rangesOf(bucket, all.size()));
     return all.stream()
         .map(
             route ->
                 ListingRound.RangeOwners.of(
                     route,
-                    Comparator.comparing(owner -> !owner.equals(leaders.apply(route.range()))),
+                    Comparator.comparing(
+                        owner -> !owner.equals(setup.leaders().apply(route.range()))),
                     its.contains(route.range()) ? 1 : 0))
         .toList();
   }
@@ -166,11 +152,11 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
    * node, and then to its region.
    */
   private List<ListingRound.RangeOwners> owners(ConsistencyLevel r) {
-    Map<NodeId, Long> lacks = lacking.get();
+    Map<NodeId, Long> lacks = setup.lacking().get();
     Comparator<NodeId> order =
         Comparator.comparing((NodeId owner) -> lacks.getOrDefault(owner, 0L))
-            .thenComparing(owner -> !owner.equals(shared.self()));
-    return routes.get().stream()
+            .thenComparing(owner -> !owner.equals(setup.shared().self()));
+    return setup.routes().get().stream()
         .map(
             route ->
                 ListingRound.RangeOwners.of(

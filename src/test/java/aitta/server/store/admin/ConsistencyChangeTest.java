@@ -110,12 +110,13 @@ class ConsistencyChangeTest {
               kit.system(),
               kit.spawn(
                   SettingsKeeper.create(
-                      directory,
-                      DistributedData.get(kit.system()).replicator(),
-                      snapshot::publish,
-                      Clock.systemUTC(),
-                      Duration.ofMinutes(1),
-                      () -> TimeFactor.ONE)),
+                      new SettingsKeeper.Setup(
+                          directory,
+                          DistributedData.get(kit.system()).replicator(),
+                          snapshot::publish,
+                          Clock.systemUTC(),
+                          Duration.ofMinutes(1),
+                          () -> TimeFactor.ONE))),
               snapshot,
               TestLimits.FACTOR);
       // Wait until the settings have loaded.

@@ -80,12 +80,13 @@ class ListingsTest {
     var listings =
         kit.spawn(
             Listings.create(
-                new SharedContext(clock, new Random(), peers, null),
-                () -> List.of(route),
-                () -> lacking,
-                bucket -> Spread.APART,
-                range -> null,
-                request -> null));
+                new Listings.Setup(
+                    new SharedContext(clock, new Random(), peers, null),
+                    () -> List.of(route),
+                    () -> lacking,
+                    bucket -> Spread.APART,
+                    range -> null,
+                    request -> null)));
     CompletableFuture<ListOutcome> outcome = new CompletableFuture<>();
     var request = new ListRequest(ListRequest.Show.KEYS, "", "", 10, 1 << 20, false, timeout);
     listings.tell(new Listings.Submit(request, DirectRef.of(outcome::complete)));

@@ -72,12 +72,13 @@ class StrongListingsTest {
     ListRequest request = new ListRequest(show, "seats\0", "", 10, 1 << 20, false, timeout);
     kit.spawn(
             Listings.create(
-                new SharedContext(clock, new Random(1), peers, null),
-                () -> routes,
-                Map::of,
-                bucket -> spread,
-                range -> null,
-                any -> null))
+                new Listings.Setup(
+                    new SharedContext(clock, new Random(1), peers, null),
+                    () -> routes,
+                    Map::of,
+                    bucket -> spread,
+                    range -> null,
+                    any -> null)))
         .tell(new Listings.Submit(request, DirectRef.of(outcome::complete)));
     return time.get(outcome);
   }
