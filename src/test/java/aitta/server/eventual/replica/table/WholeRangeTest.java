@@ -683,6 +683,25 @@ class WholeRangeTest extends ReplicaFixture {
     assertThat(Writes.values(replica.fetch(KEY))).containsExactly("journalled");
   }
 
+  @Test
+  void tableThatLostItsHeadKeepsItsKeysButIsReliableForNone() {
+    get(replica.assign(Writes.put(KEY, "deleted")).stored());
+    get(replica.assign(Writes.delete(KEY)).stored());
+    apply(1, awaitDead());
+    get(replica.assign(Writes.put(OTHER, "old")).stored());
+    get(replica.assign(Writes.put(OTHER, "new")).stored());
+    List<String> rows = rowsOutsideOfTheHead();
+    system.close();
+    StoreDamage.destroyMark(dir.resolve("state"), TABLE);
+    system = TestSystem.real(dir);
+    replica = ReplicaUnderTest.lost(system);
+    gathered();
+
+    assertThat(replica.replica().status().unreliableRows()).isEqualTo(Holes.ALL);
+    assertThat(replica.replica().status().collections()).isOne();
+    assertThat(rowsOutsideOfTheHead()).isEqualTo(rows);
+  }
+
   private void destroyIndexesAndKeys() {
     byte[] index = RowNames.leafIndexRow(0, new byte[0]);
     StoreDamage.destroy(system.store(), TABLE, new Holes.Span(index, RowNames.ACCEPTOR));
