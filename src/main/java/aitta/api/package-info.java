@@ -9,4 +9,7 @@
  * <p>The Dynamo paper defines only {@code get()} and {@code put()} with a context (section 4.1).
  * The way in which contexts, conflicts and quorums map to HTTP is specific to Aitta.
  */
+@NullMarked
 package aitta.api;
+
+import org.jspecify.annotations.NullMarked;

@@ -30,4 +30,7 @@
  * between. Where this matters, write {@link aitta.client.WriteOptions#after with a context}: a late
  * attempt then becomes a sibling, and nothing is lost.
  */
+@NullMarked
 package aitta.client;
+
+import org.jspecify.annotations.NullMarked;

@@ -140,7 +140,7 @@ public final class ReplicasCommand extends ClientSubcommand {
             .add("PLANNED", node -> node.rangesPlanned())
             .add("SIZE", node -> StatusCommand.size(node.bytes(), forPeople))
             .add("PLANNED-SIZE", node -> StatusCommand.size(node.bytesPlanned(), forPeople))
-            .report(latest));
+            .report(latest()));
     if (forPeople) {
       latest().heldUpBy().forEach(node -> printf("%n%s%n", node.describeMoves()));
     }

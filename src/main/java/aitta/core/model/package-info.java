@@ -8,4 +8,7 @@
  * <p>As in Dynamo (DeCandia et al., SOSP 2007), sections 4.1 and 6.2, keys are hashed to 128 bits
  * with MD5, and the ring is divided into Q fixed, equal-sized ranges (strategy 3).
  */
+@NullMarked
 package aitta.core.model;
+
+import org.jspecify.annotations.NullMarked;

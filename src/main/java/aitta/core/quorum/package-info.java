@@ -25,7 +25,4 @@
  * through A. A learns from B that b1 covers a1, so the new version replaces both. If no owner
  * supplies the history, the write replaces only b1, and A shows a1 until it is repaired.
  */
-@NullMarked
 package aitta.core.quorum;
-
-import org.jspecify.annotations.NullMarked;

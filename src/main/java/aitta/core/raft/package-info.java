@@ -42,7 +42,4 @@
  *       represents the entries that it has lost.
  * </ul>
  */
-@NullMarked
 package aitta.core.raft;
-
-import org.jspecify.annotations.NullMarked;

@@ -5,7 +5,4 @@
  * <p>Invariant: a request carries everything it depends on, including the bucket's properties, so
  * that every node interprets it the same way.
  */
-@NullMarked
 package aitta.core.request;
-
-import org.jspecify.annotations.NullMarked;

@@ -59,7 +59,4 @@
  *       does not count for strict reads.
  * </ul>
  */
-@NullMarked
 package aitta.core.ring;
-
-import org.jspecify.annotations.NullMarked;

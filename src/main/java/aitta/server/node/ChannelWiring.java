@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the Redis pub/sub channels. If access control is enabled, each database has its own
@@ -59,7 +60,7 @@ final class ChannelWiring {
    * a restart can be detected. The result is cached until the cluster view changes.
    */
   private static final class ReachablePeers implements Supplier<Map<NodeId, Long>> {
-    private record Known(ClusterView view, Map<NodeId, Long> starts) {}
+    private record Known(@Nullable ClusterView view, Map<NodeId, Long> starts) {}
 
     private final Supplier<ClusterView> views;
     private volatile Known known = new Known(null, Map.of());

@@ -28,6 +28,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
@@ -43,6 +44,7 @@ import org.apache.pekko.actor.setup.Setup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The component of a node that stores data. It opens the storage immediately, and starts the actors
@@ -74,10 +76,10 @@ public final class DataPlane implements Part {
   private final ScheduledExecutorService scrubThread =
       new ScheduledThreadPoolExecutor(
           1, Daemons.named("aitta-scrub"), new ThreadPoolExecutor.DiscardPolicy());
-  private DataWiring.Network network;
-  private volatile DataWiring actors;
+  private DataWiring.@Nullable Network network;
+  private volatile @Nullable DataWiring actors;
   private List<Cancellable> timers = List.of();
-  private volatile SpaceKeeper space;
+  private volatile @Nullable SpaceKeeper space;
 
   /**
    * Opens the storage. The actors are created later, by {@link #start}.
@@ -126,7 +128,7 @@ public final class DataPlane implements Part {
             storage.manifest(),
             journal,
             checkpointer,
-            () -> actors.local().router().statistics().repairing());
+            () -> Objects.requireNonNull(actors).local().router().statistics().repairing());
     Scrubber scrubber =
         new Scrubber(
             context.directory(),
@@ -135,7 +137,15 @@ public final class DataPlane implements Part {
             settings.storage().scrubBytesPerSecond(),
             clock::ownMillis);
     DataWiring started =
-        new DataWiring(guardian, context, network, storage, clock, activity, scrubber, metrics);
+        new DataWiring(
+            guardian,
+            context,
+            Objects.requireNonNull(network),
+            storage,
+            clock,
+            activity,
+            scrubber,
+            metrics);
     actors = started;
     storeServices.set(started.storeServices());
     adminServices.set(started.adminServices());
@@ -182,7 +192,7 @@ public final class DataPlane implements Part {
   /** Sends this node's status report, with the alerts that only this node can raise. */
   private void report(NodeContext context) {
     String self = settings.node().id().value();
-    List<Alert> alerts = new ArrayList<>(actors.backups().alerts());
+    List<Alert> alerts = new ArrayList<>(Objects.requireNonNull(actors).backups().alerts());
     alerts.addAll(credentials.alerts(self, Instant.now()));
     alerts.addAll(actors.scrubber().alerts());
     clock.alert(self).ifPresent(alerts::add);
@@ -196,7 +206,7 @@ public final class DataPlane implements Part {
 
   private void checkStorageHealth(NodeContext context, JournalMonitor journal) {
     storage.disk().checkFreeSpace();
-    storage.store().holes().keySet().forEach(actors::damageFound);
+    storage.store().holes().keySet().forEach(Objects.requireNonNull(actors)::damageFound);
     if (storage.tables().recordCorruption()) {
       restart(context, "corrupt files must be removed from the storage");
     } else if (storage.disk().needsReopen()) {
@@ -211,7 +221,7 @@ public final class DataPlane implements Part {
   }
 
   /** Returns the components that work on the data, or null if the node has no ring yet. */
-  DataWiring actors() {
+  @Nullable DataWiring actors() {
     return actors;
   }
 

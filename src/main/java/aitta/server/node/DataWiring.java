@@ -91,6 +91,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -104,6 +105,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Connects the storage engines of {@link EngineWiring} to RocksDB and Artery, and creates the
@@ -142,7 +144,7 @@ final class DataWiring {
   private final MetricsExchange metricsExchange;
   private final ReplicaReports replicaReports;
   private final ActivityReports activityReports;
-  private final Backups backups;
+  private final @Nullable Backups backups;
   private final Scrubs scrubs;
 
   /**
@@ -509,7 +511,7 @@ final class DataWiring {
         repairs,
         replicaReports,
         activityReports,
-        backups,
+        Objects.requireNonNull(backups),
         scrubs,
         metricsExchange);
   }
@@ -587,7 +589,7 @@ final class DataWiring {
   }
 
   Backups backups() {
-    return backups;
+    return Objects.requireNonNull(backups);
   }
 
   /** Makes the replica that owns a table look at its holes. The hint store polls for its own. */

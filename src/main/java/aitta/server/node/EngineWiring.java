@@ -27,11 +27,13 @@ import aitta.server.strong.table.LostRaftLogs;
 import aitta.server.support.concurrent.Spawner;
 import aitta.server.support.memory.Accounts;
 import aitta.server.support.throttle.ResponseThrottle;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates and connects both storage engines: the replicas, the hint store, the coordinators, and
@@ -48,7 +50,7 @@ public final class EngineWiring {
   private final RepairWiring repair;
 
   // The replicas start before this field is set, and read it on their own threads.
-  private volatile RaftRouter logs;
+  private volatile @Nullable RaftRouter logs;
 
   /** Starts all actors. Call this constructor in the actor that {@code setup} names as guardian. */
   public EngineWiring(EngineSetup setup) {
@@ -103,7 +105,8 @@ public final class EngineWiring {
             () -> local.hintStatistics().bytes() < setup.limits().hints().maxBytes() / 2,
             new CoordinatorStatistics(),
             setup.limits().accounts()),
-        new LeaderCache(shared.owners().ranges(), logs.states()::confirmation));
+        new LeaderCache(
+            shared.owners().ranges(), Objects.requireNonNull(logs).states()::confirmation));
   }
 
   /**
@@ -117,7 +120,7 @@ public final class EngineWiring {
     return new PeerRequests.DataParts(
         setup.shared().owners().ranges(),
         local.router(),
-        logs,
+        Objects.requireNonNull(logs),
         local.hints(),
         engines::accept,
         repair.answers(),
@@ -140,7 +143,7 @@ public final class EngineWiring {
   }
 
   public RaftRouter logs() {
-    return logs;
+    return Objects.requireNonNull(logs);
   }
 
   /** Returns the Raft logs that may have lost entries or votes. */

@@ -36,10 +36,12 @@ import aitta.server.support.memory.Permit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the actors that store the data of eventual buckets on this node: one replica per range,
@@ -57,7 +59,7 @@ public final class EventualWiring {
   private final ReplicaSetup replicaSetup;
   private final ChangeSignals signals = new ChangeSignals();
   private final HintStatistics hintStatistics = new HintStatistics();
-  private volatile ActorRef<HintedHandoff.Command> hints; // null until startHints is called
+  private volatile @Nullable ActorRef<HintedHandoff.Command> hints;
 
   /**
    * Starts the replicas.
@@ -146,7 +148,7 @@ public final class EventualWiring {
   }
 
   private void tellHints(HintedHandoff.Command message) {
-    hints.tell(message);
+    Objects.requireNonNull(hints).tell(message);
   }
 
   public ReplicaRouter router() {
@@ -164,7 +166,7 @@ public final class EventualWiring {
   }
 
   ActorRef<HintedHandoff.Command> hints() {
-    return hints;
+    return Objects.requireNonNull(hints);
   }
 
   RowCache rowCache() {

@@ -20,6 +20,7 @@ import aitta.server.support.metrics.MetricsHistory;
 import aitta.server.support.security.Protection;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,6 +29,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.jspecify.annotations.Nullable;
 
 /** Starts and stops the HTTP and Redis servers, and connects them to the {@link Store}. */
 public final class FrontEnds implements Part {
@@ -36,11 +38,11 @@ public final class FrontEnds implements Part {
   private static final Duration HEAD_TIMEOUT = Duration.ofSeconds(3);
 
   private final Settings settings;
-  private final Supplier<DataPlane> dataPlane;
+  private final Supplier<@Nullable DataPlane> dataPlane;
   private final NodeMetrics metrics;
   private final Protection protection;
-  private volatile HttpServer http;
-  private volatile RedisPorts redis;
+  private volatile @Nullable HttpServer http;
+  private volatile @Nullable RedisPorts redis;
 
   /**
    * Creates the front ends without starting them.
@@ -49,7 +51,7 @@ public final class FrontEnds implements Part {
    */
   public FrontEnds(
       Settings settings,
-      Supplier<DataPlane> dataPlane,
+      Supplier<@Nullable DataPlane> dataPlane,
       NodeMetrics metrics,
       Protection protection) {
     this.settings = settings;
@@ -119,14 +121,20 @@ public final class FrontEnds implements Part {
             bound -> {
               redis = bound;
               metrics.observe(
-                  () -> new NodeScrapeBuilder(node, http, redis.traffic(), system, data),
+                  () ->
+                      new NodeScrapeBuilder(
+                          node,
+                          Objects.requireNonNull(http),
+                          Objects.requireNonNull(redis).traffic(),
+                          system,
+                          data),
                   system.dispatchers().lookup(DispatcherSelector.blocking()));
               Supervision.every(system, MetricsHistory.INTERVAL, metrics::remember);
               return Done.getInstance();
             });
   }
 
-  private static List<NodeId> leaders(DataWiring data) {
+  private static List<NodeId> leaders(@Nullable DataWiring data) {
     return data == null ? List.of() : data.leadership().ofAllRanges();
   }
 

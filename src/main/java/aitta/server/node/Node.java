@@ -35,6 +35,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -54,6 +55,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -197,7 +199,7 @@ public final class Node extends AbstractBehavior<Node.Command> {
                     },
                     () -> Instant.ofEpochMilli(wiring.clock().ownMillis()),
                     wiring.settings().clock().maxSkew(),
-                    () -> pushFactor(board.get()))),
+                    () -> pushFactor(Objects.requireNonNull(board.get())))),
             "settings-keeper",
             DispatcherSelector.blocking());
     List.of(replicator, membership, keeper, bootstrap, settingsKeeper).forEach(context::watch);
@@ -254,7 +256,7 @@ public final class Node extends AbstractBehavior<Node.Command> {
         .build();
   }
 
-  private void start(Part part, String name, Command started) {
+  private void start(Part part, String name, @Nullable Command started) {
     CompletionStage<Done> stage = Stages.start(() -> part.start(getContext(), node));
     ActorRef<Command> self = getContext().getSelf();
     stage.whenComplete(

@@ -36,6 +36,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the metrics of a running node's components for one scrape. Components that have not started
@@ -113,7 +114,7 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
     gauge("aitta_storage_unreadable", "Files and tables to be repaired", scrub.unreadable().size());
   }
 
-  private static double seconds(Duration age) {
+  private static double seconds(@Nullable Duration age) {
     return age == null ? Double.NaN : age.toMillis() / 1000.0;
   }
 

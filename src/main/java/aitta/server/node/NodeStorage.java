@@ -36,6 +36,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -48,6 +49,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.setup.Setup;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,7 +72,7 @@ final class NodeStorage implements EngineDisk {
   private final Map<Integer, TableId> logTables = new ConcurrentHashMap<>();
   // Once the replay has succeeded, each event is applied to its table before it is acknowledged.
   private volatile boolean isJournalApplied;
-  private volatile PeerPositionsFile positionsFile; // null until the engines have started
+  private volatile @Nullable PeerPositionsFile positionsFile; // null until the engines have started
 
   /** Opens the tables in the data directory. */
   NodeStorage(Settings settings, DataDirectory directory) {
@@ -250,7 +252,7 @@ final class NodeStorage implements EngineDisk {
 
   /** Saves the positions of other owners' replicas. Call this only after the engines started. */
   void savePeerPositions() {
-    positionsFile.save();
+    Objects.requireNonNull(positionsFile).save();
   }
 
   @Override

@@ -6,6 +6,7 @@ import aitta.server.support.config.Settings;
 import aitta.server.support.security.AuditLog;
 import aitta.server.support.security.Credentials;
 import aitta.server.support.security.Protection;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
@@ -38,11 +39,15 @@ public record Parts(
     return new Parts(
         (settings, directory) -> {
           kept.compareAndSet(null, new NodeMetrics(settings.log().slowRequest(), credentials));
-          return new FrontEnds(settings, made::get, kept.get(), protection);
+          return new FrontEnds(settings, made::get, Objects.requireNonNull(kept.get()), protection);
         },
         (settings, directory) -> {
           DataPlane dataPlane =
-              new DataPlane(settings, directory, credentials, last -> kept.get().history(last));
+              new DataPlane(
+                  settings,
+                  directory,
+                  credentials,
+                  last -> Objects.requireNonNull(kept.get()).history(last));
           made.set(dataPlane);
           return dataPlane;
         },

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the replay of the event journal at startup. Until the replay is complete, tables may lack
@@ -87,7 +88,7 @@ public final class StartupReplay {
    * Returns the local table from which to list a range's keys, or null if the listing must ask
    * another owner of the range.
    */
-  TableId listedTable(int range) {
+  @Nullable TableId listedTable(int range) {
     return hasEnded ? local.router().statistics().tableOf(range, owners.self()) : null;
   }
 }

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -90,7 +91,7 @@ public final class Checkpointer {
     LOG.info("Checkpoint flushed {} tables; the event journal had {} bytes", tables, bytes);
   }
 
-  private void deleted(TableId table, long seqNr, Throwable failure) {
+  private void deleted(TableId table, long seqNr, @Nullable Throwable failure) {
     if (failure == null) {
       deletedTo.put(table, seqNr);
     } else {

@@ -12,6 +12,7 @@ import aitta.server.persistence.state.table.TableMark;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -182,7 +183,7 @@ public final class EventSourcedTable<S> {
           }
           handledSeqNr = seqNr;
           state.set(handler.apply(state.get(), type.cast(event)));
-          commit(state.get());
+          commit(Objects.requireNonNull(state.get()));
           return true;
         });
   }

@@ -49,7 +49,6 @@ final class CollectionPass {
    *
    * @param number the sequence number of the first round
    * @param keys the first page
-   * @param next the position of the second page, or null if there is none
    * @param rounds creates a round from its number and its keys
    * @param mayAddPage whether there is memory for another page
    */
@@ -126,11 +125,7 @@ final class CollectionPass {
     return KeyIndex.hash(RowNames.of(key.key()), key.digest());
   }
 
-  /**
-   * Handles the response to {@link ListPage}.
-   *
-   * @param following the position of the following page, or null if there is none
-   */
+  /** Handles the response to {@link ListPage}. */
   Step listed(List<DeadKey> keys, byte @Nullable [] following) {
     if (!isSettled) {
       next = following;

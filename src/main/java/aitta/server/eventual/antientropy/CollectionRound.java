@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine of one round of tombstone garbage collection in a range. Not thread-safe.
@@ -55,9 +56,8 @@ final class CollectionRound {
    * The round of tombstone garbage collection has finished.
    *
    * @param keys number of keys removed
-   * @param why reason for the failure; null on success
    */
-  record End(int keys, String why) implements Step {}
+  record End(int keys, @Nullable String why) implements Step {}
 
   private enum Wait implements Step {
     INSTANCE

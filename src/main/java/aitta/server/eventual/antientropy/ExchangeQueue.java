@@ -6,6 +6,7 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Queues anti-entropy exchanges and limits how many run concurrently. Exchanges for replicas that
@@ -35,7 +36,7 @@ final class ExchangeQueue {
    * Removes the next exchange from the queue and marks it as running. Returns null if no exchange
    * may start now.
    */
-  Task next() {
+  @Nullable Task next() {
     if (running.size() >= concurrency.getAsInt()) {
       return null;
     }
@@ -48,7 +49,7 @@ final class ExchangeQueue {
     return next;
   }
 
-  private Task first(boolean catchUp) {
+  private @Nullable Task first(boolean catchUp) {
     for (Iterator<Task> tasks = waiting.iterator(); tasks.hasNext(); ) {
       Task task = tasks.next();
       if (task.catchUp() == catchUp

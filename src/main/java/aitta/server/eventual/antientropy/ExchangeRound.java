@@ -10,7 +10,9 @@ import aitta.server.cluster.peer.message.ReplicaStatus;
 import aitta.server.eventual.antientropy.LeafSearch.KeyDifference;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine of one anti-entropy exchange between two replicas of a range. It compares the
@@ -45,26 +47,26 @@ public final class ExchangeRound {
 
   private final int range;
   private final ExchangeRequests requests = new ExchangeRequests(this::restart);
-  private ReplicaStatus own;
-  private ReplicaStatus peer;
-  private long[] ownBranches;
+  private @Nullable ReplicaStatus own;
+  private @Nullable ReplicaStatus peer;
+  private long @Nullable [] ownBranches;
   // The local replica's incarnation when the walk of the Merkle trees began. It changes if the
   // replica loses data.
   private long ownIncarnation;
   // The local replica's change feed position at the last comparison of Merkle roots.
-  private FeedPosition ownAt;
+  private @Nullable FeedPosition ownAt;
   // The local replica's change feed position when the walk of the Merkle trees began.
-  private FeedPosition ownAtWalkStart;
+  private @Nullable FeedPosition ownAtWalkStart;
   // The peer replica's change feed position when the walk of the Merkle trees began.
-  private FeedPosition peerAtWalkStart;
+  private @Nullable FeedPosition peerAtWalkStart;
   private int comparisons;
   private boolean walked;
-  private LeafSearch search;
+  private @Nullable LeafSearch search;
   private long comparedBefore;
   private long repaired;
-  private RepairBatch repairs;
+  private @Nullable RepairBatch repairs;
   private boolean needsCopy;
-  private RangeCopy copy;
+  private @Nullable RangeCopy copy;
 
   /**
    * Creates an exchange, which begins with {@link #start}.
@@ -142,12 +144,14 @@ public final class ExchangeRound {
     // If the local replica has restarted during the exchange, it may have lost the repairs, so it
     // cannot claim to have the peer's data.
     FeedPosition had =
-        walked && ownAt.start() == ownAtWalkStart.start()
+        walked && ownAt.start() == Objects.requireNonNull(ownAtWalkStart).start()
             ? peerAtWalkStart
             : FeedPosition.BEGINNING;
     requests.requestAny(
         ExchangeSide.PEER,
-        id -> new RangeMessage.Compare(id, range, own, root, ownAt, had),
+        id ->
+            new RangeMessage.Compare(
+                id, range, mine.theirs(), root, mine.at(), Objects.requireNonNull(had)),
         reply -> {
           if (reply instanceof RangeMessage.Compared theirs) {
             compared(theirs);
@@ -170,32 +174,35 @@ public final class ExchangeRound {
       peer = theirs.theirs();
     }
     if (walked
-        && (own.incarnation() != ownIncarnation
-            || theirs.theirs().incarnation() != peer.incarnation())) {
+        && (own().incarnation() != ownIncarnation
+            || theirs.theirs().incarnation() != peer().incarnation())) {
       // A replica has lost data during the exchange, so the repairs may be gone or incomplete.
       requests.end(new ExchangeStep.Failed("one of the replicas was replaced during the exchange"));
       return;
     }
     ReplicaStatus other = theirs.theirs();
-    if (other.collections() > own.collections()) {
-      catchUp(ExchangeSide.OWN, own.collections(), other);
-    } else if (other.collections() < own.collections()) {
-      catchUp(ExchangeSide.PEER, other.collections(), own);
+    if (other.collections() > own().collections()) {
+      catchUp(ExchangeSide.OWN, own().collections(), other);
+    } else if (other.collections() < own().collections()) {
+      catchUp(ExchangeSide.PEER, other.collections(), own());
     } else if (theirs.branches().length == 0) {
-      complete(true, theirs.at(), ownAt);
+      complete(true, theirs.at(), Objects.requireNonNull(ownAt));
     } else if (walked) {
-      boolean isSame = theirs.at().start() == peerAtWalkStart.start();
+      boolean isSame = theirs.at().start() == Objects.requireNonNull(peerAtWalkStart).start();
       // The Merkle roots still differ, because writes arrived during the exchange.
-      complete(false, theirs.at(), isSame ? ownAtWalkStart : FeedPosition.BEGINNING);
+      complete(
+          false,
+          theirs.at(),
+          Objects.requireNonNull(isSame ? ownAtWalkStart : FeedPosition.BEGINNING));
     } else if (needsCopy) {
       needsCopy = false;
-      copy = new RangeCopy(requests, range, own, this::restart);
+      copy = new RangeCopy(requests, range, own(), this::restart);
       copy.resume();
     } else {
       walked = true;
       ownAtWalkStart = ownAt;
       peerAtWalkStart = theirs.at();
-      ownIncarnation = own.incarnation();
+      ownIncarnation = own().incarnation();
       compareBranches(theirs.branches());
     }
   }
@@ -207,18 +214,18 @@ public final class ExchangeRound {
    * have lost its own.
    */
   private void complete(boolean same, FeedPosition peerAt, FeedPosition had) {
-    ExchangeStep.End end = new ExchangeStep.Completed(own, peer, same);
+    ExchangeStep.End end = new ExchangeStep.Completed(own(), peer(), same);
     requests.request(
         ExchangeSide.OWN,
-        id -> new RangeMessage.Compare(id, range, peer, 0, peerAt, had),
+        id -> new RangeMessage.Compare(id, range, peer(), 0, peerAt, had),
         RangeMessage.Compared.class,
         mine -> requests.end(end));
   }
 
   private ExchangeStep.OldReplica oldReplica(ExchangeSide side) {
-    ReplicaStatus old = side == ExchangeSide.OWN ? own : peer;
+    ReplicaStatus old = side == ExchangeSide.OWN ? own() : peer();
     return new ExchangeStep.OldReplica(
-        side, old.incarnation(), Math.max(own.collections(), peer.collections()));
+        side, old.incarnation(), Math.max(own().collections(), peer().collections()));
   }
 
   /**
@@ -267,7 +274,8 @@ public final class ExchangeRound {
   }
 
   private void compareBranches(long[] theirs) {
-    long[] mine = ownBranches.length == 0 ? new long[theirs.length] : ownBranches;
+    long[] mine =
+        Objects.requireNonNull(ownBranches).length == 0 ? new long[theirs.length] : ownBranches;
     int[] differing = IntStream.range(0, theirs.length).filter(i -> mine[i] != theirs[i]).toArray();
     if (mine.length != theirs.length) {
       requests.end(
@@ -325,7 +333,7 @@ public final class ExchangeRound {
 
   private void found(List<KeyDifference> differences) {
     if (differences.isEmpty()) {
-      comparedBefore += search.compared();
+      comparedBefore += Objects.requireNonNull(search).compared();
       search = null;
       compare();
     } else {
@@ -338,13 +346,21 @@ public final class ExchangeRound {
         new RepairBatch(
             requests,
             range,
-            own,
+            own(),
             differences,
             () -> {
-              repaired += repairs.repaired();
+              repaired += Objects.requireNonNull(repairs).repaired();
               repairs = null;
-              search.resume();
+              Objects.requireNonNull(search).resume();
             });
     repairs.resume();
+  }
+
+  private ReplicaStatus own() {
+    return Objects.requireNonNull(own);
+  }
+
+  private ReplicaStatus peer() {
+    return Objects.requireNonNull(peer);
   }
 }

@@ -11,8 +11,10 @@ import java.util.Deque;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the keys of some Merkle tree leaves on both replicas, one page at a time, and collects the
@@ -75,7 +77,7 @@ final class LeafWalk {
    */
   void ask(ExchangeRequests requests, int range, Runnable advanced) {
     for (ExchangeSide side : ExchangeSide.values()) {
-      Cursor cursor = cursors.get(side);
+      Cursor cursor = Objects.requireNonNull(cursors.get(side));
       if (!done && cursor.needsPage()) {
         int[] listed = cursor.leaves;
         byte[] after = cursor.after;
@@ -99,8 +101,8 @@ final class LeafWalk {
   }
 
   private void advance() {
-    Cursor own = cursors.get(ExchangeSide.OWN);
-    Cursor peer = cursors.get(ExchangeSide.PEER);
+    Cursor own = Objects.requireNonNull(cursors.get(ExchangeSide.OWN));
+    Cursor peer = Objects.requireNonNull(cursors.get(ExchangeSide.PEER));
     while (!done && !needsPage()) {
       int order = order(own.keys.peek(), peer.keys.peek());
       KeyHash mine = order <= 0 ? own.keys.poll() : null;
@@ -117,19 +119,21 @@ final class LeafWalk {
    * Compares the next keys of the two replicas. Null means that a replica has no more keys, and
    * sorts last.
    */
-  private static int order(KeyHash own, KeyHash peer) {
+  private static int order(@Nullable KeyHash own, @Nullable KeyHash peer) {
     if (own == null || peer == null) {
       return own == peer ? 0 : own == null ? 1 : -1;
     }
     return ORDER.compare(own, peer);
   }
 
-  private void compare(KeyHash mine, KeyHash theirs) {
+  private void compare(@Nullable KeyHash mine, @Nullable KeyHash theirs) {
     compared++;
     long own = mine == null ? 0 : mine.hash();
     long peer = theirs == null ? 0 : theirs.hash();
     if (own != peer) {
-      found.add(new KeyDifference((mine != null ? mine : theirs).key(), own, peer));
+      found.add(
+          new KeyDifference(
+              Objects.requireNonNull((mine != null ? mine : theirs)).key(), own, peer));
     }
   }
 

@@ -10,6 +10,7 @@ import aitta.server.support.throttle.RateLimiter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -19,6 +20,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The actor that runs one {@link ExchangeRound}. It sends the round's requests to the local replica
@@ -60,9 +62,9 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
   private static final class Call {
     private final ExchangeStep.SendRequest step;
     private final PeerMessage.PeerRequest request; // Each attempt gets a copy with its own id.
-    private SharedTransfers.PieceMemory
+    private SharedTransfers.@Nullable PieceMemory
         memory; // Null unless the request fetches or stores a piece.
-    private Attempt attempt; // Null while the request waits to be sent.
+    private @Nullable Attempt attempt; // Null while the request waits to be sent.
     private int refusals;
 
     private Call(ExchangeStep.SendRequest step) {
@@ -128,9 +130,12 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
   public Receive<Event> createReceive() {
     return newReceiveBuilder()
         .onMessage(Replied.class, this::onReplied)
-        .onMessage(Send.class, message -> send(calls.get(message.tag())))
-        .onMessage(Granted.class, message -> sendNow(calls.get(message.tag())))
-        .onMessage(CheckProgress.class, message -> onCheckProgress(calls.get(message.tag())))
+        .onMessage(Send.class, message -> send(Objects.requireNonNull(calls.get(message.tag()))))
+        .onMessage(
+            Granted.class, message -> sendNow(Objects.requireNonNull(calls.get(message.tag()))))
+        .onMessage(
+            CheckProgress.class,
+            message -> onCheckProgress(Objects.requireNonNull(calls.get(message.tag()))))
         .onSignal(PostStop.class, signal -> onPostStop())
         .build();
   }
@@ -140,7 +145,7 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
    *
    * @param answered the request whose response caused the steps, or null
    */
-  private Behavior<Event> follow(List<ExchangeStep> steps, Call answered) {
+  private Behavior<Event> follow(List<ExchangeStep> steps, @Nullable Call answered) {
     for (ExchangeStep step : steps) {
       if (step instanceof ExchangeStep.End end) {
         return end(end);
@@ -221,7 +226,9 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
     long knownBytes = chargeRateLimit(call, request);
     if (request instanceof RangeMessage.FetchPiece fetch) {
       knownBytes = fetch.maxBytes();
-      request = new RangeMessage.FetchPiece(id, fetch.range(), fetch.after(), call.memory.bytes());
+      request =
+          new RangeMessage.FetchPiece(
+              id, fetch.range(), fetch.after(), Objects.requireNonNull(call.memory).bytes());
     }
     LinkProgress link = transfers.linkTo(nodeOf(call));
     Duration timeout =
@@ -274,7 +281,7 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
     } else if (reply instanceof RangeMessage.Piece piece) {
       long bytes = piece.bytes();
       flight.carriedPiece(bytes, nanos());
-      call.memory.arrived(bytes);
+      Objects.requireNonNull(call.memory).arrived(bytes);
     }
     Behavior<Event> next = follow(round.replied(tag, reply), call);
     calls.remove(tag);
@@ -283,7 +290,7 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
   }
 
   private Behavior<Event> onCheckProgress(Call call) {
-    LinkProgress.Flight flight = call.attempt.flight();
+    LinkProgress.Flight flight = Objects.requireNonNull(call.attempt).flight();
     long leftNanos = flight.remainingNanos(nanos());
     if (call.step.side() == ExchangeSide.PEER && !shared.owners().isReachable(task.peer())) {
       return follow(round.abort("the peer is unreachable"), null);

@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which anti-entropy exchanges each recovering replica needs before it has caught up. Not
@@ -91,7 +92,7 @@ final class RecoveryExchanges {
       long incarnation,
       List<NodeId> owners,
       List<NodeId> members,
-      NodeId predecessor,
+      @Nullable NodeId predecessor,
       Copied copied) {
     private Needs {
       owners = List.copyOf(owners);
@@ -193,7 +194,7 @@ final class RecoveryExchanges {
    * @param others the other owners of the range
    * @param predecessor a former owner that has everything the replica may lack, or null
    */
-  void add(int range, long incarnation, List<NodeId> others, NodeId predecessor) {
+  void add(int range, long incarnation, List<NodeId> others, @Nullable NodeId predecessor) {
     add(range, new Needs(incarnation, others, List.of(), predecessor, Copied.NO));
   }
 
@@ -211,7 +212,8 @@ final class RecoveryExchanges {
    * <p>Suppose that C has joined A and B, and all three directories are copied. A and B need C to
    * confirm that they lost no writes, so C cannot wait for them to count as caught up.
    */
-  void addCopiedNewOwner(int range, long incarnation, List<NodeId> others, NodeId predecessor) {
+  void addCopiedNewOwner(
+      int range, long incarnation, List<NodeId> others, @Nullable NodeId predecessor) {
     add(range, new Needs(incarnation, others, List.of(), predecessor, Copied.NEW_OWNER));
   }
 

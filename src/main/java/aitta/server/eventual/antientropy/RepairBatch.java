@@ -14,6 +14,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Repairs a batch of keys that differ between two replicas. It fetches each key's siblings from
@@ -105,7 +106,7 @@ final class RepairBatch {
       boolean changes = false;
       for (ExchangeSide side : ExchangeSide.values()) {
         if (!of(side, key).includes(joined)) {
-          lacking.get(side).add(new RangeMessage.KeySiblings(key, joined));
+          Objects.requireNonNull(lacking.get(side)).add(new RangeMessage.KeySiblings(key, joined));
           changes = true;
         }
       }
@@ -117,12 +118,16 @@ final class RepairBatch {
   }
 
   private boolean isFetched(KeyDifference one) {
-    boolean own = one.own() == 0 || fetched.get(ExchangeSide.OWN).containsKey(one.key());
-    return own && (one.peer() == 0 || fetched.get(ExchangeSide.PEER).containsKey(one.key()));
+    boolean own =
+        one.own() == 0
+            || Objects.requireNonNull(fetched.get(ExchangeSide.OWN)).containsKey(one.key());
+    return own
+        && (one.peer() == 0
+            || Objects.requireNonNull(fetched.get(ExchangeSide.PEER)).containsKey(one.key()));
   }
 
   private Siblings of(ExchangeSide side, Key key) {
-    return fetched.get(side).getOrDefault(key, Siblings.EMPTY);
+    return Objects.requireNonNull(fetched.get(side)).getOrDefault(key, Siblings.EMPTY);
   }
 
   private void store(ExchangeSide side, List<RangeMessage.KeySiblings> siblings) {

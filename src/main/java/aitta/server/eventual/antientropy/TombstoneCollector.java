@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -32,6 +33,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The actor that garbage-collects deleted and expired keys in the ranges whose first owner is this
@@ -231,7 +233,7 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
     return !owners.of(range).containsAll(owners.ring().target().get(range));
   }
 
-  private ReplicaSummary caughtUpReplica(int range) {
+  private @Nullable ReplicaSummary caughtUpReplica(int range) {
     return replicas.of(range).filter(c -> c.recovery() == RecoveryState.CAUGHT_UP).orElse(null);
   }
 
@@ -275,7 +277,7 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
   }
 
   private void follow(int range, CollectionRound.Step step) {
-    Running one = running.get(range);
+    Running one = Objects.requireNonNull(running.get(range));
     if (step == CollectionRound.WAIT) {
       return;
     }
@@ -319,7 +321,7 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
       ended(range, new CollectionRound.End(0, "the range is about to get a new owner"));
     } else if (paging.contains(range) || paging.size() < backlog.concurrency()) {
       paging.add(range);
-      running.get(range).isListing = true;
+      Objects.requireNonNull(running.get(range)).isListing = true;
       timers.startSingleTimer(new Late(range), new Late(range), RESPONSE_TIMEOUT);
       replicas.deadKeys(range, page.from(), MAX_KEYS, deadKeys);
     } else {
@@ -331,7 +333,7 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
     paging.remove(range);
     while (paging.size() < backlog.concurrency() && !waiting.isEmpty()) {
       int next = waiting.keySet().iterator().next();
-      listPage(next, waiting.remove(next));
+      listPage(next, Objects.requireNonNull(waiting.remove(next)));
     }
   }
 
@@ -360,7 +362,7 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
       int range, Collection<NodeId> nodes, LongFunction<PeerMessage.PeerRequest> message) {
     ActorRef<Command> self = getContext().getSelf();
     timers.startSingleTimer(new Late(range), new Late(range), RESPONSE_TIMEOUT);
-    Running one = running.get(range);
+    Running one = Objects.requireNonNull(running.get(range));
     Map<NodeId, Long> ids = new HashMap<>();
     for (NodeId node : nodes) {
       long id = shared.peers().open(self, (from, reply) -> new Replied(range, from, reply));

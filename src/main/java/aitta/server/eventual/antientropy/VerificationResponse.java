@@ -6,6 +6,7 @@ import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.eventual.replica.table.RowNames;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The response to a restarted node that asks whether this node has ever seen a later state of its
@@ -30,7 +31,7 @@ public record VerificationResponse(int[] confirmed, int[] denied) {
   public static VerificationResponse to(
       List<RangeIncarnation> positions,
       LocalReplicas replicas,
-      Function<Integer, PeerPosition> seen) {
+      Function<Integer, @Nullable PeerPosition> seen) {
     int[] confirmed =
         positions.stream()
             .filter(
@@ -59,7 +60,7 @@ public record VerificationResponse(int[] confirmed, int[] denied) {
         .isPresent();
   }
 
-  private static boolean isTrue(RangeIncarnation position, PeerPosition seen) {
+  private static boolean isTrue(RangeIncarnation position, @Nullable PeerPosition seen) {
     return seen == null
         || seen.incarnation() == position.incarnation() && seen.seqNr() <= position.seqNr();
   }

@@ -35,7 +35,4 @@
  * stores each write as a hint for itself, which counts towards the write quorum, and serves reads
  * from both its replica and its hints.
  */
-@NullMarked
 package aitta.server.eventual.coordinator;
-
-import org.jspecify.annotations.NullMarked;

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -130,7 +131,7 @@ final class HintDeliveries {
    * Records the response to a delivery request. Returns the hint that the request carried, or null
    * if the request was abandoned.
    */
-  HintDelivery.Sent replied(NodeId target, long requestId, boolean isAccepted) {
+  HintDelivery.@Nullable Sent replied(NodeId target, long requestId, boolean isAccepted) {
     HintDelivery delivery = deliveries.get(target);
     return delivery == null ? null : delivery.replied(requestId, isAccepted);
   }
@@ -141,8 +142,7 @@ final class HintDeliveries {
    */
   void resume(NodeId target) {
     HintDelivery delivery = deliveries.get(target);
-    boolean more = delivery != null && delivery.isIdle() && delivery.isUnderWay();
-    if (more && canSendTo(target)) {
+    if (delivery != null && delivery.isIdle() && delivery.isUnderWay() && canSendTo(target)) {
       advance(delivery);
     }
   }

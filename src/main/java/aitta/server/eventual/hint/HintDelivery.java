@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers the hints for one target node in batches, on behalf of {@link HintedHandoff}. The next
@@ -193,7 +194,7 @@ public final class HintDelivery {
    * Records the response to a delivery request. Returns the hint that the request carried, or null
    * if the request was abandoned.
    */
-  Sent replied(long requestId, boolean isAccepted) {
+  @Nullable Sent replied(long requestId, boolean isAccepted) {
     refused |= !isAccepted && setup.targets().isLeaving();
     mayDeliver |= isAccepted;
     setup.peers().close(requestId);

@@ -10,6 +10,7 @@ import aitta.server.eventual.hint.HintedHandoff.ExpiryReplied;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds hints that exceed the maximum age, and asks the owners of their range whether they have the
@@ -105,14 +106,14 @@ final class HintExpiry {
    * @param from the responding owner; each owner responds at most once
    * @return the hint if it can now be deleted, otherwise null
    */
-  Expired replied(NodeId from, PeerMessage.PeerResponse reply) {
+  @Nullable Expired replied(NodeId from, PeerMessage.PeerResponse reply) {
     Expired expired = open.get(reply.id());
     boolean has =
         expired != null
             && reply instanceof EventualMessage.DigestReply digested
             && digested.caughtUp()
             && digested.digest().includes(expired.siblings().digest());
-    if (!has) {
+    if (expired == null || !has) {
       return null;
     }
     if (expired.missing() > 1 && !from.equals(setup.peers().self())) {

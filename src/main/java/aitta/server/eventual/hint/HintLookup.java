@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Looks up committed hints in the RocksDB table that stores them. */
 record HintLookup(RowStore store, TableId table) {
 
-  /** Returns the committed hint, or null if there is none. */
-  Hint stored(HintId id) {
+  @Nullable Hint stored(HintId id) {
     byte[] row = store.get(table, id.row());
     return row == null ? null : Hint.decode(row);
   }

@@ -11,6 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Iterates over the hints in a table, skipping damaged rows. Not thread-safe. */
 final class HintRows {
@@ -54,7 +55,7 @@ final class HintRows {
    * @param end the exclusive upper bound, or null to scan to the end of the table
    * @return the row at which the visitor stopped, or null if the rows were exhausted
    */
-  byte[] scan(byte[] from, byte[] end, Visitor visitor) {
+  byte @Nullable [] scan(byte[] from, byte @Nullable [] end, Visitor visitor) {
     try (RowScan scan = store.scanReadable(table, from, end)) {
       while (scan.next()) {
         byte[] row = scan.row();

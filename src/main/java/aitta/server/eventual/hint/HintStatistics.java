@@ -6,6 +6,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /** Counters for a node's hints. The hint store updates them, and any thread may read them. */
 public final class HintStatistics {
@@ -13,7 +14,7 @@ public final class HintStatistics {
   private final LongAdder refused = new LongAdder();
   private final Map<NodeId, LongAdder> delivered = new ConcurrentHashMap<>();
   private final LongAdder expired = new LongAdder();
-  private volatile Map<NodeId, Long> counts;
+  private volatile @Nullable Map<NodeId, Long> counts;
   private volatile long bytes;
   private final AtomicInteger damagedPlaces = new AtomicInteger();
   private volatile boolean hasReplayed;
@@ -68,7 +69,7 @@ public final class HintStatistics {
    * Returns the number of hints for each target that has any, or null until the hints on disk have
    * been counted at startup.
    */
-  public Map<NodeId, Long> counts() {
+  public @Nullable Map<NodeId, Long> counts() {
     return counts;
   }
 

@@ -405,7 +405,7 @@ public final class HintStore
                 "Cannot read the hints for key {}; check the disk for errors: {}",
                 write.key(),
                 e.getMessage());
-        write.refuse(LocalDisk.reasonOf(e), e.getMessage());
+        write.refuse(LocalDisk.reasonOf(e), String.valueOf(e.getMessage()));
       }
     }
     return Effect().none();

@@ -19,6 +19,7 @@ import aitta.server.persistence.state.table.TableMark;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -117,7 +118,7 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
   // All nodes for which the table may have hints.
   private final Set<NodeId> targets = new HashSet<>();
   private List<HintStore.Command> flushing = List.of();
-  private ActorRef<HintStore.Command> store;
+  private @Nullable ActorRef<HintStore.Command> store;
   private Phase phase;
   private HintStore.@Nullable Damaged damage;
 
@@ -225,7 +226,8 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
       getContext()
           .getLog()
           .error("Cannot look up hints; check the disk for errors: {}", e.getMessage());
-      return new PeerMessage.Refused(request.id(), LocalDisk.reasonOf(e), e.getMessage());
+      return new PeerMessage.Refused(
+          request.id(), LocalDisk.reasonOf(e), String.valueOf(e.getMessage()));
     }
   }
 
@@ -301,14 +303,14 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
   private void flushIfIdle() {
     if (phase == Phase.IDLE && !queue.isEmpty()) {
       flushing = queue.removeAll();
-      flushing.forEach(store::tell);
+      flushing.forEach(Objects.requireNonNull(store)::tell);
       store.tell(HintStore.Flush.INSTANCE);
       phase = Phase.FLUSHING;
     }
   }
 
   private Behavior<Command> onReady() {
-    targets.addAll(setup.statistics().counts().keySet());
+    targets.addAll(Objects.requireNonNull(setup.statistics().counts()).keySet());
     flushing = List.of();
     phase = Phase.IDLE;
     flushIfIdle();
@@ -325,7 +327,7 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
 
   private Behavior<Command> onDeliver() {
     if (isServing()) {
-      deliveries.tick(setup.statistics().counts());
+      deliveries.tick(Objects.requireNonNull(setup.statistics().counts()));
       try {
         expiry.advance();
       } catch (StorageException | MalformedException e) {
@@ -344,7 +346,7 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
     long now = setup.clock().nanos();
     refuseQueued(write -> write.isLate(now), Reason.LATE);
     if (isServing()) {
-      deliveries.startPasses(setup.statistics().counts().keySet());
+      deliveries.startPasses(Objects.requireNonNull(setup.statistics().counts()).keySet());
     }
     // A new store counts the remaining hints, and draws new writer ids.
     return isServing() && !setup.disk().store().holes(table).isEmpty() ? replaceStore() : this;

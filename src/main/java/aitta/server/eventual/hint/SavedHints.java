@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** Reads hints from a RocksDB checkpoint. */
 public final class SavedHints {
@@ -109,7 +110,7 @@ public final class SavedHints {
   }
 
   private static <E extends Exception> void visit(Location at, Visitor<E> visitor) throws E {
-    Hint hint = Hint.decode(at.state().get(at.table(), at.row()));
+    Hint hint = Hint.decode(Objects.requireNonNull(at.state().get(at.table(), at.row())));
     if (!hint.isDeleted()) {
       visitor.visit(HintId.ofRow(at.row()).key(), hint.siblings());
     }

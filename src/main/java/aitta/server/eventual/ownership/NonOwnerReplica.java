@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -195,7 +196,7 @@ final class NonOwnerReplica {
    * catching up may still need this replica; see {@link aitta.server.eventual.antientropy}.
    */
   private boolean isDoneWith(NodeId owner) {
-    return isHandedOffTo(owner) && handedOff.get(owner).caughtUp();
+    return isHandedOffTo(owner) && Objects.requireNonNull(handedOff.get(owner)).caughtUp();
   }
 
   /**

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +39,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The actor that starts and stops this node's replicas as owners change. It notifies the replicas
@@ -113,7 +115,7 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
   private final ActorRef<Ended> exchangeEnded;
   private final Map<Integer, NonOwnerReplica> nonOwnerReplicas = new TreeMap<>();
   private final Map<Integer, Progress> progress = new HashMap<>();
-  private Ring seenRing;
+  private @Nullable Ring seenRing;
   private long seenLearnedCount = -1;
 
   private ReplicaSupervisor(
@@ -311,7 +313,7 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
     if (replica == null) {
       return; // The replica is still loading from disk.
     }
-    nonOwner.setIncarnation(replica.status().incarnation());
+    Objects.requireNonNull(nonOwner).setIncarnation(replica.status().incarnation());
     nonOwner.placedHere(owners.ring().target().get(range).contains(owners.self()));
     nonOwner.keepWhileOwnerUnreachable(millis(), owners::isReachable);
     if (nonOwner.canBeDropped(millis(), owners::isReachable)) {
@@ -334,7 +336,8 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
                 : "this node is no longer an owner and the handoff has finished");
     nonOwnerReplicas.remove(range);
     progress.remove(range);
-    setup.replicas().remove(range).tell(ReplicaGuardian.StopAndDelete.INSTANCE);
+    Objects.requireNonNull(setup.replicas().remove(range))
+        .tell(ReplicaGuardian.StopAndDelete.INSTANCE);
   }
 
   private Behavior<Command> onEnded(Ended ended) {
@@ -345,13 +348,13 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
     if (ended.end() instanceof ExchangeStep.OldReplica old && old.side() == ExchangeSide.OWN) {
       nonOwner.tooOld();
     }
-    boolean complete = ended.end() instanceof ExchangeStep.Completed;
-    ExchangeStep.Completed whole = complete ? (ExchangeStep.Completed) ended.end() : null;
+
+    ExchangeStep.Completed whole = ended.end() instanceof ExchangeStep.Completed done ? done : null;
     nonOwner.ended(
         ended.task().peer(),
-        complete ? incarnationOf(whole.own()) : 0,
-        complete ? whole.peer().epoch() : 0,
-        complete && whole.peer().caughtUp(),
+        whole != null ? incarnationOf(whole.own()) : 0,
+        whole != null ? whole.peer().epoch() : 0,
+        whole != null && whole.peer().caughtUp(),
         millis());
     advanceNonOwner(ended.task().range());
     return this;

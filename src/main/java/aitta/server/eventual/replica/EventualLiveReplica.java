@@ -72,7 +72,7 @@ public final class EventualLiveReplica implements LiveReplica {
   }
 
   @Override
-  public Iterable<byte[]> changedSince(SavedPosition saved) {
+  public @Nullable Iterable<byte[]> changedSince(SavedPosition saved) {
     FeedPosition after = new FeedPosition(saved.start(), saved.next());
     // The change index of a damaged table may be incomplete.
     return scan.get(RowNames.LOST_KEYS) != null
@@ -81,7 +81,7 @@ public final class EventualLiveReplica implements LiveReplica {
   }
 
   @Override
-  public void visit(Iterable<byte[]> names, Visitor visitor) throws IOException {
+  public void visit(@Nullable Iterable<byte[]> names, Visitor visitor) throws IOException {
     if (names == null) {
       scan.seek(RowNames.FIRST_KEY);
       while (scan.next()) {

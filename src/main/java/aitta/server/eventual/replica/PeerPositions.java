@@ -28,7 +28,7 @@ public final class PeerPositions {
    *     is recorded
    * @return whether the incarnation differs from the one recorded before
    */
-  public boolean record(int range, NodeId peer, long incarnation, long seqNr) {
+  public boolean record(int range, @Nullable NodeId peer, long incarnation, long seqNr) {
     if (incarnation == 0 || peer == null) {
       return false;
     }

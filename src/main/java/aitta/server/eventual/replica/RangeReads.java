@@ -61,11 +61,7 @@ public record RangeReads(TableId table, RowStore store, MerkleTree tree) {
     }
   }
 
-  /**
-   * The keys found in one page of the index of deleted and expiring keys.
-   *
-   * @param next the first index row of the next page, or null after the last page
-   */
+  /** The keys found in one page of the index of deleted and expiring keys. */
   public record DeadPage(List<DeadKey> keys, byte @Nullable [] next) {}
 
   /**
@@ -242,7 +238,7 @@ public record RangeReads(TableId table, RowStore store, MerkleTree tree) {
     return decode(store.get(table, keyRow));
   }
 
-  private static Siblings decode(byte[] value) {
+  private static Siblings decode(byte @Nullable [] value) {
     return value == null ? Siblings.EMPTY : SiblingsFormat.decode(value);
   }
 

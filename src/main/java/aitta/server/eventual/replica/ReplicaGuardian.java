@@ -251,7 +251,8 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
               .toResponse(committed(request.key()), isCaughtUp);
     } catch (StorageException | MalformedException e) {
       onReadFailure(e);
-      return new PeerMessage.Refused(request.id(), LocalDisk.reasonOf(e), e.getMessage());
+      return new PeerMessage.Refused(
+          request.id(), LocalDisk.reasonOf(e), String.valueOf(e.getMessage()));
     } catch (RuntimeException | Error e) {
       return new PeerMessage.Refused(request.id(), Reason.INTERNAL_ERROR, RequestGuard.report(e));
     }

@@ -30,7 +30,4 @@
  * <p>If persisting a batch takes more than a second, the node leaves the coordination of new writes
  * in that range to the other owners.
  */
-@NullMarked
 package aitta.server.eventual.replica;
-
-import org.jspecify.annotations.NullMarked;

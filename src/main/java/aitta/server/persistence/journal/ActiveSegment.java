@@ -13,6 +13,8 @@ import aitta.server.persistence.journal.segment.SegmentWriter;
 import aitta.server.persistence.journal.segment.SparePool;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,14 +39,14 @@ final class ActiveSegment {
   private final SparePool spares;
   private final WriterCounters counters;
 
-  private SegmentWriter writer;
+  private @Nullable SegmentWriter writer;
   // True while records are waiting for the next periodic fsync.
   private boolean dirty;
   // True if the file does not yet record the offset of the last fsync, either in a later record's
   // header or in the DurableMark field.
   private boolean markDue;
   private long lastForce = System.nanoTime();
-  private JournalException failure;
+  private @Nullable JournalException failure;
   private long failedAt;
 
   ActiveSegment(
@@ -63,15 +65,15 @@ final class ActiveSegment {
   }
 
   boolean hasRoom(int bytes) {
-    return writer != null && writer.freeBytes() >= bytes;
+    return writer != null && writer().freeBytes() >= bytes;
   }
 
   int append(RecordHeader header, Rope body) throws IOException {
-    return writer.append(header, body);
+    return writer().append(header, body);
   }
 
   int durable() {
-    return writer.durable();
+    return writer().durable();
   }
 
   /**
@@ -82,23 +84,23 @@ final class ActiveSegment {
     if (settings.isSync() || group.mustSync()) {
       force();
     } else {
-      writer.flush();
+      writer().flush();
       dirty = true;
     }
-    segments.grow(writer.generation(), writer.position());
-    group.publish(writer.generation(), segments);
+    segments.grow(writer().generation(), writer().position());
+    group.publish(writer().generation(), segments);
     if (isHalfFull()) {
       spares.prepare(2);
     }
   }
 
   private boolean isHalfFull() {
-    return writer.freeBytes() < writer.capacity() / 2;
+    return writer().freeBytes() < writer().capacity() / 2;
   }
 
   private void force() throws IOException {
     long begin = System.nanoTime();
-    writer.force();
+    writer().force();
     lastForce = System.nanoTime();
     counters.fsync(lastForce - begin);
     dirty = false;
@@ -111,7 +113,8 @@ final class ActiveSegment {
    */
   long maxWaitNanos() {
     if (dirty) {
-      return settings.periodicInterval().toNanos() - (System.nanoTime() - lastForce);
+      return Objects.requireNonNull(settings.periodicInterval()).toNanos()
+          - (System.nanoTime() - lastForce);
     }
     return markDue ? MARK_AFTER_NANOS : IDLE_NANOS;
   }
@@ -127,7 +130,7 @@ final class ActiveSegment {
       force();
     } else if (!dirty && markDue && idle) {
       markDue = false;
-      writer.writeDurableMark();
+      writer().writeDurableMark();
     }
   }
 
@@ -177,7 +180,7 @@ final class ActiveSegment {
   }
 
   private boolean isShort() {
-    return writer != null && writer.capacity() < settings.segmentBytes();
+    return writer != null && writer().capacity() < settings.segmentBytes();
   }
 
   private void rollOver(SegmentOpener.Source source) {
@@ -217,7 +220,7 @@ final class ActiveSegment {
 
   private void sealActive() {
     if (writer != null) {
-      segments.seal(writer.generation());
+      segments.seal(writer().generation());
       closeQuietly();
       writer = null;
       dirty = false;
@@ -253,7 +256,8 @@ final class ActiveSegment {
       // use.
       return;
     }
-    writer.append(RecordHeader.control(RecordType.DROPPED, body, writer.durable()), Rope.of(body));
+    writer()
+        .append(RecordHeader.control(RecordType.DROPPED, body, writer().durable()), Rope.of(body));
     force();
     segments.drop(droppable);
     spares.recycle(droppable);
@@ -265,7 +269,7 @@ final class ActiveSegment {
   void abandon(JournalException cause) {
     log.error(
         "Closing journal segment {} after an I/O error: {}",
-        files.segment(writer.generation()),
+        files.segment(writer().generation()),
         cause.getMessage());
     counters.failure();
     sealActive();
@@ -277,9 +281,9 @@ final class ActiveSegment {
   void close() {
     if (writer != null) {
       try {
-        writer.force();
-        writer.writeDurableMark();
-        writer.force();
+        writer().force();
+        writer().writeDurableMark();
+        writer().force();
       } catch (IOException e) {
         log.error(
             "The final fsync of the journal in {} failed; its last records may be lost",
@@ -292,9 +296,13 @@ final class ActiveSegment {
 
   private void closeQuietly() {
     try {
-      writer.close();
+      writer().close();
     } catch (IOException e) {
       log.warn("Cannot close a journal segment: {}", e.toString());
     }
+  }
+
+  private SegmentWriter writer() {
+    return Objects.requireNonNull(writer);
   }
 }

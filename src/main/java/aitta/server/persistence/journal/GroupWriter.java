@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -238,7 +239,7 @@ final class GroupWriter implements Runnable {
     return why;
   }
 
-  private void answer(List<Submission.Outcome> outcomes, JournalException failure) {
+  private void answer(List<Submission.Outcome> outcomes, @Nullable JournalException failure) {
     if (outcomes.isEmpty()) {
       return;
     }

@@ -18,10 +18,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -103,11 +105,11 @@ final class JournalStore implements AutoCloseable {
   private static void makeDirectory(Path dir, Disk disk) throws IOException {
     if (!Files.isDirectory(dir)) {
       Folders.create(dir);
-      disk.forceDirectory(dir.getParent());
+      disk.forceDirectory(Objects.requireNonNull(dir.getParent()));
     }
   }
 
-  private static void release(DirectoryLock lock) {
+  private static void release(@Nullable DirectoryLock lock) {
     if (lock != null) {
       try {
         lock.close();

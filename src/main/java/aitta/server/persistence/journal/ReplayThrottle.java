@@ -7,6 +7,7 @@ import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.Identify;
 import org.apache.pekko.pattern.Patterns;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Slows a replay down to the speed of the recovering actor. Pekko's replays have no backpressure,
@@ -17,7 +18,7 @@ import org.apache.pekko.pattern.Patterns;
  * replay filter may buffer a few events, so the bound is approximate.
  */
 final class ReplayThrottle {
-  private final ActorRef recovering;
+  private final @Nullable ActorRef recovering;
   private final int windowBytes;
   private final Duration timeout;
   private long bytesInWindow;
@@ -28,7 +29,7 @@ final class ReplayThrottle {
    * @param recovering the recovering actor, or null if it is unknown, in which case the replay is
    *     not throttled
    */
-  ReplayThrottle(ActorRef recovering, int windowBytes, Duration timeout) {
+  ReplayThrottle(@Nullable ActorRef recovering, int windowBytes, Duration timeout) {
     this.recovering = recovering;
     this.windowBytes = windowBytes;
     this.timeout = timeout;

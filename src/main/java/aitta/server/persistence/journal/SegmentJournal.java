@@ -9,6 +9,7 @@ import com.typesafe.config.Config;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -19,6 +20,7 @@ import org.apache.pekko.dispatch.Futures;
 import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.Function0;
@@ -49,8 +51,8 @@ public final class SegmentJournal extends AsyncWriteJournal {
   // Maps each persistence id to its recovering actor, from the recovery request until the replay
   // begins.
   private final Map<String, ActorRef> recovering = new ConcurrentHashMap<>();
-  private JournalStore store;
-  private JournalException unavailable;
+  private @Nullable JournalStore store;
+  private @Nullable JournalException unavailable;
   private boolean tailLost;
 
   public SegmentJournal(Config config, String pluginId) {
@@ -87,10 +89,11 @@ public final class SegmentJournal extends AsyncWriteJournal {
   public void postStop() throws Exception {
     if (store != null) {
       monitor.closed(pluginId);
+      JournalStore open = store;
       blocking(
           () -> {
-            store.close();
-            return store;
+            open.close();
+            return open;
           });
     }
     super.postStop();
@@ -113,7 +116,7 @@ public final class SegmentJournal extends AsyncWriteJournal {
     if (unavailable != null) {
       throw unavailable;
     }
-    return store;
+    return Objects.requireNonNull(store);
   }
 
   @Override
@@ -254,7 +257,8 @@ public final class SegmentJournal extends AsyncWriteJournal {
     return promise.future();
   }
 
-  private record PromiseOutcome<T>(Promise<T> promise, T value) implements Submission.Outcome {
+  private record PromiseOutcome<T>(Promise<T> promise, @Nullable T value)
+      implements Submission.Outcome {
     @Override
     public void done() {
       promise.success(value);

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The queue of submissions for the writer thread, bounded by count and by size. The writer drains
@@ -20,7 +21,7 @@ final class SubmissionQueue {
   private List<Submission> waiting = new ArrayList<>();
   private long waitingBytes;
   private boolean isUrgent; // whether a waiting submission is not deferrable
-  private String closedBecause;
+  private @Nullable String closedBecause;
 
   SubmissionQueue(Path dir, int maxCount, long maxBytes) {
     this.dir = dir;

@@ -111,7 +111,7 @@ record BatchWriter(
     DirectRow direct = DirectRow.OF_THREAD.get();
     for (RowChange change : changes) {
       byte[] row = RowKeys.of(table, RowKeys.ROW, change.row());
-      if (change.isDelete()) {
+      if (change.value() == null) {
         batch.delete(row);
       } else if (row.length <= DIRECT_BYTES && change.value().length <= DIRECT_BYTES) {
         batch.put(
@@ -139,7 +139,7 @@ record BatchWriter(
     long bytes = BATCH_OVERHEAD_BYTES + 2L * metadata.length;
     for (RowChange change : changes) {
       bytes += ROW_OVERHEAD_BYTES + change.row().length;
-      bytes += change.isDelete() ? 0 : change.value().length;
+      bytes += change.value() == null ? 0 : change.value().length;
     }
     return (int) Math.min(bytes, Integer.MAX_VALUE);
   }

@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable write buffer with the row changes of a table's latest events, which are later
@@ -54,11 +56,11 @@ final class BufferedRows {
   // A Bloom filter with one bit per row of this and all earlier events. It saves most lookups of
   // absent rows the walk through those events.
   private final long[] filter;
-  private final BufferedRows earlier;
+  private final @Nullable BufferedRows earlier;
   private final int rows;
   private final long weight;
 
-  private BufferedRows(List<RowChange> newest, BufferedRows earlier, long weight) {
+  private BufferedRows(List<RowChange> newest, @Nullable BufferedRows earlier, long weight) {
     this.newest = newest;
     this.hashes = new int[newest.size()];
     Arrays.setAll(hashes, i -> Arrays.hashCode(newest.get(i).row()));
@@ -77,7 +79,8 @@ final class BufferedRows {
   BufferedRows with(List<RowChange> changes) {
     long more = changes.isEmpty() ? ROW_WEIGHT : 0;
     for (RowChange change : changes) {
-      more += ROW_WEIGHT + change.row().length + (change.isDelete() ? 0 : change.value().length);
+      more +=
+          ROW_WEIGHT + change.row().length + (change.value() == null ? 0 : change.value().length);
     }
     return new BufferedRows(List.copyOf(changes), this, weight + more);
   }
@@ -118,12 +121,11 @@ final class BufferedRows {
     return weight;
   }
 
-  /** Returns the latest buffered change of a row, or null if there is none. */
-  RowChange find(byte[] row) {
+  @Nullable RowChange find(byte[] row) {
     int hash = this == NONE ? 0 : Arrays.hashCode(row);
     int bit = bitOf(hash);
     for (BufferedRows event = this;
-        (event.filter[bit / Long.SIZE] & (1L << bit)) != 0;
+        (Objects.requireNonNull(event).filter[bit / Long.SIZE] & (1L << bit)) != 0;
         event = event.earlier) {
       for (int i = event.hashes.length - 1; i >= 0; i--) {
         if (event.hashes[i] == hash && Arrays.equals(event.newest.get(i).row(), row)) {
@@ -144,10 +146,10 @@ final class BufferedRows {
    *
    * @param toExclusive the upper bound, or null if there is none
    */
-  List<RowChange> sorted(byte[] fromInclusive, byte[] toExclusive) {
+  List<RowChange> sorted(byte[] fromInclusive, byte @Nullable [] toExclusive) {
     List<RowChange> all = new ArrayList<>();
     for (BufferedRows event = this; event != NONE; event = event.earlier) {
-      for (int i = event.newest.size() - 1; i >= 0; i--) {
+      for (int i = Objects.requireNonNull(event).newest.size() - 1; i >= 0; i--) {
         RowChange change = event.newest.get(i);
         if (Arrays.compareUnsigned(change.row(), fromInclusive) >= 0
             && (toExclusive == null || Arrays.compareUnsigned(change.row(), toExclusive) < 0)) {

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -104,17 +105,18 @@ public final class CheckpointReader implements TableRows, AutoCloseable {
   }
 
   @Override
-  public byte[] get(TableId table, byte[] row) {
+  public byte @Nullable [] get(TableId table, byte[] row) {
     return store.get(table, row);
   }
 
   @Override
-  public TableScan scan(TableId table, byte[] fromInclusive, byte[] toExclusive) {
+  public TableScan scan(TableId table, byte[] fromInclusive, byte @Nullable [] toExclusive) {
     return store.scan(table, fromInclusive, toExclusive);
   }
 
   @Override
-  public TableScan scanReadable(TableId table, byte[] fromInclusive, byte[] toExclusive) {
+  public TableScan scanReadable(
+      TableId table, byte[] fromInclusive, byte @Nullable [] toExclusive) {
     return store.scanReadable(table, fromInclusive, toExclusive);
   }
 

@@ -4,6 +4,7 @@ import aitta.server.persistence.state.table.TableId;
 import java.util.Collection;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDB;
 
@@ -16,7 +17,7 @@ final class LiveFiles {
    * and the {@code known} tables between them. Returns an empty set if the file is not a live SST
    * file, for example if it is a blob file.
    */
-  static Set<TableId> tablesIn(RocksDB rocks, String file, Collection<TableId> known) {
+  static Set<TableId> tablesIn(RocksDB rocks, @Nullable String file, Collection<TableId> known) {
     Set<TableId> found = new TreeSet<>();
     for (LiveFileMetaData live : rocks.getLiveFilesMetaData()) {
       if (file != null && live.fileName().endsWith(file)) {

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,7 +68,7 @@ final class PeakSizes {
     live.forEach((table, bytes) -> set(table, Math.max(bytes, peaks.getOrDefault(table, 0L))));
     for (TableId table : Set.copyOf(peaks.keySet())) {
       if (!tables.contains(table)) {
-        long bytes = peaks.remove(table);
+        long bytes = Objects.requireNonNull(peaks.remove(table));
         droppedBytes += bytes;
         unsavedBytes += bytes;
       }

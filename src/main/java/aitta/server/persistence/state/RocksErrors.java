@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
@@ -97,7 +98,8 @@ final class RocksErrors {
     return new StorageException(message, e);
   }
 
-  static CorruptionException damaged(Path dir, String file, String found, Throwable cause) {
+  static CorruptionException damaged(
+      Path dir, @Nullable String file, String found, @Nullable Throwable cause) {
     String what = file == null ? "a file" : "the file " + file;
     return new CorruptionException(
         "the state in " + dir + " is damaged: " + what + ": " + found + REMEDY,
@@ -121,7 +123,7 @@ final class RocksErrors {
    * Returns the file name in the error message, or null if there is none. SST and blob files take
    * precedence, because messages about them often mention the manifest too.
    */
-  static String file(RocksDBException e) {
+  static @Nullable String file(RocksDBException e) {
     String message = String.valueOf(e.getMessage());
     Matcher table = TABLE_FILE.matcher(message);
     if (table.find()) {

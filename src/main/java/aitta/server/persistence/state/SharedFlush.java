@@ -2,6 +2,7 @@ package aitta.server.persistence.state;
 
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Coalesces concurrent flush requests into one flush.
@@ -17,7 +18,7 @@ final class SharedFlush {
   private long begun;
   private long succeeded;
   private long failed;
-  private RuntimeException failure;
+  private @Nullable RuntimeException failure;
 
   /**
    * Wraps a flush operation.

@@ -6,6 +6,8 @@ import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
 import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -43,7 +45,7 @@ final class SnapshotCursor {
 
   // The cached result of the last search: the row found (or null), and the key range searched. That
   // range contains no other row.
-  private byte[] row;
+  private byte @Nullable [] row;
   private byte[] searchedFrom = START;
   private byte[] searchedTo = START;
   private boolean wasForward;
@@ -59,7 +61,7 @@ final class SnapshotCursor {
   }
 
   /** Returns the first row with {@code from <= row < to}, or null. */
-  byte[] first(byte[] from, byte[] to) throws RocksDBException {
+  byte @Nullable [] first(byte[] from, byte[] to) throws RocksDBException {
     boolean isKnown =
         wasForward
             && compareUnsigned(searchedFrom, from) <= 0
@@ -70,7 +72,7 @@ final class SnapshotCursor {
         return null;
       }
       resume();
-      if (wasForward && isMainAtRow && isSuccessor(row, start)) {
+      if (wasForward && isMainAtRow && isSuccessor(Objects.requireNonNull(row), start)) {
         main.rows.next();
       } else {
         main.rows.seek(key(start));
@@ -89,7 +91,7 @@ final class SnapshotCursor {
   }
 
   /** Returns the last row with {@code from <= row < to}, or null. */
-  byte[] last(byte[] from, byte[] to) throws RocksDBException {
+  byte @Nullable [] last(byte[] from, byte[] to) throws RocksDBException {
     boolean isKnown =
         !wasForward
             && compareUnsigned(to, searchedTo) <= 0
@@ -124,7 +126,7 @@ final class SnapshotCursor {
 
   /** Returns the value of the row that the last search returned. */
   byte[] value() throws RocksDBException {
-    return isMainAtRow ? main.rows.value() : get(row);
+    return isMainAtRow ? main.rows.value() : get(Objects.requireNonNull(row));
   }
 
   /** Returns the value of any row in the snapshot, or null. */
@@ -189,7 +191,7 @@ final class SnapshotCursor {
     }
   }
 
-  private byte[] firstAcrossTombstones(byte[] from, byte[] to) throws RocksDBException {
+  private byte @Nullable [] firstAcrossTombstones(byte[] from, byte[] to) throws RocksDBException {
     EmptyRanges empty = tombstones.ranges();
     byte[] found = null;
     for (byte[] start = from; found == null && compareUnsigned(start, to) < 0; ) {
@@ -200,7 +202,7 @@ final class SnapshotCursor {
     return found;
   }
 
-  private byte[] lastAcrossTombstones(byte[] from, byte[] to) throws RocksDBException {
+  private byte @Nullable [] lastAcrossTombstones(byte[] from, byte[] to) throws RocksDBException {
     EmptyRanges empty = tombstones.ranges();
     byte[] found = null;
     for (byte[] end = to; found == null && compareUnsigned(from, end) < 0; ) {
@@ -211,7 +213,8 @@ final class SnapshotCursor {
     return found;
   }
 
-  private byte[] search(byte[] from, byte[] to, boolean forward) throws RocksDBException {
+  private byte @Nullable [] search(byte[] from, byte[] to, boolean forward)
+      throws RocksDBException {
     try (BoundedIterator unlimited = new BoundedIterator(from, to, 0)) {
       requireTable();
       if (forward) {
@@ -257,7 +260,7 @@ final class SnapshotCursor {
     }
 
     /** Returns the key of the current row, or null if the iterator has reached its bound. */
-    byte[] row() throws RocksDBException {
+    byte @Nullable [] row() throws RocksDBException {
       if (!rows.isValid()) {
         rows.status();
         return null;

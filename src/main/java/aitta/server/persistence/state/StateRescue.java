@@ -10,6 +10,7 @@ import aitta.server.support.io.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -73,7 +74,7 @@ public final class StateRescue {
         // A repair would make RocksDB delete the files that an incomplete manifest does not list.
         return isComplete
             ? repair(directory, settings, Set.of(), beforeLoss)
-            : openEmpty(directory, settings, e.getMessage());
+            : openEmpty(directory, settings, String.valueOf(e.getMessage()));
       }
     } catch (IOException e) {
       throw new StorageException("cannot repair the corrupt store in " + directory + ": " + e, e);
@@ -88,7 +89,7 @@ public final class StateRescue {
       damaged = StateStore.open(directory, settings, Mode.RESCUE);
     } catch (CorruptionException e) {
       beforeLoss.run();
-      return openEmpty(directory, settings, e.getMessage());
+      return openEmpty(directory, settings, String.valueOf(e.getMessage()));
     }
     Path part = sibling(directory, PART);
     Folders.delete(part);
@@ -130,7 +131,7 @@ public final class StateRescue {
         LOG.warn(
             "Rewrote the store without its corrupt files. You can delete the old copy, {}.", old);
       }
-      Folders.force(directory.toAbsolutePath().getParent());
+      Folders.force(Objects.requireNonNull(directory.toAbsolutePath().getParent()));
       Files.move(directory, old);
     }
     finishCopy(directory);
@@ -145,7 +146,7 @@ public final class StateRescue {
     if (Files.exists(copy) && isMissing(directory)) {
       Folders.delete(directory); // The directory may still exist without a store in it.
       Files.move(copy, directory);
-      Folders.force(directory.toAbsolutePath().getParent());
+      Folders.force(Objects.requireNonNull(directory.toAbsolutePath().getParent()));
     }
     Folders.delete(copy);
     Folders.delete(sibling(directory, EARLIER));
@@ -160,7 +161,7 @@ public final class StateRescue {
   static StateStore openEmpty(Path directory, StateSettings settings, String why)
       throws IOException {
     Path movedTo = Files.move(directory, sibling(directory, DAMAGED + System.currentTimeMillis()));
-    Folders.force(movedTo.toAbsolutePath().getParent());
+    Folders.force(Objects.requireNonNull(movedTo.toAbsolutePath().getParent()));
     LOG.error(
         "The state of this node cannot be used: {}. It was moved to {}, and the node starts with"
             + " an empty store that is refilled from other replicas. Delete the moved directory once"

@@ -30,6 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDB;
@@ -185,7 +186,7 @@ public final class StateStore implements RowStore, AutoCloseable {
   }
 
   @Override
-  public byte[] get(TableId table, byte[] row) {
+  public byte @Nullable [] get(TableId table, byte[] row) {
     RowChange.checkRow(row);
     long stamp = guard.enter();
     try {
@@ -207,16 +208,18 @@ public final class StateStore implements RowStore, AutoCloseable {
 
   /** Opens a scan over a snapshot of the table's current rows. */
   @Override
-  public TableScan scan(TableId table, byte[] fromInclusive, byte[] toExclusive) {
+  public TableScan scan(TableId table, byte[] fromInclusive, byte @Nullable [] toExclusive) {
     return scan(table, fromInclusive, toExclusive, TableState::holes);
   }
 
   @Override
-  public TableScan scanReadable(TableId table, byte[] fromInclusive, byte[] toExclusive) {
+  public TableScan scanReadable(
+      TableId table, byte[] fromInclusive, byte @Nullable [] toExclusive) {
     return scan(table, fromInclusive, toExclusive, state -> Holes.NONE);
   }
 
-  private TableScan scan(TableId table, byte[] from, byte[] to, Function<TableState, Holes> holes) {
+  private TableScan scan(
+      TableId table, byte[] from, byte @Nullable [] to, Function<TableState, Holes> holes) {
     long stamp = guard.enter();
     try {
       TableState state = tables.getOrDefault(table, new TableState(null));

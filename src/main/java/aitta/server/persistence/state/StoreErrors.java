@@ -6,6 +6,7 @@ import aitta.server.persistence.state.table.TableId;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
@@ -17,8 +18,8 @@ import org.rocksdb.Status;
 final class StoreErrors {
   private final RocksDB rocks;
   private final Set<TableId> suspects = ConcurrentHashMap.newKeySet();
-  private volatile CorruptionException damage;
-  private volatile StorageException last;
+  private volatile @Nullable CorruptionException damage;
+  private volatile @Nullable StorageException last;
 
   StoreErrors(RocksDB rocks) {
     this.rocks = rocks;

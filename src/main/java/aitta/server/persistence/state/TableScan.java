@@ -9,7 +9,9 @@ import aitta.server.persistence.state.table.TableId;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
@@ -36,7 +38,8 @@ public final class TableScan implements RowScan {
   private final SnapshotCursor stored;
   private byte[] position; // The key of the current row, or the scan's position between two rows.
   private boolean isAtRow;
-  private RowChange heldRow; // The current row if it comes from the write buffer, otherwise null.
+  private @Nullable RowChange
+      heldRow; // The current row if it comes from the write buffer, otherwise null.
 
   /**
    * Opens the scan. The caller must have entered {@code guard} and must hold the lock of {@code
@@ -45,7 +48,7 @@ public final class TableScan implements RowScan {
   TableScan(
       TableId table,
       byte[] from,
-      byte[] to,
+      byte @Nullable [] to,
       TableState state,
       Holes holes,
       StoreErrors errors,
@@ -130,8 +133,9 @@ public final class TableScan implements RowScan {
           heldRow = (forward ? order < 0 : order > 0) ? null : heldRow;
         }
         if (heldRow == null || !heldRow.isDelete()) {
-          position = heldRow == null ? found : heldRow.row();
-          isAtRow = position != null;
+          byte[] row = heldRow == null ? found : heldRow.row();
+          isAtRow = row != null;
+          position = Objects.requireNonNullElse(row, position);
           break;
         } else if (forward) {
           low = EmptyRanges.successor(heldRow.row());
@@ -182,7 +186,7 @@ public final class TableScan implements RowScan {
     return index < 0 ? -index - 1 : index;
   }
 
-  private RowChange heldAt(int index, byte[] from, byte[] to) {
+  private @Nullable RowChange heldAt(int index, byte[] from, byte[] to) {
     boolean isWithin =
         index >= 0
             && index < heldNames.size()
@@ -196,7 +200,7 @@ public final class TableScan implements RowScan {
    * block at each level of RocksDB.
    */
   @Override
-  public byte[] get(byte[] row) {
+  public byte @Nullable [] get(byte[] row) {
     long stamp = guard.enter();
     try {
       checkOpen();
@@ -232,7 +236,7 @@ public final class TableScan implements RowScan {
       checkAtRow();
       byte[] value = heldRow != null ? heldRow.value() : stored.value();
       checkFiles();
-      return value;
+      return Objects.requireNonNull(value);
     } catch (RocksDBException e) {
       throw error(e);
     } finally {

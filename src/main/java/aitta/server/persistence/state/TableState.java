@@ -7,6 +7,7 @@ import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The in-memory state of one table. Writers must hold this object's lock; any thread may read.
@@ -19,7 +20,7 @@ final class TableState {
   private static final byte WITH_HOLES = 2;
 
   private final TombstoneCache tombstones = new TombstoneCache();
-  private volatile TableMark mark;
+  private volatile @Nullable TableMark mark;
   private volatile BufferedRows buffered = BufferedRows.NONE;
   private volatile long flushedSeqNr;
   private volatile boolean dropped;
@@ -30,7 +31,7 @@ final class TableState {
    *
    * @param stored the table's metadata as read from disk, or null for a new table
    */
-  TableState(TableMark stored) {
+  TableState(@Nullable TableMark stored) {
     mark = stored;
     flushedSeqNr = seqNr();
   }

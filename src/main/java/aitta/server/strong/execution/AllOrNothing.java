@@ -56,7 +56,7 @@ record AllOrNothing(IntSupplier n, BooleanSupplier isDiskFull) {
     } catch (CorruptionException e) {
       return refusal("the data on the leader of this key's range is damaged");
     } catch (RefusedError e) {
-      return new Outcome.TooLarge(meter.maxBytes(), e.getMessage());
+      return new Outcome.TooLarge(meter.maxBytes(), String.valueOf(e.getMessage()));
     } catch (RerunError | AtMostOnce.DoesNotFitException e) {
       throw e;
     } catch (RuntimeException | Error e) {

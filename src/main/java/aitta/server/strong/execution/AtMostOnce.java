@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deduplicates retried requests, so that each is executed at most once. For example, leader A
@@ -133,7 +134,7 @@ record AtMostOnce(RequestExecutor executor, IntSupplier n, AllOrNothing allOrNot
    * Returns the stored outcome of a request that has already been executed, or null for a new
    * request.
    */
-  Outcome known(Request request, ObjectStore objects) {
+  @Nullable Outcome known(Request request, ObjectStore objects) {
     byte[] reply = null;
     if (request instanceof Request.RunCommands run && run.dedupId() != null) {
       reply = objects.retryReplies().find(run.dedupId());
@@ -146,7 +147,7 @@ record AtMostOnce(RequestExecutor executor, IntSupplier n, AllOrNothing allOrNot
     return reply == null ? null : new Outcome.CommandsDone(reply);
   }
 
-  private static Request.DedupId dedupIdOf(Request request) {
+  private static Request.@Nullable DedupId dedupIdOf(Request request) {
     return request instanceof Request.RunCommands run ? run.dedupId() : null;
   }
 

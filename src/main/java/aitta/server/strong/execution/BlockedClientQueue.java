@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -64,7 +65,7 @@ final class BlockedClientQueue {
           int order = Long.signum(blocked.sinceNanos - other.sinceNanos);
           return order != 0
               ? order
-              : Long.compare(blocked.run.waiter().id(), other.run.waiter().id());
+              : Long.compare(waiterOf(blocked.run).id(), waiterOf(other.run).id());
         };
   }
 
@@ -126,7 +127,7 @@ final class BlockedClientQueue {
    * Returns whether the leader is waiting for {@code node} to confirm that it is alive. Null stands
    * for the local node.
    */
-  boolean isBeingProbed(NodeId node) {
+  boolean isBeingProbed(@Nullable NodeId node) {
     return probedClient == null && probed.contains(node);
   }
 
@@ -141,8 +142,8 @@ final class BlockedClientQueue {
       probed.remove(request.from());
     }
     if (request.request() instanceof Request.RunCommands run && run.waiter() != null) {
-      BlockedClient blocked = byClient.get(run.waiter().id());
-      if (blocked != null && run.waiter().number() >= blocked.run().waiter().number()) {
+      BlockedClient blocked = byClient.get(waiterOf(run).id());
+      if (blocked != null && waiterOf(run).number() >= waiterOf(blocked.run()).number()) {
         update(blocked, request, run);
       }
     }
@@ -153,7 +154,7 @@ final class BlockedClientQueue {
    * served before that request is executed.
    */
   private void update(BlockedClient blocked, LeaderRequest request, Request.RunCommands run) {
-    if (run.commands().length == 0 || run.waiter().number() > blocked.run().waiter().number()) {
+    if (run.commands().length == 0 || waiterOf(run).number() > waiterOf(blocked.run()).number()) {
       remove(blocked);
     } else if (request.isLate(clock.nanos())) {
       return;
@@ -161,13 +162,13 @@ final class BlockedClientQueue {
       LeaderRequest resent = request.as(blocked.request().id());
       BlockedClient renewed =
           new BlockedClient(resent, blocked.run(), blocked.sinceNanos(), blocked.keys());
-      byClient.put(run.waiter().id(), renewed);
+      byClient.put(waiterOf(run).id(), renewed);
       for (Key key : blocked.keys()) {
-        byKey.get(key).remove(blocked);
+        Objects.requireNonNull(byKey.get(key)).remove(blocked);
         byKey.get(key).add(renewed);
       }
     }
-    if (probedClient != null && probedClient == run.waiter().id()) {
+    if (probedClient != null && probedClient == waiterOf(run).id()) {
       endLivenessCheck();
     }
   }
@@ -216,7 +217,7 @@ final class BlockedClientQueue {
     }
     // An empty command cancels the wait of a client that has disconnected.
     if (run.commands().length == 0) {
-      BlockedClient before = byClient.get(run.waiter().id());
+      BlockedClient before = byClient.get(waiterOf(run).id());
       if (before != null) {
         remove(before);
       }
@@ -227,15 +228,15 @@ final class BlockedClientQueue {
 
   /** Returns whether the command's client has since sent a newer command. */
   boolean isSuperseded(Request.RunCommands run, ObjectStore objects) {
-    Request.Waiter client = run.waiter();
+    Request.Waiter client = waiterOf(run);
     BlockedClient before = byClient.get(client.id());
-    return before != null && before.run().waiter().number() > client.number()
+    return before != null && waiterOf(before.run()).number() > client.number()
         || objects.blockingReplies().lastOf(client.id()) > client.number();
   }
 
   /** Queues the client if the result of {@link #once} says so, and returns the response. */
   Outcome executed(LeaderRequest request, Request.RunCommands run, Outcome outcome) {
-    Request.Waiter client = run.waiter();
+    Request.Waiter client = waiterOf(run);
     BlockedClient before = byClient.get(client.id());
     if (before != null) {
       remove(before);
@@ -268,7 +269,7 @@ final class BlockedClientQueue {
 
   /** Executes a command unless its reply is stored. Any thread may call this method. */
   Outcome once(Request.RunCommands run, ObjectStore objects) {
-    Request.Waiter client = run.waiter();
+    Request.Waiter client = waiterOf(run);
     byte[] known = objects.blockingReplies().find(client.id(), client.number());
     if (known != null) {
       return new Outcome.CommandsDone(known);
@@ -291,7 +292,7 @@ final class BlockedClientQueue {
   }
 
   private void add(BlockedClient blocked) {
-    byClient.put(blocked.run().waiter().id(), blocked);
+    byClient.put(waiterOf(blocked.run()).id(), blocked);
     bytes += blocked.run().commands().length;
     for (Key key : blocked.keys()) {
       byKey.computeIfAbsent(key, any -> new TreeSet<>(BlockedClient.IN_ORDER)).add(blocked);
@@ -299,7 +300,7 @@ final class BlockedClientQueue {
   }
 
   private void remove(BlockedClient blocked) {
-    byClient.remove(blocked.run().waiter().id());
+    byClient.remove(waiterOf(blocked.run()).id());
     bytes -= blocked.run().commands().length;
     for (Key key : blocked.keys()) {
       TreeSet<BlockedClient> queue = byKey.get(key);
@@ -357,7 +358,7 @@ final class BlockedClientQueue {
   private boolean serve(Key key, ObjectStore objects, BiConsumer<LeaderRequest, Outcome> answer) {
     TreeSet<BlockedClient> queue = byKey.get(key);
     BlockedClient blocked = queue == null ? null : queue.first();
-    while (blocked != null && objects.mayUnblock(key)) {
+    while (queue != null && blocked != null && objects.mayUnblock(key)) {
       NodeId node = blocked.request().from();
       if (unreachable.contains(node) || hasTimedOut(blocked)) {
         giveUp(blocked);
@@ -367,7 +368,7 @@ final class BlockedClientQueue {
       boolean isLate = !blocked.run().isRead() && blocked.request().isLate(clock.nanos());
       if (isLate || !isAlive(node)) {
         probed.add(node);
-        probedClient = isLate ? blocked.run().waiter().id() : null;
+        probedClient = isLate ? waiterOf(blocked.run()).id() : null;
         blocked.request().redirect(self);
         startLivenessTimer.accept(LIVENESS_TIMEOUT_MILLIS);
         return false;
@@ -399,16 +400,17 @@ final class BlockedClientQueue {
    */
   private boolean hasTimedOut(BlockedClient blocked) {
     long waited = TimeUnit.NANOSECONDS.toMillis(clock.nanos() - blocked.sinceNanos());
-    return waited >= blocked.run().waiter().maxMillis();
+    return waited >= waiterOf(blocked.run()).maxMillis();
   }
 
-  private boolean isAlive(NodeId node) {
+  private boolean isAlive(@Nullable NodeId node) {
     Long heard = heardNanos.get(node);
-    return node.equals(self) || heard != null && clock.nanos() - heard < ALIVE_NANOS;
+    return Objects.requireNonNull(node).equals(self)
+        || heard != null && clock.nanos() - heard < ALIVE_NANOS;
   }
 
   /** Redirects all blocked clients to {@code leader}, which is null if it is unknown. */
-  void redirectAll(NodeId leader) {
+  void redirectAll(@Nullable NodeId leader) {
     List<BlockedClient> all = new ArrayList<>(byClient.values());
     byClient.clear();
     byKey.clear();
@@ -418,5 +420,9 @@ final class BlockedClientQueue {
     confirmed = null;
     bytes = 0;
     all.forEach(blocked -> blocked.request().redirect(leader));
+  }
+
+  private static Request.Waiter waiterOf(Request.RunCommands blocking) {
+    return Objects.requireNonNull(blocking.waiter());
   }
 }

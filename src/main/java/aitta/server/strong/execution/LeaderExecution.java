@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -142,7 +143,8 @@ public final class LeaderExecution {
   private final Deque<LeaderRequest> held = new ArrayDeque<>();
   // The requests that wait to run on a worker thread. Only the first one queues for resources.
   private final Deque<LongRunningRequest> slow = new ArrayDeque<>();
-  private LongRunningRequest longRunning; // the request running on its own thread, or null
+  private @Nullable LongRunningRequest
+      longRunning; // the request running on its own thread, or null
   private long longRunNanos; // when that request began
   private int turns; // the queued requests that go before the next long-running one
   private boolean isBatchCut; // whether the last batch ended because its time was up
@@ -152,7 +154,7 @@ public final class LeaderExecution {
   private long termOfChanges; // the last term in which this node proposed a change
   private long sweptAtNanos; // when late requests were last removed
   private long termOfRebuild = -1; // the term in which the need for a rebuild was last checked
-  private IndexRebuild rebuild; // null unless one is running
+  private @Nullable IndexRebuild rebuild; // null unless one is running
   private long termOfWriter = -1;
   private long writer; // writer id for the versions that this node creates in termOfWriter
 
@@ -218,7 +220,9 @@ public final class LeaderExecution {
   private boolean respondDuringLongRun(LeaderRequest request) {
     Outcome outcome =
         executor.respondDuring(
-            longRunning.request().request(), longRunning.meter(), request.request());
+            Objects.requireNonNull(longRunning).request().request(),
+            longRunning.meter(),
+            request.request());
     if (outcome != null) {
       request.respond(outcome);
     }
@@ -308,7 +312,7 @@ public final class LeaderExecution {
    *
    * @return the leadership confirmation to perform, or null if no request was refused
    */
-  public Step review(CommittedRows rows) {
+  public @Nullable Step review(CommittedRows rows) {
     long nowNanos = clock.nanos();
     if (nowNanos - reviewedAtNanos < TimeUnit.MILLISECONDS.toNanos(REVIEW_MILLIS) / 2) {
       return null;
@@ -387,7 +391,7 @@ public final class LeaderExecution {
    * @param position the Raft log position of the next proposal, or null if no proposal can be made
    *     now
    */
-  public void cancelIfPositionLost(boolean leads, Position position) {
+  public void cancelIfPositionLost(boolean leads, @Nullable Position position) {
     if (!leads) {
       redirectSlowIf(request -> true, null);
     }
@@ -444,7 +448,7 @@ public final class LeaderExecution {
    * @param now the time of the entry
    * @return the Raft operation to perform, or null if there is none
    */
-  public Step run(Position position, CommittedRows rows, LogTime now) {
+  public @Nullable Step run(Position position, CommittedRows rows, LogTime now) {
     if (position.term() != termOfWriter) {
       termOfWriter = position.term();
       writer = host.nextWriterId();
@@ -483,7 +487,7 @@ public final class LeaderExecution {
   /** Returns the next entry of the {@link IndexRebuild}. */
   public Step rebuild(Position position, CommittedRows rows, LogTime now) {
     Transaction entry = new Transaction(rows, position.index(), now.millis());
-    if (rebuild.next(entry)) {
+    if (Objects.requireNonNull(rebuild).next(entry)) {
       rebuild = null;
       termOfChanges = 0;
     }
@@ -526,8 +530,8 @@ public final class LeaderExecution {
     return request instanceof Request.RunCommands run && run.waiter() != null ? run : null;
   }
 
-  private Step endLongRun(Position position) {
-    LongRunningRequest ended = longRunning;
+  private @Nullable Step endLongRun(Position position) {
+    LongRunningRequest ended = Objects.requireNonNull(longRunning);
     LeaderRequest request = ended.request();
     longRunning = null;
     turns = waiting.size();
@@ -570,7 +574,7 @@ public final class LeaderExecution {
     return answers;
   }
 
-  private Step end(
+  private @Nullable Step end(
       Position position, ObjectStore objects, List<PendingResponse> answers, Permit memory) {
     Transaction entry = objects.rows();
     memory.shrinkTo(Math.max(0, objects.meter().results()));
@@ -693,7 +697,7 @@ public final class LeaderExecution {
    * Redirects all queued requests and blocked clients to {@code leader}, which is null if it is
    * unknown.
    */
-  public void redirectAll(NodeId leader) {
+  public void redirectAll(@Nullable NodeId leader) {
     waiting.forEach(request -> request.redirect(leader));
     waiting.clear();
     held.forEach(request -> request.redirect(leader));

@@ -20,7 +20,7 @@ public final class LeaderRequest {
   static final int LARGE_BYTES = 1 << 20;
 
   private final long id;
-  private final NodeId from;
+  private final @Nullable NodeId from;
   private final Request request;
   private final @Nullable Confirmation confirmation;
   private final ActorRef<PeerMessage.PeerResponse> replyTo;
@@ -39,7 +39,7 @@ public final class LeaderRequest {
    */
   public LeaderRequest(
       long id,
-      NodeId from,
+      @Nullable NodeId from,
       Request request,
       @Nullable Confirmation confirmation,
       long deadlineNanos,
@@ -56,7 +56,7 @@ public final class LeaderRequest {
   /** Creates a request without a confirmation. */
   public LeaderRequest(
       long id,
-      NodeId from,
+      @Nullable NodeId from,
       Request request,
       long deadlineNanos,
       ActorRef<PeerMessage.PeerResponse> replyTo) {
@@ -67,7 +67,7 @@ public final class LeaderRequest {
     return id;
   }
 
-  public NodeId from() {
+  public @Nullable NodeId from() {
     return from;
   }
 
@@ -150,12 +150,8 @@ public final class LeaderRequest {
     }
   }
 
-  /**
-   * Responds with a redirect, so that the sender retries the request.
-   *
-   * @param leader the node to retry at, or null if the leader is unknown
-   */
-  public void redirect(NodeId leader) {
+  /** Responds with a redirect, so that the sender retries the request. */
+  public void redirect(@Nullable NodeId leader) {
     replyTo.tell(new StrongMessage.LeaderHint(id, leader == null ? List.of() : List.of(leader)));
   }
 }

@@ -8,7 +8,9 @@ import aitta.core.strong.row.RerunError;
 import aitta.core.strong.row.Transaction;
 import aitta.server.strong.table.CommittedRows;
 import aitta.server.support.memory.Permit;
+import java.util.Objects;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt at a request that needs too much time or memory for the replica's own thread. The
@@ -37,13 +39,13 @@ final class LongRunningRequest {
   private boolean hasAskedForMemory;
 
   // These fields are null until the request begins.
-  private Position position;
-  private CommittedRows rows;
-  private ObjectStore objects;
+  private @Nullable Position position;
+  private @Nullable CommittedRows rows;
+  private @Nullable ObjectStore objects;
 
   // The worker thread writes these fields before it sets hasEnded.
   private Outcome outcome = ABORTED;
-  private RerunError rerun;
+  private @Nullable RerunError rerun;
   private volatile boolean hasEnded;
 
   /**
@@ -102,7 +104,7 @@ final class LongRunningRequest {
     } catch (RerunError e) {
       rerun = e;
     } finally {
-      rows.releaseScan();
+      Objects.requireNonNull(rows).releaseScan();
       worker.release();
       hasEnded = true;
       if (meter.isCancelled()) {
@@ -116,12 +118,12 @@ final class LongRunningRequest {
     return request;
   }
 
-  Position position() {
+  @Nullable Position position() {
     return position;
   }
 
   ObjectStore objects() {
-    return objects;
+    return Objects.requireNonNull(objects);
   }
 
   Meter meter() {
@@ -137,7 +139,7 @@ final class LongRunningRequest {
   }
 
   /** Returns why the request has ended without an outcome, or null if it has an outcome. */
-  RerunError rerun() {
+  @Nullable RerunError rerun() {
     return rerun;
   }
 
@@ -156,6 +158,6 @@ final class LongRunningRequest {
 
   /** Releases the storage scan. Call this after the request's changes have been read. */
   void releaseScan() {
-    rows.releaseScan();
+    Objects.requireNonNull(rows).releaseScan();
   }
 }

@@ -64,7 +64,7 @@ public final class PendingResponses {
   private final IntSupplier n;
   private final NodeClock clock;
   private final Deque<Reading> reading = new ArrayDeque<>();
-  private Position proposedAt; // position of the proposed entry, or null
+  private @Nullable Position proposedAt; // position of the proposed entry, or null
   private List<PendingResponse> decided = List.of(); // responses to send when that entry commits
   private List<Notice> ended = List.of(); // notifications for objects that expire in that entry
   private @Nullable Permit proposedMemory; // covers that entry and its responses
@@ -211,7 +211,7 @@ public final class PendingResponses {
    * Redirects the requests that were waiting for the leadership confirmation with sequence number
    * {@code read}, or for an earlier confirmation, because it has failed.
    */
-  public void unconfirmed(long read, NodeId leader) {
+  public void unconfirmed(long read, @Nullable NodeId leader) {
     while (!reading.isEmpty() && reading.peek().read() <= read) {
       Reading one = reading.remove();
       one.answers().forEach(answer -> answer.request().redirect(leader));

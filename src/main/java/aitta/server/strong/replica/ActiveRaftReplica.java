@@ -353,7 +353,12 @@ final class ActiveRaftReplica {
         last = outgoing.message();
         encoded = RaftFormat.encode(last);
       }
-      setup.peers().ask(outgoing.to(), new StrongMessage.RaftPayload(0, range, encoded), 0);
+      setup
+          .peers()
+          .ask(
+              outgoing.to(),
+              new StrongMessage.RaftPayload(0, range, Objects.requireNonNull(encoded)),
+              0);
     }
   }
 

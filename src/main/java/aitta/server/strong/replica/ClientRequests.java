@@ -370,6 +370,7 @@ final class ClientRequests implements LeaderExecution.Host {
   @Override
   public boolean isConfirmed(LeaderRequest request) {
     return request.confirmation() != null
+        && request.from() != null
         && raft.isConfirmedBy(request.from(), request.confirmation());
   }
 

@@ -63,7 +63,7 @@ record LogRepair(TableId table, RowStore store) {
     byte[] row = new Output(10).putRaw(DETACHED.from()).putLong(entry.at().index()).toBytes();
     Position known = positionIn(row);
     if (known == null || known.compareTo(entry.at()) < 0) {
-      write(List.of(RowChange.put(row, RaftTable.putEntry(entry).value())));
+      write(List.of(RowChange.put(row, Objects.requireNonNull(RaftTable.putEntry(entry).value()))));
     }
   }
 

@@ -22,6 +22,7 @@ import aitta.server.support.serialization.ManifestSerializer;
 import aitta.server.support.serialization.RopeSerializer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -106,7 +107,7 @@ public final class RaftEventSerializer extends ManifestSerializer implements Rop
   private static void write(RowChange change, Output out) {
     out.putBytes(change.row()).putByte(change.isDelete() ? 0 : 1);
     if (!change.isDelete()) {
-      out.putBytes(change.value());
+      out.putBytes(Objects.requireNonNull(change.value()));
     }
   }
 

@@ -101,7 +101,7 @@ final class TableRebuild {
       SnapshotChunk chunk = SnapshotChunk.decode(page.part());
       chunk.rows().stream()
           .filter(row -> !row.startsWith(Layout.REBUILD))
-          .forEach(row -> repair.keep(RaftFormat.readEntry(new Input(row.value()))));
+          .forEach(row -> repair.keep(RaftFormat.readEntry(new Input(row.stored()))));
       if (!Arrays.equals(chunk.end(), source.rows().to())) {
         sources.addFirst(new Source(source.node(), new Span(chunk.end(), source.rows().to())));
       }

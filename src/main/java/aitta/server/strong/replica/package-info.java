@@ -27,7 +27,4 @@
  * of the old set. A range that permanently loses an owner therefore starts its log immediately,
  * even if it is unused, while those votes are still available.
  */
-@NullMarked
 package aitta.server.strong.replica;
-
-import org.jspecify.annotations.NullMarked;

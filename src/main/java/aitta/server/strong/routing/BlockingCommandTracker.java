@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +32,7 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the clients of this node that are in a blocking Redis command, such as {@code BLPOP}. The
@@ -127,7 +129,7 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
     }
 
     long client() {
-      return request.waiter().id();
+      return waiterOf(request).id();
     }
 
     Key key() {
@@ -239,7 +241,7 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
   }
 
   private Request.Waiter state(BlockedCommand blocked, long replyId) {
-    Request.Waiter client = blocked.request.waiter();
+    Request.Waiter client = waiterOf(blocked.request);
     return new Request.Waiter(
         client.id(), client.number(), client.maxMillis(), waitedMillis(blocked), replyId);
   }
@@ -249,13 +251,13 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
   }
 
   /** Returns the waiting client, or null if the request with this reply id has ended. */
-  private BlockedCommand find(long client, long replyId) {
+  private @Nullable BlockedCommand find(long client, long replyId) {
     BlockedCommand blocked = waiting.get(client);
     return blocked != null && blocked.replyId == replyId ? blocked : null;
   }
 
   private Behavior<Command> onAnswered(Answered message) {
-    BlockedCommand blocked = find(message.asked().waiter().id(), message.replyId());
+    BlockedCommand blocked = find(waiterOf(message.asked()).id(), message.replyId());
     Outcome outcome = message.outcome();
     if (blocked == null) {
       if (outcome instanceof Outcome.Blocked) {
@@ -331,7 +333,7 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
   }
 
   private void wakeAfter(Duration time, BlockedCommand blocked) {
-    long left = blocked.request.waiter().maxMillis() - waitedMillis(blocked);
+    long left = waiterOf(blocked.request).maxMillis() - waitedMillis(blocked);
     long millis = Math.max(0, Math.min(time.toMillis(), left));
     timers.startSingleTimer(
         blocked, new Wake(blocked.client(), blocked.replyId), Duration.ofMillis(millis));
@@ -344,7 +346,7 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
   private Behavior<Command> onWake(Wake message) {
     BlockedCommand blocked = find(message.client(), message.replyId());
     if (blocked != null && !blocked.isAsking) {
-      blocked.isDue |= waitedMillis(blocked) >= blocked.request.waiter().maxMillis();
+      blocked.isDue |= waitedMillis(blocked) >= waiterOf(blocked.request).maxMillis();
       ask(blocked);
     }
     return this;
@@ -418,7 +420,7 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
     int range = routes.of(request.key()).range();
     NodeId leader = leaders.of(range);
     if (leader != null) {
-      Request.Waiter client = request.waiter();
+      Request.Waiter client = waiterOf(request);
       Request.Waiter gone =
           new Request.Waiter(
               client.id(), client.number(), client.maxMillis(), client.waitedMillis(), 0);
@@ -429,7 +431,7 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
   }
 
   private void end(BlockedCommand blocked, Outcome outcome) {
-    waiting.remove(blocked.request.waiter().id());
+    waiting.remove(waiterOf(blocked.request).id());
     peers.close(blocked.replyId);
     timers.cancel(blocked);
     if (waiting.isEmpty()) {
@@ -443,5 +445,9 @@ public final class BlockingCommandTracker extends AbstractBehavior<BlockingComma
       fail(blocked, new Outcome.NotReady("this node is stopping"));
     }
     return this;
+  }
+
+  private static Request.Waiter waiterOf(Request.RunCommands blocking) {
+    return Objects.requireNonNull(blocking.waiter());
   }
 }

@@ -40,8 +40,7 @@ public final class LeaderCache {
     return confirmations.apply(range);
   }
 
-  /** Returns the cached leader of a range, or null if it is unknown. */
-  public NodeId of(int range) {
+  public @Nullable NodeId of(int range) {
     return leaders.get(range);
   }
 
@@ -64,7 +63,7 @@ public final class LeaderCache {
    *
    * @param leader null to clear the cache entry
    */
-  public void learn(int range, NodeId leader) {
+  public void learn(int range, @Nullable NodeId leader) {
     leaders.set(range, leader);
   }
 }

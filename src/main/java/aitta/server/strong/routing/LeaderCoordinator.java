@@ -13,6 +13,7 @@ import aitta.server.cluster.request.RequestTrace;
 import aitta.server.cluster.request.RunningRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -83,7 +84,7 @@ final class LeaderCoordinator implements Coordinator {
   private final RequestTrace trace;
   private final RunningRequest running;
   private final Search search = new Search();
-  private Phase phase;
+  private @Nullable Phase phase;
   // The correlation id. Each attempt gets a new id, so that a duplicated refusal is not attributed
   // to a later attempt.
   private long id;
@@ -114,7 +115,7 @@ final class LeaderCoordinator implements Coordinator {
    *     of reachability. If null, the cached leader is used, or else the owners are tried in
    *     rotation
    */
-  private void ask(NodeId leader) {
+  private void ask(@Nullable NodeId leader) {
     Route route = shared.routes().of(request.key());
     NodeId known = leader == null ? shared.leaders().of(route.range()) : leader;
     // A cached leader must still be an owner: a former owner would queue the request and wait for
@@ -188,7 +189,7 @@ final class LeaderCoordinator implements Coordinator {
   }
 
   private Request.DedupId dedupId() {
-    return ((Request.RunCommands) request).dedupId();
+    return Objects.requireNonNull(((Request.RunCommands) request).dedupId());
   }
 
   /**
@@ -219,9 +220,9 @@ final class LeaderCoordinator implements Coordinator {
     }
     if (DroppedResponse.isNotice(reply) && mayAskAnother()) {
       isRepeated = true;
-      pause(phase.route);
+      pause(phase().route);
     } else if (outcome != null) {
-      shared.leaders().learn(phase.route.range(), from);
+      shared.leaders().learn(phase().route.range(), from);
       if (request.isRead()) {
         close();
         return QueuedRead.answerOrWait(shared, request, running, outcome);
@@ -268,7 +269,7 @@ final class LeaderCoordinator implements Coordinator {
   @Override
   public Coordinator onWake() {
     long now = shared.clock().nanos();
-    phase.wake(now, now - deadlineNanos >= 0);
+    phase().wake(now, now - deadlineNanos >= 0);
     return isClosed ? ENDED : this;
   }
 
@@ -444,7 +445,7 @@ final class LeaderCoordinator implements Coordinator {
   }
 
   private Outcome notMet(String why, boolean mayHaveTakenEffect) {
-    Route route = phase.route;
+    Route route = phase().route;
     int majority = route.quorum(true);
     String detail = "the owners " + route.owners() + " of range " + route.range() + " " + why;
     return mayHaveTakenEffect
@@ -496,7 +497,7 @@ final class LeaderCoordinator implements Coordinator {
      *
      * @return null if no owner is reachable
      */
-    NodeId next(Route route, Predicate<NodeId> isSilent) {
+    @Nullable NodeId next(Route route, Predicate<NodeId> isSilent) {
       List<NodeId> here = route.owners().stream().filter(route.reachable()::contains).toList();
       List<NodeId> responsive = here.stream().filter(isSilent.negate()).toList();
       List<NodeId> asked = responsive.isEmpty() ? here : responsive;
@@ -517,5 +518,9 @@ final class LeaderCoordinator implements Coordinator {
       lostNanos = lostNanos == 0 ? nowNanos : lostNanos;
       return Math.max(PAUSE.toNanos(), (nowNanos - lostNanos) / BACKOFF_DIVISOR);
     }
+  }
+
+  private Phase phase() {
+    return Objects.requireNonNull(phase);
   }
 }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects each owner's local copy of an object in a strong bucket, for the explain endpoint. A
@@ -68,7 +69,7 @@ public final class StrongExplanation {
     return Stages.all(answers);
   }
 
-  private static ExplainedReplica replica(NodeId owner, String document) {
+  private static ExplainedReplica replica(NodeId owner, @Nullable String document) {
     if (document == null) {
       return new ExplainedReplica(owner, true, null, true);
     }

@@ -7,6 +7,7 @@ import aitta.core.strong.row.Rows;
 import java.util.Arrays;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A view of the rows after all committed entries. It overlays the stored table with the effects of
@@ -18,7 +19,7 @@ public final class CommittedRows implements Rows {
   private Overlay rows;
   private long commitIndex;
   // Every batch of requests reads this row, which usually does not exist and rarely changes.
-  private Row logTime; // null until it has been read
+  private @Nullable Row logTime; // null until it has been read
 
   /**
    * Creates a view without pending entries.
@@ -46,7 +47,7 @@ public final class CommittedRows implements Rows {
    *
    * @param effects null for a no-op entry
    */
-  public void add(long index, EntryEffects effects) {
+  public void add(long index, @Nullable EntryEffects effects) {
     commitIndex = index;
     if (effects != null) {
       applying.put(index, effects);
@@ -63,7 +64,7 @@ public final class CommittedRows implements Rows {
    * Returns the effects of a committed entry that is not in the table yet. Returns null for any
    * other entry, and for a no-op.
    */
-  public EntryEffects effects(long index) {
+  public @Nullable EntryEffects effects(long index) {
     return applying.get(index);
   }
 
@@ -90,7 +91,7 @@ public final class CommittedRows implements Rows {
   }
 
   @Override
-  public byte[] get(byte[] row) {
+  public byte @Nullable [] get(byte[] row) {
     if (!Arrays.equals(row, Layout.LOG_TIME)) {
       return rows.get(row);
     }
@@ -101,12 +102,12 @@ public final class CommittedRows implements Rows {
   }
 
   @Override
-  public Row first(byte[] from, byte[] to) {
+  public @Nullable Row first(byte[] from, byte[] to) {
     return rows.first(from, to);
   }
 
   @Override
-  public Row last(byte[] from, byte[] to) {
+  public @Nullable Row last(byte[] from, byte[] to) {
     return rows.last(from, to);
   }
 }

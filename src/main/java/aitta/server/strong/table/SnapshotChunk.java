@@ -11,6 +11,7 @@ import aitta.server.persistence.state.table.TableId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * One chunk of a Raft snapshot: consecutive object rows of the leader's table.
@@ -66,7 +67,7 @@ public record SnapshotChunk(Position at, List<Row> rows, byte[] next) {
         return new SnapshotChunk(at, rows, scan.row());
       }
       Row row = new Row(scan.row(), scan.value());
-      bytes += row.name().length + row.value().length;
+      bytes += row.name().length + row.stored().length;
       if (bytes > maxBytes && !rows.isEmpty()) {
         return new SnapshotChunk(at, rows, row.name());
       }
@@ -97,8 +98,9 @@ public record SnapshotChunk(Position at, List<Row> rows, byte[] next) {
           if (deleted >= MAX_DELETED_BYTES) {
             return new Differences(changes, false);
           }
-        } else if (order > 0 || !Arrays.equals(own.value(), theirs.value())) {
-          changes.add(RowChange.put(theirs.name(), theirs.value()));
+        } else if (order > 0
+            || !Arrays.equals(own.value(), Objects.requireNonNull(theirs).value())) {
+          changes.add(RowChange.put(Objects.requireNonNull(theirs).name(), theirs.stored()));
         }
         i += order >= 0 ? 1 : 0;
         has = order <= 0 ? own.next() : has;
@@ -120,7 +122,7 @@ public record SnapshotChunk(Position at, List<Row> rows, byte[] next) {
   private long bytesWith(int overheadPerRow) {
     long bytes = 0;
     for (Row row : rows) {
-      bytes += overheadPerRow + row.name().length + row.value().length;
+      bytes += overheadPerRow + row.name().length + row.stored().length;
     }
     return bytes;
   }
@@ -129,7 +131,7 @@ public record SnapshotChunk(Position at, List<Row> rows, byte[] next) {
     int capacity = Math.toIntExact(64 + next.length + bytesWith(LENGTHS_BYTES));
     Output out = new Output(capacity).putBytes(RaftFormat.encode(at)).putBytes(next);
     out.putVarint(rows.size());
-    rows.forEach(row -> out.putBytes(row.name()).putBytes(row.value()));
+    rows.forEach(row -> out.putBytes(row.name()).putBytes(row.stored()));
     return out.toBytes();
   }
 

@@ -5,6 +5,8 @@ import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableRows;
 import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the rows of a Raft replica's table. This class caches rows and keeps one scan open, so call
@@ -16,9 +18,9 @@ public final class StoredRows implements Rows, AutoCloseable {
 
   private final TableId table;
   private final TableRows store;
-  private RowScan scan; // opened lazily
-  private Row found; // cached result of the last range lookup, or null
-  private Row last; // cached result of the last get, or null
+  private @Nullable RowScan scan; // opened lazily
+  private @Nullable Row found; // cached result of the last range lookup, or null
+  private @Nullable Row last; // cached result of the last get, or null
 
   public StoredRows(TableId table, TableRows store) {
     this.table = table;
@@ -35,7 +37,7 @@ public final class StoredRows implements Rows, AutoCloseable {
    * to evaluate the command and once to replace the object.
    */
   @Override
-  public byte[] get(byte[] row) {
+  public byte @Nullable [] get(byte[] row) {
     if (last == null || !Arrays.equals(last.name(), row)) {
       last = new Row(row, store.get(table, row));
     }
@@ -43,12 +45,12 @@ public final class StoredRows implements Rows, AutoCloseable {
   }
 
   @Override
-  public Row first(byte[] from, byte[] to) {
+  public @Nullable Row first(byte[] from, byte[] to) {
     return scan().seekFirst(from, to) ? current() : null;
   }
 
   @Override
-  public Row last(byte[] from, byte[] to) {
+  public @Nullable Row last(byte[] from, byte[] to) {
     return scan().seekLast(from, to) ? current() : null;
   }
 
@@ -57,7 +59,7 @@ public final class StoredRows implements Rows, AutoCloseable {
    * of uncommitted changes repeats the same lookup for each row that it holds.
    */
   private Row current() {
-    byte[] name = scan.row();
+    byte[] name = Objects.requireNonNull(scan).row();
     if (found == null || !Arrays.equals(found.name(), name)) {
       found = new Row(name, scan.value());
     }

@@ -12,7 +12,9 @@ import aitta.server.cluster.engine.ListingScan;
 import aitta.server.cluster.engine.ListingSource;
 import aitta.server.cluster.peer.message.ListingMessage.ListRows;
 import aitta.server.persistence.state.table.RowScan;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the objects of strong buckets. It reads snapshots of the tables and does not involve the
@@ -32,7 +34,7 @@ public record StrongListing(RaftTables tables) implements ListingSource {
     private final String index; // prefix of the scanned rows
     private final RowScan rows;
     private final LogTime time;
-    private String name;
+    private @Nullable String name;
     private long bytesRead;
 
     Scan(int range, ListRows request) {
@@ -44,7 +46,7 @@ public record StrongListing(RaftTables tables) implements ListingSource {
     }
 
     @Override
-    public String next() {
+    public @Nullable String next() {
       if (!rows.next()) {
         return null;
       }
@@ -56,10 +58,10 @@ public record StrongListing(RaftTables tables) implements ListingSource {
     }
 
     @Override
-    public ListEntry entry() {
+    public @Nullable ListEntry entry() {
       byte[] stored = rows.value();
       bytesRead += stored.length;
-      return RangeListing.entry(name, stored, show, time);
+      return RangeListing.entry(Objects.requireNonNull(name), stored, show, time);
     }
 
     @Override

@@ -11,6 +11,7 @@ import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Gives continuous backups access to the strong-bucket objects of one range on a running node. */
 public final class StrongLiveReplica implements LiveReplica {
@@ -29,8 +30,8 @@ public final class StrongLiveReplica implements LiveReplica {
    * @return null if the replica has not changed since its last backup, or if its table is currently
    *     incomplete
    */
-  public static StrongLiveReplica open(
-      RowStore store, TableId table, TableMark mark, SavedPosition saved) {
+  public static @Nullable StrongLiveReplica open(
+      RowStore store, TableId table, TableMark mark, @Nullable SavedPosition saved) {
     int part = SavedPosition.part(table.range(), true);
     long era = new RaftTable(table, store).positionOf(RaftTable.appliedAt(mark)).era();
     SavedPosition now =
@@ -51,7 +52,7 @@ public final class StrongLiveReplica implements LiveReplica {
   }
 
   @Override
-  public Iterable<byte[]> changedSince(SavedPosition saved) {
+  public @Nullable Iterable<byte[]> changedSince(SavedPosition saved) {
     if (!Position.continues(position.start(), saved.start())
         || saved.next() > position.next()
         || !objects.hasChangesSince(saved.next())) {
@@ -63,7 +64,7 @@ public final class StrongLiveReplica implements LiveReplica {
   }
 
   @Override
-  public void visit(Iterable<byte[]> names, Visitor visitor) throws IOException {
+  public void visit(@Nullable Iterable<byte[]> names, Visitor visitor) throws IOException {
     SavedObjects.Visitor<IOException> byRow =
         (key, siblings) -> visitor.visit(StrongRowNames.of(key), siblings);
     if (names == null) {

@@ -35,7 +35,7 @@ public final class StrongRowNames {
     }
     row.putByte(0).putByte(0);
     if (key.isPart()) {
-      row.putByte(key.kind().code())
+      row.putByte(key.partKind().code())
           .putRaw(FieldNames.sortKey(key.part()))
           .putRaw(FieldNames.suffix(key.part()));
     }

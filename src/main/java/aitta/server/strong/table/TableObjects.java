@@ -15,6 +15,7 @@ import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.server.persistence.state.table.TableRows;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A point-in-time view of the objects in a running Raft replica's table, as of one applied entry.
@@ -25,17 +26,17 @@ public final class TableObjects implements AutoCloseable {
   private final Rows rows =
       new Rows() {
         @Override
-        public byte[] get(byte[] row) {
+        public byte @Nullable [] get(byte[] row) {
           return scan.seekFirst(row, Layout.next(row)) ? scan.value() : null;
         }
 
         @Override
-        public Row first(byte[] from, byte[] to) {
+        public @Nullable Row first(byte[] from, byte[] to) {
           return scan.seekFirst(from, to) ? new Row(scan.row(), scan.value()) : null;
         }
 
         @Override
-        public Row last(byte[] from, byte[] to) {
+        public @Nullable Row last(byte[] from, byte[] to) {
           return scan.seekLast(from, to) ? new Row(scan.row(), scan.value()) : null;
         }
       };

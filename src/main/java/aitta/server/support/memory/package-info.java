@@ -13,7 +13,4 @@
  *   <li>All accounts are empty on a node that has no work.
  * </ul>
  */
-@NullMarked
 package aitta.server.support.memory;
-
-import org.jspecify.annotations.NullMarked;

@@ -15,9 +15,11 @@ import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the keys of eventual buckets. It reads snapshots of the tables and does not involve the
@@ -26,7 +28,8 @@ import java.util.function.LongSupplier;
  * @param tables returns the table of a range, or null while the replica must not be listed
  * @param millis the wall clock, which determines whether a value has expired
  */
-public record EventualListing(RowStore store, IntFunction<TableId> tables, LongSupplier millis)
+public record EventualListing(
+    RowStore store, IntFunction<@Nullable TableId> tables, LongSupplier millis)
     implements ListingSource {
   /** A row name that sorts after all metadata and index rows and before every key row. */
   private static final String FIRST_KEY = "\u0002";
@@ -53,7 +56,7 @@ public record EventualListing(RowStore store, IntFunction<TableId> tables, LongS
     private final String index;
     private final RowScan rows;
     private final long nowMillis = millis.getAsLong();
-    private String name;
+    private @Nullable String name;
     private long bytesRead;
 
     Scan(TableId table, ListRows request) {
@@ -81,7 +84,7 @@ public record EventualListing(RowStore store, IntFunction<TableId> tables, LongS
     }
 
     @Override
-    public String next() {
+    public @Nullable String next() {
       if (!rows.next()) {
         return null;
       }
@@ -93,14 +96,15 @@ public record EventualListing(RowStore store, IntFunction<TableId> tables, LongS
     }
 
     @Override
-    public ListEntry entry() {
+    public @Nullable ListEntry entry() {
       if (request.show() == Show.SIZES) {
         return size();
       }
+      Objects.requireNonNull(name);
       boolean conflictsOnly = request.show() == Show.CONFLICTS;
       // Even a listing of names needs the value, because the key may be deleted.
       byte[] stored = conflictsOnly ? store.get(table, bytes(name)) : rows.value();
-      if (stored == null) {
+      if (stored == null || stored.length == 0) {
         return null; // The key was garbage-collected after the scan began.
       }
       bytesRead += stored.length;
@@ -122,8 +126,9 @@ public record EventualListing(RowStore store, IntFunction<TableId> tables, LongS
      * expire at about the same time. If that time has passed, this method skips all expired
      * counters and returns null.
      */
-    private ListEntry size() {
-      String expiry = text(rows.row()).substring(index.length() + name.length());
+    private @Nullable ListEntry size() {
+      String expiry =
+          text(rows.row()).substring(index.length() + Objects.requireNonNull(name).length());
       RangeStatistics size = RangeStatistics.decode(rows.value());
       long left = expiry.isEmpty() ? 0 : new Input(bytes(expiry)).getLong() - nowMillis;
       if (!expiry.isEmpty() && left <= 0) {

@@ -5,6 +5,7 @@ import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import java.util.Arrays;
+import java.util.Objects;
 
 /**
  * Scans key rows in the order of the Merkle tree's leaves, which is the order of the keys' hashes.
@@ -74,13 +75,14 @@ public final class LeafScan implements RowScan {
   }
 
   /**
-   * Returns the value of the current key's row, or null if the key was deleted after the scan
-   * began.
+   * Returns the value of the current key's row, which is empty if the key was deleted after the
+   * scan began.
    */
   @Override
   public byte[] value() {
     byte[] row = scan.row();
-    return store.get(table, Arrays.copyOfRange(row, ROW_AT, row.length));
+    return Objects.requireNonNullElse(
+        store.get(table, Arrays.copyOfRange(row, ROW_AT, row.length)), new byte[0]);
   }
 
   @Override

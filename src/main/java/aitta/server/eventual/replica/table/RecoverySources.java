@@ -6,6 +6,8 @@ import aitta.core.codec.Output;
 import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
 import aitta.server.persistence.state.table.RowChange;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records which former owners can help a new owner to recover, in ranges with one or two owners.
@@ -24,7 +26,7 @@ import aitta.server.persistence.state.table.RowChange;
  * @param replaced the former owner that was replaced, or null
  * @param upToEpoch the newest epoch for which this record is valid
  */
-public record RecoverySources(NodeId staying, NodeId replaced, int upToEpoch) {
+public record RecoverySources(@Nullable NodeId staying, @Nullable NodeId replaced, int upToEpoch) {
   public static final RecoverySources NONE = new RecoverySources(null, null, 0);
   private static final int FORMAT = 1;
 
@@ -48,7 +50,7 @@ public record RecoverySources(NodeId staying, NodeId replaced, int upToEpoch) {
     if (none || replicaSet.n() != 2 || !replicaSet.isOwner(self)) {
       return NONE;
     }
-    boolean stays = replicaSet.isOwner(staying);
+    boolean stays = replicaSet.isOwner(Objects.requireNonNull(staying));
     if (replaced == null) {
       return stays ? new RecoverySources(staying, null, replicaSet.epoch()) : NONE;
     }
@@ -70,7 +72,7 @@ public record RecoverySources(NodeId staying, NodeId replaced, int upToEpoch) {
   /**
    * Returns the former owner that has every write this replica may lack, or null if there is none.
    */
-  public NodeId predecessor(ReplicaSet replicaSet, NodeId self) {
+  public @Nullable NodeId predecessor(ReplicaSet replicaSet, NodeId self) {
     return replicaSet.n() == 2 && replicaSet.isOwner(self) && replicaSet.epoch() == upToEpoch
         ? replaced
         : null;
@@ -96,7 +98,7 @@ public record RecoverySources(NodeId staying, NodeId replaced, int upToEpoch) {
    * Decodes a row written by {@link #row}. Returns {@link #NONE} if the row is null or was written
    * in a data directory other than {@code directoryId}.
    */
-  public static RecoverySources decode(byte[] row, String directoryId) {
+  public static RecoverySources decode(byte @Nullable [] row, String directoryId) {
     if (row == null) {
       return NONE;
     }

@@ -6,6 +6,7 @@ import aitta.core.version.SiblingsFormat;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -102,12 +103,10 @@ public final class RowCache {
       published.remove(range);
     }
 
-    /** Returns the cached siblings of a key, or null on a cache miss. */
-    public StoredSiblings get(Key key) {
+    public @Nullable StoredSiblings get(Key key) {
       return entries.getIfPresent(new EntryKey(start, key));
     }
 
-    /** Returns the metadata of a key with large values, or null if it is not cached. */
     @Nullable KeyMetadata metadata(Key key) {
       return metadata.getIfPresent(new EntryKey(start, key));
     }
@@ -144,7 +143,7 @@ public final class RowCache {
     public void publish(int epoch) {
       Published now = published.get(range);
       boolean isPublished = now != null && now.replica() == this;
-      if (epoch != 0 && !(isPublished && now.epoch() == epoch)) {
+      if (epoch != 0 && !(isPublished && Objects.requireNonNull(now).epoch() == epoch)) {
         published.put(range, new Published(this, epoch));
       } else if (epoch == 0 && isPublished) {
         published.remove(range);
@@ -160,7 +159,7 @@ public final class RowCache {
    * Returns the cached siblings of a key. Returns null on a cache miss, or if no replica of the
    * range has enabled reads for this epoch. This method is thread-safe.
    */
-  public Siblings published(int range, int epoch, Key key) {
+  public @Nullable Siblings published(int range, int epoch, Key key) {
     OfReplica replica = publisher(range, epoch);
     StoredSiblings stored = replica == null ? null : replica.get(key);
     return stored == null ? null : stored.siblings();

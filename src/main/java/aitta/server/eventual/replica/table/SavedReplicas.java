@@ -11,6 +11,7 @@ import aitta.server.persistence.state.table.TableRows;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a replica's table directly, without its actor. Backups use this class. */
 public final class SavedReplicas {
@@ -46,7 +47,7 @@ public final class SavedReplicas {
    * @return null if backing up all keys is cheaper, or if the position is no longer valid for this
    *     table
    */
-  public static Iterable<byte[]> changedSince(
+  public static @Nullable Iterable<byte[]> changedSince(
       FeedPosition after, TableRows state, TableId table, RowScan rows, long keys) {
     long from =
         places(state, table).survivingChangeNumber(after.start(), after.number(), Long.MAX_VALUE);

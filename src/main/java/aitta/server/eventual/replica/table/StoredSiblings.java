@@ -4,6 +4,7 @@ import aitta.core.codec.Input;
 import aitta.core.codec.Output;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The siblings of a key as stored in a replica's table.
@@ -21,7 +22,7 @@ public record StoredSiblings(Siblings siblings, long change) {
   }
 
   /** Decodes the value of a key's row. A null row yields empty siblings. */
-  public static StoredSiblings decode(byte[] row) {
+  public static StoredSiblings decode(byte @Nullable [] row) {
     if (row == null) {
       return NONE;
     }

@@ -4,6 +4,7 @@ import aitta.server.cluster.peer.ColdFormat;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The owners' decision to garbage-collect a list of deleted or expired keys. Each owner keeps the
@@ -23,7 +24,7 @@ public record TombstoneCollection(long number, long proposal, List<DeadKey> keys
   }
 
   /** Decodes a stored round of tombstone garbage collection. A null row yields {@link #NONE}. */
-  public static TombstoneCollection decode(byte[] row) {
+  public static TombstoneCollection decode(byte @Nullable [] row) {
     return row == null ? NONE : ColdFormat.RECORDS.decode(row, TombstoneCollection.class);
   }
 

@@ -7,7 +7,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the index and the list of corrupt regions while recovery scans the segments, oldest first.
@@ -19,7 +21,7 @@ final class RecoveryFindings implements SegmentScan.Visitor {
   private final List<String> damages = new ArrayList<>();
   private final Set<Long> dropped = new HashSet<>();
   private final Segments segments;
-  private Path file;
+  private @Nullable Path file;
   private long generation;
   private boolean endIsLost;
 
@@ -46,7 +48,7 @@ final class RecoveryFindings implements SegmentScan.Visitor {
   }
 
   @Override
-  public void intact(RecordHeader header, int offset, byte[] body) {
+  public void intact(RecordHeader header, int offset, byte @Nullable [] body) {
     switch (header.type()) {
       case EVENTS -> {
         index.of(header.id()).add(generation, header.lastSeqNr(), offset, header.totalBytes());
@@ -54,8 +56,8 @@ final class RecoveryFindings implements SegmentScan.Visitor {
         note(header);
       }
       case DELETED -> note(header);
-      case MARKS -> SegmentHead.readMarks(body, this::note);
-      case DROPPED -> dropped.addAll(SegmentHead.readDropped(body));
+      case MARKS -> SegmentHead.readMarks(Objects.requireNonNull(body), this::note);
+      case DROPPED -> dropped.addAll(SegmentHead.readDropped(Objects.requireNonNull(body)));
       case SEGMENTS -> {
         // Recovery has already read this record before the scan.
       }

@@ -2,6 +2,7 @@ package aitta.server.persistence.journal.index;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -31,7 +32,7 @@ public final class Segments {
 
   /** Advances a segment's end offset after records have been committed. */
   public synchronized void grow(long generation, int end) {
-    entries.get(generation).end = end;
+    entry(generation).end = end;
   }
 
   /**
@@ -39,15 +40,15 @@ public final class Segments {
    * are ignored.
    */
   public synchronized void seal(long generation) {
-    entries.get(generation).sealed = true;
+    entry(generation).sealed = true;
   }
 
   public synchronized void retain(long generation, int records) {
-    entries.get(generation).liveRecords += records;
+    entry(generation).liveRecords += records;
   }
 
   public synchronized void release(long generation, int records) {
-    entries.get(generation).liveRecords -= records;
+    entry(generation).liveRecords -= records;
   }
 
   /** Returns the numbers of the sealed segments whose records are all deleted. */
@@ -79,5 +80,9 @@ public final class Segments {
   /** Returns the total used length of the segments that have at least one undeleted event. */
   public synchronized long bytesInUse() {
     return entries.values().stream().filter(e -> e.liveRecords > 0).mapToLong(e -> e.end).sum();
+  }
+
+  private Entry entry(long generation) {
+    return Objects.requireNonNull(entries.get(generation));
   }
 }

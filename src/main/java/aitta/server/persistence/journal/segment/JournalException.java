@@ -2,6 +2,7 @@ package aitta.server.persistence.journal.segment;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when a journal operation fails. The message is meant for operators and names the file or
@@ -12,7 +13,7 @@ public sealed class JournalException extends RuntimeException permits JournalCor
     super(message);
   }
 
-  private JournalException(String message, Throwable cause) {
+  private JournalException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }
 
@@ -41,7 +42,7 @@ public sealed class JournalException extends RuntimeException permits JournalCor
    * Returns the exception for a write that needs a new segment when the disk is full. No part of
    * the write is kept, and the journal resumes automatically once space is available.
    */
-  static JournalException noRoom(Path dir, long neededBytes, IOException cause) {
+  static JournalException noRoom(Path dir, long neededBytes, @Nullable IOException cause) {
     return new JournalException(
         String.format(
             "no room in %s: the next journal segment needs %s bytes; free disk space, or wait for"

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of the journal plugin. {@code reference.conf} explains each one.
@@ -20,7 +21,7 @@ public record JournalPluginSettings(
     Path dir,
     int segmentBytes,
     int spareSegments,
-    Duration periodicInterval,
+    @Nullable Duration periodicInterval,
     int maxQueuedWrites,
     long maxQueuedBytes,
     int replayWindowBytes,

@@ -2,6 +2,7 @@ package aitta.server.persistence.journal.segment;
 
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes and decodes the record headers of one segment. Not thread-safe.
@@ -63,7 +64,7 @@ public final class RecordCodec {
    * @param offset the segment file offset that corresponds to {@code at}
    * @param end the segment's end offset; a record that extends past it is invalid
    */
-  RecordHeader decode(ByteBuffer from, int at, int offset, int end) {
+  @Nullable RecordHeader decode(ByteBuffer from, int at, int offset, int end) {
     if (from.limit() - at < RecordHeader.FIXED_BYTES || from.get(at + 4) != FORMAT) {
       return null;
     }

@@ -1,5 +1,7 @@
 package aitta.server.persistence.journal.segment;
 
+import org.jspecify.annotations.Nullable;
+
 /** The type of a journal record. The codes are stored on disk, so never reuse or renumber them. */
 public enum RecordType {
   /** The events of one atomic write of one persistence id. */
@@ -40,8 +42,7 @@ public enum RecordType {
     return code;
   }
 
-  /** Returns the type with this code, or null if there is none. */
-  static RecordType of(byte code) {
+  static @Nullable RecordType of(byte code) {
     return code > 0 && code < BY_CODE.length ? BY_CODE[code] : null;
   }
 }

@@ -4,7 +4,9 @@ import aitta.core.codec.Hashes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads individual records from one segment during a replay. Each replay opens its own reader,
@@ -15,7 +17,7 @@ public final class SegmentReader implements AutoCloseable {
   private final Disk.Handle file;
   private final RecordCodec codec;
   private ByteBuffer buffer = ByteBuffer.allocate(0);
-  private RecordHeader header;
+  private @Nullable RecordHeader header;
 
   private SegmentReader(Disk.Handle file, RecordCodec codec) {
     this.file = file;
@@ -81,12 +83,12 @@ public final class SegmentReader implements AutoCloseable {
 
   /** Returns the header of the most recently read record. */
   public RecordHeader header() {
-    return header;
+    return Objects.requireNonNull(header);
   }
 
   /** Returns a copy of the body of the most recently read record. */
   public byte[] body() {
-    byte[] body = new byte[header.bodyBytes()];
+    byte[] body = new byte[Objects.requireNonNull(header).bodyBytes()];
     buffer.get(header.headerBytes(), body);
     return body;
   }

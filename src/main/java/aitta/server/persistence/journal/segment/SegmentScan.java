@@ -5,7 +5,9 @@ import aitta.server.support.io.UncachedFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Scans one segment at startup and distinguishes a torn write from corruption.
@@ -24,7 +26,7 @@ public final class SegmentScan {
      *
      * @param body the record's body, or null for {@link RecordType#EVENTS}
      */
-    void intact(RecordHeader header, int offset, byte[] body);
+    void intact(RecordHeader header, int offset, byte @Nullable [] body);
 
     /** Called for a record with an intact header and a corrupt body. */
     void damagedBody(RecordHeader header, int offset);
@@ -130,14 +132,14 @@ public final class SegmentScan {
     int highest = 0;
     int at = nextHeader(offset);
     while (at < end) {
-      RecordHeader header = headerAt(at);
+      RecordHeader header = Objects.requireNonNull(headerAt(at));
       highest = Math.max(highest, header.durableBefore());
       at = nextHeader(at + header.totalBytes());
     }
     return highest;
   }
 
-  private RecordHeader headerAt(int offset) throws IOException {
+  private @Nullable RecordHeader headerAt(int offset) throws IOException {
     int need = RecordHeader.FIXED_BYTES + RecordHeader.MAX_ID_BYTES;
     if (!holds(offset, Math.min(need, readable - offset))) {
       load(offset);
@@ -164,7 +166,7 @@ public final class SegmentScan {
     return (int) crc.getValue() == header.bodyCrc();
   }
 
-  private byte[] controlBody(RecordHeader header, int offset) throws IOException {
+  private byte @Nullable [] controlBody(RecordHeader header, int offset) throws IOException {
     if (header.type() == RecordType.EVENTS) {
       return null;
     }

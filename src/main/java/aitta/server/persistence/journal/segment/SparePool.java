@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -119,7 +120,7 @@ public final class SparePool implements AutoCloseable {
     prepare(1);
   }
 
-  private synchronized Path takeSurplus() {
+  private synchronized @Nullable Path takeSurplus() {
     return spares.size() > 1 ? spares.remove() : null;
   }
 

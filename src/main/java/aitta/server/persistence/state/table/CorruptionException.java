@@ -2,6 +2,7 @@ package aitta.server.persistence.state.table;
 
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when data on disk is corrupt or missing. No corrupt data has been returned.
@@ -15,16 +16,21 @@ import java.util.Set;
  * no row in a hole throws this exception too.
  */
 public final class CorruptionException extends StorageException {
-  private final String file;
+  private final @Nullable String file;
   private final Set<TableId> tables;
   private final boolean stopsWrites;
 
-  public CorruptionException(String message, String file, Set<TableId> tables, Throwable cause) {
+  public CorruptionException(
+      String message, @Nullable String file, Set<TableId> tables, @Nullable Throwable cause) {
     this(message, file, tables, false, cause);
   }
 
   public CorruptionException(
-      String message, String file, Set<TableId> tables, boolean stopsWrites, Throwable cause) {
+      String message,
+      @Nullable String file,
+      Set<TableId> tables,
+      boolean stopsWrites,
+      @Nullable Throwable cause) {
     super(message, cause);
     this.stopsWrites = stopsWrites;
     this.file = file;

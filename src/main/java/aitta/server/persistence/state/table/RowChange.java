@@ -1,12 +1,14 @@
 package aitta.server.persistence.state.table;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A put or a delete of one row. Arrays are shared, not copied, and must not be modified.
  *
  * @param row the row key, 1 to {@link #MAX_ROW_BYTES} bytes; keys are ordered as unsigned bytes
  * @param value the new value, or null to delete the row
  */
-public record RowChange(byte[] row, byte[] value) {
+public record RowChange(byte[] row, byte @Nullable [] value) {
   public static final int MAX_ROW_BYTES = 4096;
 
   public RowChange {

@@ -1,6 +1,7 @@
 package aitta.server.persistence.state.table;
 
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Iterates over rows in order, as they were when the scan was opened. A scan is not thread-safe and
@@ -50,7 +51,7 @@ public interface RowScan extends AutoCloseable {
    * Returns the value that any row had when the scan was opened, or null if it did not exist. This
    * may move the scan, so call {@link #seek} before iterating further.
    */
-  default byte[] get(byte[] row) {
+  default byte @Nullable [] get(byte[] row) {
     seek(row);
     return next() && Arrays.equals(row(), row) ? value() : null;
   }

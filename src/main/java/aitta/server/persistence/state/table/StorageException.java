@@ -1,6 +1,7 @@
 package aitta.server.persistence.state.table;
 
 import aitta.core.model.ExplainedFailure;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when the store cannot be read or written. Subclasses represent causes that the caller must
@@ -10,7 +11,7 @@ import aitta.core.model.ExplainedFailure;
 public sealed class StorageException extends RuntimeException implements ExplainedFailure
     permits CorruptionException, DiskFullException, StoreClosedException {
 
-  public StorageException(String message, Throwable cause) {
+  public StorageException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }
 }
