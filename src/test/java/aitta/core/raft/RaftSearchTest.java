@@ -151,6 +151,22 @@ class RaftSearchTest {
         .reaching("C wins with the only copy of the write", leads(C, 3));
   }
 
+  /** A and C lose the write that B lacks, and no peer remembers their acknowledgements. */
+  @Test
+  void majorityWithDamagedLogsElectsNoLeaderWithoutTheLostWrite() {
+    RaftModel scene = InitialStates.commitWithout(InitialStates.leader(3, Flaw.NONE), B);
+    for (int node : new int[] {A, C}) {
+      scene.play(new Step(CRASH, node, 0));
+      scene.disks[node] = scene.disks[node].damaged();
+    }
+    expectSafe(
+        new RaftModelChecker(scene)
+            .upToTerm(2)
+            .allow(2, START, A, C)
+            .allow(1, WAKE, A, B, C)
+            .reaching("B campaigns", world -> world.logs[B].role instanceof Election.Candidate));
+  }
+
   @Test
   void replacingOneOfThreeOwnersIsSafe() {
     expectSafe(replacedOwner(Flaw.NONE));

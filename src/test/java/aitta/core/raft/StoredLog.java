@@ -37,6 +37,12 @@ record StoredLog(
     return new StoredLog(state.lost(Loss.COPIED), base, entries, applied, promises);
   }
 
+  /** Returns what the repair of a damaged log leaves, which ends with the last applied entry. */
+  StoredLog damaged() {
+    Position at = saved().log().at(applied);
+    return new StoredLog(state.damaged(at), at, List.of(), applied, promises);
+  }
+
   Position last() {
     return entries.isEmpty() ? base : entries.get(entries.size() - 1).at();
   }
