@@ -3,10 +3,9 @@ package aitta.server.cluster.handoff;
 import aitta.core.model.NodeId;
 import aitta.core.ring.ProposalNumber;
 import aitta.core.ring.ReconfigurationRound;
+import aitta.server.cluster.peer.OpenRequests;
 import aitta.server.cluster.peer.Peers;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,8 +20,8 @@ final class RangeChange {
   private static final long HELD_UP_NANOS = Duration.ofSeconds(5).toNanos();
 
   final HandoffReadiness readiness;
-  // The target node of each outstanding request, keyed by request id.
-  final Map<Long, NodeId> open = new HashMap<>();
+  // The target node of each outstanding request.
+  final OpenRequests<NodeId> open;
   final long startNanos;
   // Whether this node's replica rejects writes because it accepted a proposal that was never
   // decided.
@@ -37,7 +36,8 @@ final class RangeChange {
   @Nullable ProposalNumber highest; // the highest proposal number seen in this epoch
   boolean reported;
 
-  RangeChange(HandoffReadiness readiness, long nowNanos) {
+  RangeChange(Peers peers, HandoffReadiness readiness, long nowNanos) {
+    this.open = new OpenRequests<>(peers);
     this.readiness = readiness;
     this.startNanos = nowNanos;
     this.notBeforeNanos = nowNanos;
@@ -45,12 +45,6 @@ final class RangeChange {
 
   boolean isLongHeldUp(long nowNanos) {
     return !sealed && round == null && nowNanos - lastProgressNanos >= HELD_UP_NANOS;
-  }
-
-  /** Cancels all outstanding requests. */
-  void close(Peers peers) {
-    open.keySet().forEach(peers::close);
-    open.clear();
   }
 
   /** Records that a node did not respond or refused the request. */

@@ -165,7 +165,7 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
     if (mine && !running.containsKey(range)) {
       RangeChange change =
           known == null
-              ? new RangeChange(new HandoffReadiness(replicaSet, next, gone), now)
+              ? new RangeChange(shared.peers(), new HandoffReadiness(replicaSet, next, gone), now)
               : known;
       if (sealed || acquireSlot(change.readiness, now)) {
         change.lastProgressNanos = now;
@@ -195,7 +195,7 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
       return false;
     }
     RangeChange change = Objects.requireNonNull(running.remove(heldUp.get()));
-    change.close(shared.peers());
+    change.open.closeAll();
     change.filling = false;
     // The new owner may discard its copy of the range while the change is suspended.
     change.readiness.filled(false);
@@ -233,7 +233,7 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
   private void forget(int range) {
     RangeChange change = running.remove(range);
     if (change != null) {
-      change.close(shared.peers());
+      change.open.closeAll();
     }
     suspended.remove(range);
   }
@@ -242,10 +242,10 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
 
   private void advance(int range, long now) {
     RangeChange change = Objects.requireNonNull(running.get(range));
-    if (!change.open.isEmpty()) {
+    if (!change.open.byId().isEmpty()) {
       if (now - change.untilNanos >= 0) {
-        Set<NodeId> silent = Set.copyOf(change.open.values());
-        change.close(shared.peers());
+        Set<NodeId> silent = Set.copyOf(change.open.byId().values());
+        change.open.closeAll();
         silent.forEach(change::failed);
         decideNext(range, change);
       }
@@ -284,7 +284,7 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
                     id ->
                         new OwnerMessage.Fill(
                             id, change.readiness.replicaSet(), source, change.readiness.bytes())));
-    if (change.open.isEmpty()) {
+    if (change.open.byId().isEmpty()) {
       decideNext(range, change);
     }
   }
@@ -292,16 +292,14 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
   private void ask(
       int range, RangeChange change, NodeId node, LongFunction<PeerMessage.PeerRequest> what) {
     ActorRef<Command> self = getContext().getSelf();
-    long id = shared.peers().open(self, (from, reply) -> new Replied(range, from, reply));
-    change.open.put(id, node);
+    long id = change.open.add(node, self, (from, reply) -> new Replied(range, from, reply));
     change.untilNanos = shared.clock().nanos() + REQUEST_TIMEOUT_NANOS;
     shared.peers().ask(node, what.apply(id), REQUEST_TIMEOUT_MILLIS);
   }
 
   private Behavior<Command> onReplied(Replied message) {
     RangeChange change = running.get(message.range());
-    shared.peers().close(message.reply().id());
-    if (change == null || change.open.remove(message.reply().id()) == null) {
+    if (change == null || change.open.close(message.reply().id()) == null) {
       return this;
     }
     NodeId from = message.from();
@@ -318,7 +316,7 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
     } else {
       change.failed(from);
     }
-    if (change.open.isEmpty()) {
+    if (change.open.byId().isEmpty()) {
       decideNext(message.range(), change);
     }
     return this;
@@ -365,7 +363,7 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
   // Deciding the next replica set
 
   private void propose(int range, RangeChange change, ReplicaSet wanted) {
-    change.close(shared.peers());
+    change.open.closeAll();
     // The proposal number is random, so that this node never reuses a number, even after a restart.
     long above = change.highest == null ? 0 : change.highest.round();
     long number = above + 1 + shared.random().nextInt(1 << 30);
@@ -386,8 +384,7 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
             id -> new OwnerMessage.Prepare(id, range, prepare.epoch(), prepare.proposal()));
       }
     } else if (step instanceof ReconfigurationRound.Accept accept) {
-      change.close(
-          shared.peers()); // The accept phase also includes owners that have not promised yet.
+      change.open.closeAll(); // The accept phase also includes owners that have not promised yet.
       for (NodeId owner : accept.to()) {
         ask(
             range,
@@ -398,11 +395,14 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
     } else if (step instanceof ReconfigurationRound.Done done) {
       decided(done.replicaSet());
     } else if (step instanceof ReconfigurationRound.GiveUp gaveUp) {
-      change.close(shared.peers());
+      change.open.closeAll();
       change.highest = gaveUp.highest();
       change.round = null;
       change.notBeforeNanos = shared.clock().nanos() + shared.random().nextLong(5 * PAUSE_NANOS);
-    } else if (change.open.isEmpty()) { // All owners have responded, but too few of them agreed.
+    } else if (change
+        .open
+        .byId()
+        .isEmpty()) { // All owners have responded, but too few of them agreed.
       change.round = null;
       change.notBeforeNanos = shared.clock().nanos() + PAUSE_NANOS;
     }
@@ -422,7 +422,7 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
   }
 
   private Behavior<Command> closeAll() {
-    running.values().forEach(change -> change.close(shared.peers()));
+    running.values().forEach(change -> change.open.closeAll());
     return this;
   }
 }

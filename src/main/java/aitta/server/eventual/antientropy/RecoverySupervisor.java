@@ -3,6 +3,7 @@ package aitta.server.eventual.antientropy;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
+import aitta.server.cluster.peer.OpenRequests;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
@@ -91,7 +92,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
   private final ActorRef<Ended> exchangeEnded;
   private final ReplicaVerification verification;
   private final RecoveryExchanges exchanges = new RecoveryExchanges();
-  private final Map<Long, PendingVerification> open = new HashMap<>();
+  private final OpenRequests<PendingVerification> open;
   private final Map<NodeId, Long> askedNanos = new HashMap<>();
   private final Map<Task, Attempt> attempts = new HashMap<>();
   // For each range, the incarnation of the recovering replica whose loss an operator has accepted.
@@ -106,6 +107,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
       Setup setup) {
     super(context);
     this.timers = timers;
+    this.open = new OpenRequests<>(shared.peers());
     context.setLoggerName(RecoverySupervisor.class);
     this.shared = shared;
     this.owners = shared.owners();
@@ -175,7 +177,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
     if (log.note(ranges.size(), caughtUp, unverified.size(), catchingUp.size(), millis())) {
       setup.allCaughtUp().run();
     }
-    boolean isIdle = unverified.isEmpty() && catchingUp.isEmpty() && open.isEmpty();
+    boolean isIdle = unverified.isEmpty() && catchingUp.isEmpty() && open.byId().isEmpty();
     if (!isIdle || !wasIdle) {
       confirm(unverified);
       if (!setup.copied().getAsBoolean()) {
@@ -207,9 +209,9 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
                 new RangeIncarnation(range, replica.incarnation(), replica.seqNrToVerify()),
                 owners.othersOf(range)));
     settle(unverified);
-    closeLate();
+    open.closeIf(one -> shared.clock().nanos() - one.askedNanos() > RESPONSE_TIMEOUT.toNanos());
     Set<NodeId> waited =
-        open.values().stream()
+        open.byId().values().stream()
             .map(PendingVerification::to)
             .collect(Collectors.toCollection(HashSet::new));
     verification
@@ -229,30 +231,15 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
 
   private void ask(NodeId node, List<RangeIncarnation> positions) {
     askedNanos.put(node, shared.clock().nanos());
-    ActorRef<Command> self = getContext().getSelf();
-    long id = shared.peers().open(self, (from, reply) -> new Confirmed(from, reply));
-    open.put(id, new PendingVerification(node, positions, shared.clock().nanos()));
+    PendingVerification pending = new PendingVerification(node, positions, shared.clock().nanos());
+    long id = open.add(pending, getContext().getSelf(), Confirmed::new);
     shared
         .peers()
         .ask(node, new RangeMessage.Confirm(id, positions), (int) RESPONSE_TIMEOUT.toMillis());
   }
 
-  private void closeLate() {
-    long now = shared.clock().nanos();
-    open.entrySet()
-        .removeIf(
-            entry -> {
-              boolean late = now - entry.getValue().askedNanos() > RESPONSE_TIMEOUT.toNanos();
-              if (late) {
-                shared.peers().close(entry.getKey());
-              }
-              return late;
-            });
-  }
-
   private Behavior<Command> onConfirmed(Confirmed message) {
-    PendingVerification request = open.remove(message.reply().id());
-    shared.peers().close(message.reply().id());
+    PendingVerification request = open.close(message.reply().id());
     if (request != null && message.reply() instanceof RangeMessage.Confirmed response) {
       verification.onResponse(
           message.from(), request.asked(), setOf(response.confirmed()), setOf(response.denied()));
@@ -414,8 +401,7 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
   }
 
   private Behavior<Command> closeAll() {
-    open.keySet().forEach(shared.peers()::close);
-    open.clear();
+    open.closeAll();
     return this;
   }
 }

@@ -3,6 +3,8 @@ package aitta.server.eventual.antientropy;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
+import aitta.server.cluster.peer.OpenRequests;
+import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
@@ -82,11 +84,12 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
     private final CollectionPass pass;
     private final int epoch; // The replica set epoch in which the round started.
     private final Set<NodeId> members;
-    private final Set<Long> open = new HashSet<>();
+    private final OpenRequests<NodeId> open;
     private long proposal;
     private boolean isListing;
 
-    private Running(CollectionPass pass, int epoch, Set<NodeId> members) {
+    private Running(CollectionPass pass, int epoch, Set<NodeId> members, Peers peers) {
+      this.open = new OpenRequests<>(peers);
       this.pass = pass;
       this.epoch = epoch;
       this.members = members;
@@ -267,7 +270,8 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
             (number, keys) ->
                 new CollectionRound(number, shared.random()::nextLong, approvers, members, keys),
             this::mayAddPage);
-    running.put(range, new Running(pass, owners.replicaSet(range).epoch(), members));
+    running.put(
+        range, new Running(pass, owners.replicaSet(range).epoch(), members, shared.peers()));
     follow(range, pass.start());
   }
 
@@ -281,7 +285,7 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
     if (step == CollectionRound.WAIT) {
       return;
     }
-    close(one);
+    one.open.closeAll();
     if (!(step instanceof CollectionRound.End) && hasChanged(range, one)) {
       ended(
           range,
@@ -363,23 +367,17 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
     ActorRef<Command> self = getContext().getSelf();
     timers.startSingleTimer(new Late(range), new Late(range), RESPONSE_TIMEOUT);
     Running one = Objects.requireNonNull(running.get(range));
-    Map<NodeId, Long> ids = new HashMap<>();
     for (NodeId node : nodes) {
-      long id = shared.peers().open(self, (from, reply) -> new Replied(range, from, reply));
-      one.open.add(id);
-      ids.put(node, id);
+      long id = one.open.add(node, self, (from, reply) -> new Replied(range, from, reply));
+      shared.peers().ask(node, message.apply(id), (int) RESPONSE_TIMEOUT.toMillis());
     }
-    ids.forEach(
-        (node, id) ->
-            shared.peers().ask(node, message.apply(id), (int) RESPONSE_TIMEOUT.toMillis()));
   }
 
   private Behavior<Command> onReplied(Replied message) {
     Running one = running.get(message.range());
-    if (one == null || !one.open.remove(message.reply().id())) {
+    if (one == null || one.open.close(message.reply().id()) == null) {
       return this;
     }
-    shared.peers().close(message.reply().id());
     follow(message.range(), one.pass.after(answered(one, message.from(), message.reply())));
     return this;
   }
@@ -422,13 +420,8 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
     return this;
   }
 
-  private void close(Running one) {
-    one.open.forEach(shared.peers()::close);
-    one.open.clear();
-  }
-
   private Behavior<Command> closeAll() {
-    running.values().forEach(this::close);
+    running.values().forEach(one -> one.open.closeAll());
     return this;
   }
 }

@@ -4,6 +4,7 @@ import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.OpenRequests;
 import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.eventual.hint.HintedHandoff.DeliveryReplied;
 import aitta.server.support.throttle.Rate;
@@ -11,9 +12,7 @@ import aitta.server.support.throttle.RateLimiter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +42,7 @@ public final class HintDelivery {
   private final HintRows rows;
   private final RateLimiter limiter;
   private final ActorRef<DeliveryReplied> replyTo;
-  private final Map<Long, Sent> open = new HashMap<>();
+  private final OpenRequests<Sent> open;
   private byte[] after = START; // The name of the last row that the previous batch sent.
   private long sentBytes; // The size of the most recent batch.
   private long deadlineNanos;
@@ -61,6 +60,7 @@ public final class HintDelivery {
   HintDelivery(NodeId target, HintSetup setup, HintRows rows, ActorRef<DeliveryReplied> replyTo) {
     this.target = target;
     this.setup = setup;
+    this.open = new OpenRequests<>(setup.peers());
     this.rows = rows;
     this.replyTo = replyTo;
     this.limiter = new RateLimiter(setup.throttling().get().rate(), setup.clock().nanos());
@@ -71,7 +71,7 @@ public final class HintDelivery {
   }
 
   boolean isIdle() {
-    return open.isEmpty();
+    return open.byId().isEmpty();
   }
 
   /** Returns whether a pass over the target's hints is in progress and has hints left to send. */
@@ -100,7 +100,7 @@ public final class HintDelivery {
    */
   long advance() {
     long now = setup.clock().nanos();
-    if (!open.isEmpty() && now - deadlineNanos < 0) {
+    if (!open.byId().isEmpty() && now - deadlineNanos < 0) {
       return 0;
     }
     long wait = limiter.waitNanos(now);
@@ -115,9 +115,8 @@ public final class HintDelivery {
 
   /** Abandons the outstanding requests. Their hints are sent again in the next pass. */
   void giveUp() {
-    refused |= !open.isEmpty() && setup.targets().isLeaving();
-    open.keySet().forEach(setup.peers()::close);
-    open.clear();
+    refused |= !open.byId().isEmpty() && setup.targets().isLeaving();
+    open.closeAll();
   }
 
   private long send() {
@@ -138,7 +137,7 @@ public final class HintDelivery {
             (id, hint, bytes) -> {
               sentBytes += bytes;
               send(id, hint);
-              return open.size() < setup.throttling().get().batchCount()
+              return open.byId().size() < setup.throttling().get().batchCount()
                   && sentBytes < setup.throttling().get().batchBytes();
             });
     after = last == null ? START : last;
@@ -146,9 +145,8 @@ public final class HintDelivery {
   }
 
   private void send(HintId id, Hint hint) {
-    long requestId =
-        setup.peers().open(replyTo, (from, reply) -> new DeliveryReplied(target, reply));
-    open.put(requestId, new Sent(id, hint.siblings()));
+    Sent sent = new Sent(id, hint.siblings());
+    long requestId = open.add(sent, replyTo, (from, reply) -> new DeliveryReplied(target, reply));
     ReplicaSet replicaSet = setup.targets().replicaSetOf(id.key());
     NodeId recipient = recipient(id.key(), replicaSet);
     boolean asHint = belongsTo(replicaSet) && !recipient.equals(target);
@@ -197,7 +195,6 @@ public final class HintDelivery {
   @Nullable Sent replied(long requestId, boolean isAccepted) {
     refused |= !isAccepted && setup.targets().isLeaving();
     mayDeliver |= isAccepted;
-    setup.peers().close(requestId);
-    return open.remove(requestId);
+    return open.close(requestId);
   }
 }

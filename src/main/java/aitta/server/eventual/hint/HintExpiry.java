@@ -4,11 +4,12 @@ import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.version.HybridTime;
 import aitta.core.version.Siblings;
+import aitta.server.cluster.peer.OpenRequests;
 import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.hint.HintedHandoff.ExpiryReplied;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.HashSet;
+import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -25,13 +26,9 @@ final class HintExpiry {
    * A hint that exceeds the maximum age and is waiting for the owners to confirm that they have its
    * versions.
    *
-   * @param missing the number of confirmations still needed
+   * @param holders the owners that have confirmed so far
    */
-  record Expired(HintId id, Siblings siblings, int missing) {
-    private Expired confirmed() {
-      return new Expired(id, siblings, missing - 1);
-    }
-  }
+  record Expired(HintId id, Siblings siblings, int majority, Set<NodeId> holders) {}
 
   private static final int REPLY_TIMEOUT_MILLIS = 5_000;
   private static final long MAX_READ_BYTES = 16L << 20;
@@ -40,7 +37,7 @@ final class HintExpiry {
   private final HintSetup setup;
   private final HintRows rows;
   private final ActorRef<ExpiryReplied> replyTo;
-  private final Map<Long, Expired> open = new HashMap<>();
+  private final OpenRequests<Expired> open;
   private byte[] after = START;
   private long readBytes;
 
@@ -51,6 +48,7 @@ final class HintExpiry {
    */
   HintExpiry(HintSetup setup, HintRows rows, ActorRef<ExpiryReplied> replyTo) {
     this.setup = setup;
+    this.open = new OpenRequests<>(setup.peers());
     this.rows = rows;
     this.replyTo = replyTo;
   }
@@ -71,7 +69,7 @@ final class HintExpiry {
               if (exceedsMaxAge(hint)) {
                 ask(id, hint.siblings());
               }
-              return open.size() < setup.throttling().get().batchCount()
+              return open.byId().size() < setup.throttling().get().batchCount()
                   && readBytes < MAX_READ_BYTES;
             });
     after = last == null ? START : last;
@@ -88,9 +86,9 @@ final class HintExpiry {
   }
 
   private void ask(HintId id, Siblings siblings) {
-    long requestId = setup.peers().open(replyTo, ExpiryReplied::new);
     ReplicaSet replicaSet = setup.targets().replicaSetOf(id.key());
-    open.put(requestId, new Expired(id, siblings, replicaSet.majority()));
+    Expired expired = new Expired(id, siblings, replicaSet.majority(), new HashSet<>());
+    long requestId = open.add(expired, replyTo, ExpiryReplied::new);
     EventualMessage.Fetch fetch =
         new EventualMessage.Fetch(requestId, id.key(), false, replicaSet.epoch());
     for (NodeId owner : replicaSet.owners()) {
@@ -103,11 +101,10 @@ final class HintExpiry {
   /**
    * Records an owner's response about an old hint.
    *
-   * @param from the responding owner; each owner responds at most once
    * @return the hint if it can now be deleted, otherwise null
    */
   @Nullable Expired replied(NodeId from, PeerMessage.PeerResponse reply) {
-    Expired expired = open.get(reply.id());
+    Expired expired = open.byId().get(reply.id());
     boolean has =
         expired != null
             && reply instanceof EventualMessage.DigestReply digested
@@ -116,16 +113,13 @@ final class HintExpiry {
     if (expired == null || !has) {
       return null;
     }
-    if (expired.missing() > 1 && !from.equals(setup.peers().self())) {
-      open.put(reply.id(), expired.confirmed());
-      return null;
-    }
-    setup.peers().close(reply.id());
-    return open.remove(reply.id());
+    expired.holders().add(from);
+    boolean isSafe =
+        expired.holders().size() >= expired.majority() || from.equals(setup.peers().self());
+    return isSafe ? open.close(reply.id()) : null;
   }
 
   void giveUp() {
-    open.keySet().forEach(setup.peers()::close);
-    open.clear();
+    open.closeAll();
   }
 }

@@ -5,12 +5,11 @@ import aitta.core.request.ListOutcome;
 import aitta.core.request.ListRequest;
 import aitta.core.request.Outcome;
 import aitta.core.request.Request;
+import aitta.server.cluster.peer.OpenRequests;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.ListingMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -70,7 +69,7 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
   private final ActorRef<ListOutcome> replyTo;
   private final TimerScheduler<Command> timers;
   private final long deadlineNanos;
-  private final Map<Long, Integer> open = new HashMap<>(); // portion numbers by request id
+  private final OpenRequests<Integer> open; // the number of the portion that each request reads
   private ListingRound round;
   private boolean hasResponded;
 
@@ -92,6 +91,7 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
     this.submit = submit;
     this.replyTo = replyTo;
     this.timers = timers;
+    this.open = new OpenRequests<>(shared.peers());
     this.deadlineNanos = shared.clock().nanos() + request.timeout().toNanos();
     // Start with a message, because an actor that fails in its constructor receives no PostStop
     // signal.
@@ -141,11 +141,10 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
 
   private Behavior<Command> onReplied(Replied message) {
     PeerMessage.PeerResponse reply = message.reply();
-    Integer portion = open.remove(reply.id());
+    Integer portion = open.close(reply.id());
     if (portion == null) {
       return this;
     }
-    shared.peers().close(reply.id());
     if (reply instanceof ListingMessage.Rows rows) {
       round.onResponse(portion, rows);
     } else {
@@ -177,7 +176,7 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
    * result of the failed attempt.
    */
   private Behavior<Command> pause() {
-    forget();
+    open.closeAll();
     timers.startSingleTimer(Restart.INSTANCE, RESTART_DELAY);
     return this;
   }
@@ -188,9 +187,7 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
   }
 
   private void ask(ListingRound.RowRequest ask) {
-    var self = getContext().getSelf();
-    long id = shared.peers().open(self, (from, reply) -> new Replied(reply));
-    open.put(id, ask.portion());
+    long id = open.add(ask.portion(), getContext().getSelf(), (from, reply) -> new Replied(reply));
     NodeId node = ask.node();
     ListingMessage.ListRows listRows =
         new ListingMessage.ListRows(
@@ -229,17 +226,12 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
    * Stops listening for responses, and reports a failure to the client if a bug stopped the actor.
    */
   private Behavior<Command> onStop() {
-    forget();
+    open.closeAll();
     if (!hasResponded) {
       replyTo.tell(
           new ListOutcome.Incomplete(
               "the listing failed unexpectedly; see this node's log for the cause"));
     }
     return this;
-  }
-
-  private void forget() {
-    open.keySet().forEach(shared.peers()::close);
-    open.clear();
   }
 }
