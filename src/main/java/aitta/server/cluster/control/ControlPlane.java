@@ -6,6 +6,7 @@ import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.ControlMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.support.concurrent.Stages;
 import aitta.server.support.config.TimeFactor;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -112,24 +113,19 @@ public final class ControlPlane implements ControlRequests {
   public <T> CompletionStage<NodeResponses<T>> askAll(
       String topic, String document, Class<T> type, int millis, Executor executor) {
     Set<NodeId> members = new TreeSet<>(members());
-    Map<NodeId, CompletableFuture<PeerMessage.PeerResponse>> asked = new HashMap<>();
-    for (NodeId node : members) {
-      if (isReachable(node)) {
-        asked.put(node, request(node, topic, document, millis, timeFactor));
-      }
-    }
-    return CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new))
+    List<NodeId> asked = members.stream().filter(this::isReachable).toList();
+    return Stages.fanOut(asked, node -> request(node, topic, document, millis, timeFactor))
         .thenApplyAsync(
-            done -> {
+            responses -> {
               SortedMap<String, T> byNode = new TreeMap<>();
               List<MissingNode> missing = new ArrayList<>();
               for (NodeId node : members) {
-                if (!asked.containsKey(node)) {
+                if (!asked.contains(node)) {
                   missing.add(new MissingNode(node.value(), MissingNode.Reason.UNREACHABLE));
-                } else if (asked.get(node).join() instanceof ControlMessage.ControlResponse sent) {
+                } else if (responses.get(node) instanceof ControlMessage.ControlResponse sent) {
                   byNode.put(node.value(), Json.parse(sent.document(), type));
                 } else {
-                  missing.add(new MissingNode(node.value(), reasonOf(asked.get(node).join())));
+                  missing.add(new MissingNode(node.value(), reasonOf(responses.get(node))));
                 }
               }
               return new NodeResponses<>(byNode, missing);

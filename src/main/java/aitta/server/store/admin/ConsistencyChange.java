@@ -393,15 +393,9 @@ public final class ConsistencyChange {
    */
   private CompletionStage<List<NodeId>> broadcast(String topic, String document, String expected) {
     int millis = (int) stepTimeout.toMillis();
-    Map<NodeId, CompletableFuture<String>> asked = new TreeMap<>();
-    for (NodeId node : control.members()) {
-      asked.put(node, control.ask(node, topic, document, millis).toCompletableFuture());
-    }
-    return Stages.nonNullResults(asked)
+    List<NodeId> asked = control.members().stream().sorted().toList();
+    return Stages.fanOut(asked, node -> control.ask(node, topic, document, millis))
         .thenApply(
-            answers ->
-                asked.keySet().stream()
-                    .filter(node -> !expected.equals(answers.get(node)))
-                    .toList());
+            answers -> asked.stream().filter(node -> !expected.equals(answers.get(node))).toList());
   }
 }

@@ -209,14 +209,9 @@ final class BackupCatalog {
   /** Asks all reachable nodes for their shares, and merges them. Never blocks. */
   static CompletionStage<BackupList> list(ControlRequests nodes) {
     Set<NodeId> members = new TreeSet<>(nodes.members());
-    Map<NodeId, CompletableFuture<String>> responses = new TreeMap<>();
-    for (NodeId member : members) {
-      if (nodes.isReachable(member)) {
-        int millis = (int) TIMEOUT.toMillis();
-        responses.put(member, nodes.ask(member, TOPIC, "{}", millis).toCompletableFuture());
-      }
-    }
-    return Stages.nonNullResults(responses).thenApply(documents -> merge(members, documents));
+    List<NodeId> asked = members.stream().filter(nodes::isReachable).toList();
+    return Stages.fanOut(asked, node -> nodes.ask(node, TOPIC, "{}", (int) TIMEOUT.toMillis()))
+        .thenApply(documents -> merge(members, documents));
   }
 
   private static BackupList merge(Set<NodeId> members, Map<NodeId, String> documents) {

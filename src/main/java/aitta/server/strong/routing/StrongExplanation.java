@@ -11,10 +11,8 @@ import aitta.server.cluster.request.ExplainedReplica;
 import aitta.server.strong.table.RaftTables;
 import aitta.server.support.concurrent.Stages;
 import aitta.server.support.config.TimeFactor;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -58,15 +56,10 @@ public final class StrongExplanation {
    */
   public CompletableFuture<List<ExplainedReplica>> of(Route route, Key key, int timeoutMillis) {
     String asked = Json.text(new CopyRequest(route.range(), key.bucket(), key.name()));
-    List<CompletableFuture<ExplainedReplica>> answers = new ArrayList<>();
-    for (NodeId owner : route.owners()) {
-      CompletionStage<String> response =
-          route.reachable().contains(owner)
-              ? control.ask(owner, TOPIC, asked, timeoutMillis, TimeFactor.ONE)
-              : CompletableFuture.completedStage(null);
-      answers.add(response.thenApply(document -> replica(owner, document)).toCompletableFuture());
-    }
-    return Stages.all(answers);
+    List<NodeId> up = route.owners().stream().filter(route.reachable()::contains).toList();
+    return Stages.fanOut(
+            up, owner -> control.ask(owner, TOPIC, asked, timeoutMillis, TimeFactor.ONE))
+        .thenApply(all -> route.owners().stream().map(one -> replica(one, all.get(one))).toList());
   }
 
   private static ExplainedReplica replica(NodeId owner, @Nullable String document) {

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Utility methods for combining {@code CompletionStage}s and unwrapping their failures. */
@@ -37,6 +38,14 @@ public final class Stages {
               results.values().removeIf(Objects::isNull);
               return results;
             });
+  }
+
+  /** Starts a request for each key at once, and returns their {@link #nonNullResults}. */
+  public static <K extends Comparable<K>, T> CompletableFuture<Map<K, T>> fanOut(
+      Collection<K> keys, Function<K, CompletionStage<T>> request) {
+    Map<K, CompletableFuture<T>> stages = new TreeMap<>();
+    keys.forEach(key -> stages.put(key, request.apply(key).toCompletableFuture()));
+    return nonNullResults(stages);
   }
 
   /**

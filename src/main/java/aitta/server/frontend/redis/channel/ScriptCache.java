@@ -5,12 +5,12 @@ import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.ChannelMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.frontend.redis.script.ScriptHash;
+import aitta.server.support.concurrent.Stages;
 import aitta.server.support.config.TimeFactor;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import java.util.Collection;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -78,11 +78,8 @@ public final class ScriptCache {
   }
 
   private CompletionStage<Void> broadcast(LongFunction<PeerMessage.PeerRequest> request) {
-    return CompletableFuture.allOf(
-        otherNodes.get().stream()
-            .map(
-                node ->
-                    peers.request(node, request, timeFactor.dilateMillis(BROADCAST_TIMEOUT_MILLIS)))
-            .toArray(CompletableFuture[]::new));
+    int millis = timeFactor.dilateMillis(BROADCAST_TIMEOUT_MILLIS);
+    return Stages.fanOut(otherNodes.get(), node -> peers.request(node, request, millis))
+        .thenRun(() -> {});
   }
 }
