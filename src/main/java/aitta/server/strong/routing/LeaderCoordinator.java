@@ -36,33 +36,6 @@ import org.jspecify.annotations.Nullable;
  * expired. Other requests keep the deadline that their client has chosen.
  */
 final class LeaderCoordinator implements Coordinator {
-  /**
-   * If the leader has not responded for this long, the other owners are notified that it may have
-   * failed.
-   */
-  private static final Duration SUSPECT_AFTER = Duration.ofMillis(500);
-
-  /**
-   * Replaces {@link #SUSPECT_AFTER} for the first response if the cluster has several regions. That
-   * response can need three round trips between regions: one to the leader, one for the batch in
-   * flight, and one for the request's own batch.
-   */
-  private static final Duration SUSPECT_ACROSS_REGIONS_AFTER = Duration.ofSeconds(1);
-
-  /**
-   * The longer timeout that is used instead of {@link #SUSPECT_AFTER} while the leader still
-   * responds to other requests, and is therefore probably just busy. It is capped at half of the
-   * request's remaining time, because the request may have been lost.
-   */
-  private static final Duration SUSPECT_BUSY_AFTER = Duration.ofSeconds(2);
-
-  /**
-   * The shorter timeout that is used instead of {@link #SUSPECT_AFTER} if another owner has
-   * redirected to a leader that this node cannot reach. That owner may not have noticed yet that
-   * the leader has crashed.
-   */
-  private static final Duration SUSPECT_UNREACHABLE_AFTER = Duration.ofMillis(100);
-
   /** Interval between checks of whether the leader is still reachable. */
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
 
@@ -291,10 +264,9 @@ final class LeaderCoordinator implements Coordinator {
     private final NodeId asked;
     private final boolean isKnownLeader; // false for an owner that was tried in rotation
     private final boolean wasReachable; // this node's view when the request was sent
-    private final long busyUntilNanos;
-    private long suspectAtNanos;
-    private long patientUntilNanos; // until when a transfer explains the silence
-    private long workingUntilNanos; // until when the last progress report is recent
+    private final LeaderSuspicion suspicion;
+    private long transferUntilNanos; // the request is not resent during a large transfer
+    private long reportedNanos; // when the last progress report arrived, if there was one
     private boolean hasReported;
 
     Asking(Route route, NodeId asked, boolean isKnownLeader) {
@@ -303,12 +275,9 @@ final class LeaderCoordinator implements Coordinator {
       this.isKnownLeader = isKnownLeader;
       this.wasReachable = route.reachable().contains(asked);
       long now = shared.clock().nanos();
-      Duration timeout = route.remote().isEmpty() ? SUSPECT_AFTER : SUSPECT_ACROSS_REGIONS_AFTER;
-      this.suspectAtNanos = now + (wasReachable ? timeout : SUSPECT_UNREACHABLE_AFTER).toNanos();
-      this.busyUntilNanos =
-          now + Math.min(SUSPECT_BUSY_AFTER.toNanos(), (lastAttemptNanos - now) / 2);
-      this.patientUntilNanos = now + transferNanos(asked);
-      this.workingUntilNanos = now;
+      this.suspicion =
+          new LeaderSuspicion(now, lastAttemptNanos, wasReachable, !route.remote().isEmpty());
+      this.transferUntilNanos = now + transferNanos(asked);
     }
 
     /**
@@ -319,8 +288,8 @@ final class LeaderCoordinator implements Coordinator {
       boolean isRedis = request instanceof Request.RunCommands;
       boolean isTransfer = isRedis && report.proceedId() == 0;
       hasReported = true;
-      suspectAtNanos = now + (isTransfer ? SUSPECT_BUSY_AFTER : SUSPECT_AFTER).toNanos();
-      workingUntilNanos = now + 2 * SUSPECT_AFTER.toNanos();
+      reportedNanos = now;
+      suspicion.restart(now, isTransfer);
       long queuedNanos = running.overdueNanos(now);
       if (!isRedis
           || running.isCancelled()
@@ -330,8 +299,8 @@ final class LeaderCoordinator implements Coordinator {
       }
       long renewedNanos = now + request.timeout().toNanos();
       if (isTransfer) {
-        patientUntilNanos = now + MAX_TRANSFER.toNanos();
-        deadlineNanos = later(deadlineNanos, patientUntilNanos);
+        transferUntilNanos = now + MAX_TRANSFER.toNanos();
+        deadlineNanos = later(deadlineNanos, transferUntilNanos);
       } else if (queuedNanos <= RunningRequest.MAX_QUEUED.toNanos()) {
         lastAttemptNanos = later(lastAttemptNanos, renewedNanos);
         shared.peers().tell(asked, new PeerMessage.Proceed(report.proceedId()));
@@ -369,19 +338,21 @@ final class LeaderCoordinator implements Coordinator {
     void wake(long now, boolean isLate) {
       boolean isGone =
           wasReachable && !shared.routes().of(request.key()).reachable().contains(asked);
-      boolean isSilent = !isLate && now - suspectAtNanos >= 0 && !isBusy(now);
+      boolean isSilent =
+          !isLate
+              && suspicion.isDue(now, since -> shared.health().hasAnsweredAsLeader(asked, since));
       if (isGone || isSilent) {
         shared.leaders().learn(route.range(), null); // keep new requests away from this leader
         shared.health().silent(asked, now);
         reportSuspect();
-        suspectAtNanos = now + SUSPECT_AFTER.toNanos();
+        suspicion.restart(now, false);
       }
-      boolean isPatient = now - patientUntilNanos < 0;
-      boolean isLost = isSilent && (!wasReachable || !isRepeated && !hasDedupId && !isPatient);
+      boolean isInTransfer = now - transferUntilNanos < 0;
+      boolean isLost = isSilent && (!wasReachable || !isRepeated && !hasDedupId && !isInTransfer);
       if ((isGone || isLost) && mayAskAnother() && !isLate) {
         isRepeated = true;
         ask(null);
-      } else if (isLate && !isGone && now - workingUntilNanos < 0) {
+      } else if (isLate && !isGone && hasReportedRecently(now)) {
         end(stillWorking());
       } else if (isGone || isLate) {
         end(
@@ -407,10 +378,8 @@ final class LeaderCoordinator implements Coordinator {
           : new Outcome.QuorumNotMet(route.quorum(true), 0, why + "; it may have been done");
     }
 
-    private boolean isBusy(long now) {
-      return wasReachable
-          && now - busyUntilNanos < 0
-          && shared.health().hasAnsweredAsLeader(asked, now - SUSPECT_AFTER.toNanos());
+    private boolean hasReportedRecently(long now) {
+      return hasReported && now - reportedNanos < 2 * LeaderSuspicion.SUSPECT_AFTER.toNanos();
     }
 
     /** Notifies the other owners that the leader is not responding to this node. */
