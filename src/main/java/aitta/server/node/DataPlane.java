@@ -128,7 +128,7 @@ public final class DataPlane implements Part {
             storage.manifest(),
             journal,
             checkpointer,
-            () -> Objects.requireNonNull(actors).local().router().statistics().repairing());
+            () -> Objects.requireNonNull(actors).wiring.local().router().statistics().repairing());
     Scrubber scrubber =
         new Scrubber(
             context.directory(),
@@ -147,9 +147,9 @@ public final class DataPlane implements Part {
             scrubber,
             metrics);
     actors = started;
-    storeServices.set(started.storeServices());
-    adminServices.set(started.adminServices());
-    channels.set(started.channels());
+    storeServices.set(started.store);
+    adminServices.set(started.admin);
+    channels.set(started.channels);
     space =
         new SpaceKeeper(
             storage.store(),
@@ -165,10 +165,10 @@ public final class DataPlane implements Part {
             every(system, CHECK_INTERVAL, decommission::check),
             every(system, DISK, CHECK_INTERVAL, () -> storage.manifest().update(false)),
             every(system, CHECK_INTERVAL, activity.traffic()::tick),
-            every(system, CHECK_INTERVAL, started.consistency()::finishAbandoned),
+            every(system, CHECK_INTERVAL, started.store.consistency()::finishAbandoned),
             every(system, DISK, CHECKPOINT_INTERVAL, checkpointer::checkpointIfNeeded),
             every(system, DISK, POSITIONS_INTERVAL, storage::savePeerPositions),
-            every(system, DISK, POSITIONS_INTERVAL, started.lostLogs()::persistIfChanged),
+            every(system, DISK, POSITIONS_INTERVAL, started.wiring.lostLogs()::persistIfChanged),
             every(
                 system,
                 DISK,
@@ -179,11 +179,11 @@ public final class DataPlane implements Part {
     // they receive a request from it.
     report(context);
     return storage
-        .whenReady(system, context, started.replay()::isDone)
+        .whenReady(system, context, started.replay::isDone)
         .thenApply(
             done -> {
-              started.replay().end();
-              started.backups().start();
+              started.replay.end();
+              started.admin.backups().start();
               scrubThread.scheduleWithFixedDelay(scrubber::step, 0, 1, TimeUnit.SECONDS);
               return done;
             });
@@ -192,7 +192,7 @@ public final class DataPlane implements Part {
   /** Sends this node's status report, with the alerts that only this node can raise. */
   private void report(NodeContext context) {
     String self = settings.node().id().value();
-    List<Alert> alerts = new ArrayList<>(Objects.requireNonNull(actors).backups().alerts());
+    List<Alert> alerts = new ArrayList<>(Objects.requireNonNull(actors).admin.backups().alerts());
     alerts.addAll(credentials.alerts(self, Instant.now()));
     alerts.addAll(actors.scrubber().alerts());
     clock.alert(self).ifPresent(alerts::add);
@@ -259,7 +259,7 @@ public final class DataPlane implements Part {
     if (actors == null) {
       return CompletableFuture.completedFuture(Done.getInstance());
     }
-    actors.backups().close();
+    actors.admin.backups().close();
     return actors.leadership().handOver();
   }
 

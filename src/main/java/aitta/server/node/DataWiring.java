@@ -16,7 +16,6 @@ import aitta.server.cluster.handoff.StrongHandoff;
 import aitta.server.cluster.membership.Membership;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.Peer;
-import aitta.server.cluster.membership.view.RouteTable;
 import aitta.server.cluster.peer.ArteryTransport;
 import aitta.server.cluster.peer.BulkShedder;
 import aitta.server.cluster.peer.Envelope;
@@ -28,7 +27,6 @@ import aitta.server.cluster.peer.Responders;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.ChannelMessage;
 import aitta.server.cluster.peer.message.NodeReport;
-import aitta.server.cluster.settings.BucketRegistry;
 import aitta.server.cluster.settings.SettingsClient;
 import aitta.server.cluster.settings.TransferRates;
 import aitta.server.eventual.antientropy.TombstoneCollector;
@@ -42,7 +40,6 @@ import aitta.server.persistence.DiskMonitor;
 import aitta.server.persistence.journal.JournalMonitor;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.store.ClusterStore;
-import aitta.server.store.Engines;
 import aitta.server.store.KeyExplainer;
 import aitta.server.store.PeerRequests;
 import aitta.server.store.RequestScope;
@@ -74,10 +71,7 @@ import aitta.server.store.sharding.RangeSteward;
 import aitta.server.store.sharding.ShardedEntities;
 import aitta.server.strong.replica.Leadership;
 import aitta.server.strong.replica.RaftListing;
-import aitta.server.strong.replica.RaftRouter;
-import aitta.server.strong.replica.RaftStatistics;
 import aitta.server.strong.routing.StrongExplanation;
-import aitta.server.strong.table.LostRaftLogs;
 import aitta.server.strong.table.RaftSizes;
 import aitta.server.strong.table.RaftTables;
 import aitta.server.support.clock.NodeClock;
@@ -91,7 +85,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -105,7 +98,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Connects the storage engines of {@link EngineWiring} to RocksDB and Artery, and creates the
@@ -115,37 +107,25 @@ final class DataWiring {
   /** The connection to the peers, which exists before the other components. */
   record Network(ArteryTransport transport, PeerInbox ordinary, PeerInbox bulk) {}
 
+  final SharedContext shared;
+  final Channels channels;
+  final EngineWiring wiring;
+  final StartupReplay replay;
+  final ClusterStore.Services store;
+  final ClusterAdministration.Services admin;
+
+  private final ActorContext<?> guardian; // only for use during construction
   private final ActorSystem<?> system;
+  private final Executor blocking;
+  private final NodeContext node;
   private final Settings settings;
   private final NodeStorage storage;
-  private final BucketRegistry buckets;
-  private final SharedContext shared;
-  private final RouteTable routes;
+  private final ControlPlane control;
   private final NodeReports reports;
-  private final RepairReports repairs;
   private final TransferRates throttling;
-  private final EventualWiring local;
-  private final RaftStatistics logStatistics;
-  private final Channels channels;
-  private final LostRaftLogs lostLogs;
-  private final RaftRouter logs;
   private final RaftTables logTables;
   private final RaftSizes logSizes;
   private final StrongHandoff logHandoff;
-  private final StartupReplay replay;
-  private final Engines engines;
-  private final ListingService listings;
-  private final Deletions deletions;
-  private final FeedService feeds;
-  private final RepairWiring repairWiring;
-  private final ControlPlane control;
-  private final ConsistencyChange consistency;
-  private final KeyExplainer explainer;
-  private final MetricsExchange metricsExchange;
-  private final ReplicaReports replicaReports;
-  private final ActivityReports activityReports;
-  private final @Nullable Backups backups;
-  private final Scrubs scrubs;
 
   /**
    * Creates and connects the components.
@@ -161,72 +141,101 @@ final class DataWiring {
       Activity activity,
       Scrubber scrubber,
       IntFunction<MetricsReport> metrics) {
-    settings = node.settings();
+    this.guardian = guardian;
+    this.node = node;
     this.storage = storage;
-    buckets = node.buckets();
+    settings = node.settings();
     system = guardian.getSystem();
+    blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+
+    PeerRequests peerRequests = new PeerRequests();
+    Relays relays = createRelays(network.transport(), clock);
+    shared = connect(network.transport(), relays, peerRequests, clock);
+    control = new ControlPlane(shared, settings.request().timeFactor());
+    reports = new NodeReports(clock::nanos);
+    throttling = new TransferRates(system, clock, node.runtimeSettings());
+    channels = ChannelWiring.start(system, node, shared.peers());
+
+    wiring = startEngines();
+    logTables = new RaftTables(storage.store(), storage::logTable);
+    logSizes = new RaftSizes(logTables);
+    logHandoff = new StrongHandoff(shared.owners(), shared.peers()::request);
+    replay = new StartupReplay(system, shared.owners(), wiring.local(), wiring.logs(), logTables);
+
+    store = startStoreServices();
+    admin = startAdminServices(activity, scrubber, metrics);
+    detectStorageStalls();
+    watchDisks(node.directory().path());
+
+    // The inboxes open last, because requests from peers may arrive at once.
+    serve(peerRequests);
+    openInboxes(network, relays);
+  }
+
+  private Relays createRelays(ArteryTransport transport, NodeClock clock) {
+    Supervision.every(system, Duration.ofSeconds(10), transport::forgetDeparted);
+    return new Relays(
+        settings.node().id(),
+        clock,
+        transport,
+        links(node.view()),
+        relayed -> node.membership().tell(new Membership.RelayedChanged(relayed)));
+  }
+
+  private SharedContext connect(
+      ArteryTransport transport, Relays relays, PeerRequests handlers, NodeClock clock) {
     Supplier<ClusterView> views = node.view();
     NodeId self = views.get().self();
-    PeerRequests peerRequests = new PeerRequests();
-
-    ArteryTransport transport = network.transport();
-    Supervision.every(system, Duration.ofSeconds(10), transport::forgetDeparted);
-    Relays relays =
-        new Relays(
-            self,
-            clock,
-            transport,
-            links(views),
-            relayed -> node.membership().tell(new Membership.RelayedChanged(relayed)));
-    Peers peers = new Peers(self, clock, peerRequests, relays, Responders.in(system));
+    Peers peers = new Peers(self, clock, handlers, relays, Responders.in(system));
     transport.onRoom(peers::sendWaiting);
     Owners owners =
         new Owners(self, () -> views.get().knownRing(), id -> views.get().isReachable(id));
-    shared = new SharedContext(clock, new SecureRandom(), peers, owners);
-    reports = new NodeReports(clock::nanos);
-    repairs =
-        new RepairReports(
-            peers, owners, () -> reports.hintTargets(views.get()), settings.request().timeFactor());
-    throttling = new TransferRates(system, clock, node.runtimeSettings());
-    channels = ChannelWiring.start(system, node, peers);
-    EngineWiring wiring = startEngines(guardian, node, storage);
-    routes = wiring.routes();
-    local = wiring.local();
-    logs = wiring.logs();
-    lostLogs = wiring.lostLogs();
-    logStatistics = wiring.logStatistics();
-    engines = wiring.engines();
-    repairWiring = wiring.repair();
-    logTables = new RaftTables(storage.store(), storage::logTable);
-    logSizes = new RaftSizes(logTables);
-    logHandoff = new StrongHandoff(owners, peers::request);
-    replay = new StartupReplay(system, owners, local, logs, logTables);
-    listings = startListings(guardian, storage, views);
-    feeds =
+    return new SharedContext(clock, new SecureRandom(), peers, owners);
+  }
+
+  private ClusterStore.Services startStoreServices() {
+    ListingService listings = startListings();
+    FeedService feeds =
         new FeedService(
             guardian,
             settings,
             node.accounts().feeds(),
             shared,
-            routes,
-            () -> reports.staleness(views.get()),
+            wiring.routes(),
+            () -> reports.staleness(node.view().get()),
             node.buckets(),
-            local.signals());
-    control = new ControlPlane(shared, settings.request().timeFactor());
-    consistency =
+            wiring.local().signals());
+    ConsistencyChange consistency =
         new ConsistencyChange(
-            self,
-            buckets,
+            shared.self(),
+            node.buckets(),
             control,
-            engines::settled,
-            bucket -> HintedHandoff.mayHaveLive(local.hints(), bucket, system.scheduler()),
+            wiring.engines()::settled,
+            bucket -> HintedHandoff.mayHaveLive(wiring.local().hints(), bucket, system.scheduler()),
             listings::list,
             ConsistencyChange.STEP_TIMEOUT);
-    Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
-    explainer =
-        new KeyExplainer(peers, routes, new StrongExplanation(control, logTables, blocking));
-    metricsExchange = new MetricsExchange(control, metrics, blocking);
-    replicaReports =
+    return new ClusterStore.Services(
+        wiring.engines(),
+        listings,
+        feeds,
+        startSharding(listings),
+        consistency,
+        new KeyExplainer(
+            shared.peers(), wiring.routes(), new StrongExplanation(control, logTables, blocking)),
+        throttling,
+        shared.peers());
+  }
+
+  private ClusterAdministration.Services startAdminServices(
+      Activity activity, Scrubber scrubber, IntFunction<MetricsReport> metrics) {
+    Peers peers = shared.peers();
+    Owners owners = shared.owners();
+    return new ClusterAdministration.Services(
+        wiring.routes(),
+        peers,
+        reports,
+        new RepairReports(
+            peers, owners, () -> reports.hintTargets(node.view().get()), control.timeFactor()),
         new ReplicaReports(
             control,
             owners,
@@ -234,37 +243,40 @@ final class DataWiring {
                 node.readiness(),
                 storage::isFull,
                 peers::isOwnDiskSlow,
-                local.router(),
-                local.hintStatistics(),
-                logs),
-            blocking);
-    activityReports =
-        new ActivityReports(control, activity, key -> routes.of(key).range(), blocking);
-    deletions = startSharding(guardian, node);
-    backups = createBackups(node, storage);
+                wiring.local().router(),
+                wiring.local().hintStatistics(),
+                wiring.logs()),
+            blocking),
+        new ActivityReports(control, activity, key -> wiring.routes().of(key).range(), blocking),
+        createBackups(),
+        new Scrubs(control, scrubber),
+        new MetricsExchange(control, metrics, blocking));
+  }
 
-    scrubs = new Scrubs(control, scrubber);
-    detectStorageStalls();
-    watchDisks(node.directory().path(), blocking);
+  private void serve(PeerRequests peerRequests) {
     peerRequests.open(
         wiring.requestHandlers(
-            throttling.served(), throttling::countRequest, backups::needsTombstones),
+            throttling.served(), throttling::countRequest, admin.backups()::needsTombstones),
         new ServiceRequests(
             reports,
-            listings,
-            feeds,
+            store.listings(),
+            store.feeds(),
             control,
             (from, request, deadline, replyTo) ->
                 channels.answer(from, (ChannelMessage.PubSubRequest) request, replyTo)));
-    // The inboxes open last, because requests from peers may arrive at once.
+  }
+
+  private void openInboxes(Network network, Relays relays) {
+    Peers peers = shared.peers();
     Consumer<Envelope> receiver =
         envelope -> {
-          transport.heardFrom(envelope.from());
+          network.transport().heardFrom(envelope.from());
           relays.received(envelope, peers::received);
         };
     guardian.spawn(restarting(relays.prober()), "relay-prober");
     network.ordinary().open(receiver);
-    BulkShedder shedder = new BulkShedder(HeapPressure.ofThisJvm(clock::nanos), peers::tell);
+    BulkShedder shedder =
+        new BulkShedder(HeapPressure.ofThisJvm(shared.clock()::nanos), peers::tell);
     Consumer<Envelope> bulkReceiver =
         envelope -> {
           if (!shedder.shed(envelope)) {
@@ -289,7 +301,7 @@ final class DataWiring {
     return new Network(transport, ordinary, bulk);
   }
 
-  private void watchDisks(Path directory, Executor blocking) {
+  private void watchDisks(Path directory) {
     JournalMonitor journal = JournalMonitor.get(system);
     DiskWatch watch =
         new DiskWatch(
@@ -303,7 +315,7 @@ final class DataWiring {
                     : journal.probe(),
             slow -> {
               reports.setSlowDisks(slow);
-              logs.wakeAll();
+              wiring.logs().wakeAll();
               system.log().warn("The nodes with a slow disk are now {}", slow);
             });
     Duration interval = control.timeFactor().dilate(DiskWatch.INTERVAL);
@@ -313,7 +325,7 @@ final class DataWiring {
   }
 
   private void detectStorageStalls() {
-    StallDetector detector = local.router().storage();
+    StallDetector detector = wiring.local().router().storage();
     Executor storage = system.dispatchers().lookup(Supervision.STORAGE);
     system
         .scheduler()
@@ -324,27 +336,27 @@ final class DataWiring {
             system.executionContext());
   }
 
-  private ListingService startListings(
-      ActorContext<?> guardian, NodeStorage storage, Supplier<ClusterView> views) {
+  private ListingService startListings() {
     Behavior<Listings.Submit> pages =
         Listings.create(
             new Listings.Setup(
                 shared,
-                routes::all,
-                () -> reports.staleness(views.get()),
-                bucket -> buckets.propertiesOf(bucket).spread(),
-                engines.leaders()::of,
+                wiring.routes()::all,
+                () -> reports.staleness(node.view().get()),
+                bucket -> node.buckets().propertiesOf(bucket).spread(),
+                wiring.engines().leaders()::of,
                 this::submit));
     Behavior<RowLister.Command> rows =
         RowLister.create(
             shared.clock(),
             new EventualListing(storage.store(), replay::listedTable, shared.clock()::millis),
             new RaftListing(
-                logs,
+                wiring.logs(),
                 logTables,
                 range ->
                     replay.listedTable(range) != null
-                        && logTables.isUnused(range, routes.of(range).epoch(), lostLogs)));
+                        && logTables.isUnused(
+                            range, wiring.routes().of(range).epoch(), wiring.lostLogs())));
     return new ListingService(
         guardian.spawn(restarting(pages), "listings"),
         guardian.spawn(restarting(rows), "row-lister", Supervision.STORAGE),
@@ -355,12 +367,12 @@ final class DataWiring {
    * Starts the actors that Pekko Cluster Sharding manages, and returns the service that deletes
    * keys by prefix.
    */
-  private Deletions startSharding(ActorContext<?> guardian, NodeContext node) {
-    DeletionRunner.Access store =
+  private Deletions startSharding(ListingService listings) {
+    DeletionRunner.Access access =
         new DeletionRunner.Access(
             listings::list,
             this::submit,
-            buckets::propertiesOf,
+            node.buckets()::propertiesOf,
             () -> node.readiness().get().ready(),
             shared.clock()::nanos);
     ShardedEntities entities = new ShardedEntities(system, shared);
@@ -368,10 +380,10 @@ final class DataWiring {
         new RangeSteward.Intervals(
             settings.repair().interval(),
             TombstoneCollector.interval(settings.tombstone().grace())),
-        store);
+        access);
     ActorRef<DeletionDispatcher.Command> dispatcher =
         guardian.spawn(
-            restarting(DeletionDispatcher.create(entities::bulkDeletion, store)), "deletions");
+            restarting(DeletionDispatcher.create(entities::bulkDeletion, access)), "deletions");
     Deletions started =
         new Deletions(
             shared.self(),
@@ -385,7 +397,7 @@ final class DataWiring {
     return started;
   }
 
-  private Backups createBackups(NodeContext node, NodeStorage storage) {
+  private Backups createBackups() {
     Ring ring = shared.owners().ring();
     return new Backups(
         system,
@@ -412,9 +424,9 @@ final class DataWiring {
         new RestoreIntake(
             shared.peers(),
             control,
-            routes::of,
+            wiring.routes()::of,
             () -> node.view().get().secrets(),
-            buckets::propertiesOf,
+            node.buckets()::propertiesOf,
             this::submit));
   }
 
@@ -437,8 +449,7 @@ final class DataWiring {
     };
   }
 
-  private EngineWiring startEngines(
-      ActorContext<?> guardian, NodeContext node, NodeStorage storage) {
+  private EngineWiring startEngines() {
     RedisCommandExecutor commands =
         new RedisCommandExecutor(
             shared.random(), new LuaScripts(settings.memory().scriptCacheBytes()));
@@ -457,7 +468,7 @@ final class DataWiring {
   /** Runs a request that originates on this node, such as one step of a deletion by prefix. */
   private CompletionStage<Outcome> submit(Request request) {
     throttling.countRequest();
-    return engines.submit(request, RequestScope.NONE);
+    return wiring.engines().submit(request, RequestScope.NONE);
   }
 
   /**
@@ -465,17 +476,19 @@ final class DataWiring {
    * that are reachable again.
    */
   void report(ClusterView view, List<Alert> alerts) {
-    repairWiring.compareReturned(reports.hintCounts(view).keySet());
+    wiring.repair().compareReturned(reports.hintCounts(view).keySet());
     NodeReport report =
-        local.report(
-            repairWiring.toCompare(),
-            repairWiring.transfers(),
-            logs,
-            logSizes,
-            storage.usedBytes(JournalMonitor.get(system)),
-            storage.disk().usableBytes(),
-            alerts,
-            scrubber().completedMillis());
+        wiring
+            .local()
+            .report(
+                wiring.repair().toCompare(),
+                wiring.repair().transfers(),
+                wiring.logs(),
+                logSizes,
+                storage.usedBytes(JournalMonitor.get(system)),
+                storage.disk().usableBytes(),
+                alerts,
+                scrubber().completedMillis());
     for (NodeId node : view.peers().keySet()) {
       if (view.isReachable(node)) {
         shared.peers().ask(node, report, 0);
@@ -485,7 +498,7 @@ final class DataWiring {
 
   /** Returns the size of the live values in each table that is in use. */
   Map<TableId, Long> liveBytes() {
-    Map<TableId, Long> sizes = local.liveBytes();
+    Map<TableId, Long> sizes = wiring.local().liveBytes();
     sizes.putAll(logSizes.liveBytes());
     return sizes;
   }
@@ -495,109 +508,28 @@ final class DataWiring {
    * strong buckets.
    */
   boolean isDrained() {
-    return local.isDrained() && logHandoff.isDone(logs.running().keySet());
-  }
-
-  ClusterStore.Services storeServices() {
-    return new ClusterStore.Services(
-        engines, listings, feeds, deletions, consistency, explainer, throttling, shared.peers());
-  }
-
-  ClusterAdministration.Services adminServices() {
-    return new ClusterAdministration.Services(
-        routes,
-        shared.peers(),
-        reports,
-        repairs,
-        replicaReports,
-        activityReports,
-        Objects.requireNonNull(backups),
-        scrubs,
-        metricsExchange);
-  }
-
-  SharedContext shared() {
-    return shared;
-  }
-
-  /** Returns the component that switches buckets between strong and eventual consistency. */
-  ConsistencyChange consistency() {
-    return consistency;
-  }
-
-  /** Returns the latest status report of each node. */
-  NodeReports reports() {
-    return reports;
-  }
-
-  TransferRates throttling() {
-    return throttling;
-  }
-
-  EventualWiring local() {
-    return local;
-  }
-
-  StartupReplay replay() {
-    return replay;
-  }
-
-  /** Returns the Raft logs that may have lost entries or votes. */
-  LostRaftLogs lostLogs() {
-    return lostLogs;
-  }
-
-  Engines engines() {
-    return engines;
-  }
-
-  RaftStatistics logStatistics() {
-    return logStatistics;
+    return wiring.local().isDrained() && logHandoff.isDone(wiring.logs().running().keySet());
   }
 
   Leadership leadership() {
-    return new Leadership(system, shared.owners(), logs, logStatistics);
-  }
-
-  Channels channels() {
-    return channels;
-  }
-
-  ListingService listings() {
-    return listings;
-  }
-
-  FeedService feeds() {
-    return feeds;
-  }
-
-  RepairWiring repairWiring() {
-    return repairWiring;
-  }
-
-  RepairReports repairs() {
-    return repairs;
+    return new Leadership(system, shared.owners(), wiring.logs(), wiring.logStatistics());
   }
 
   /** The engines start before the backups, and keep all their rounds until then. */
   private long backedUpRound(int range) {
-    return backups == null ? 0 : backups.continuous().backedUpRound(range);
+    return admin == null ? 0 : admin.backups().continuous().backedUpRound(range);
   }
 
   Scrubber scrubber() {
-    return scrubs.own();
-  }
-
-  Backups backups() {
-    return Objects.requireNonNull(backups);
+    return admin.scrubs().own();
   }
 
   /** Makes the replica that owns a table look at its holes. The hint store polls for its own. */
   void damageFound(TableId table) {
     if (table.kind() == TableId.RANGE) {
-      local.router().damageFound(table.range());
+      wiring.local().router().damageFound(table.range());
     } else if (table.kind() == TableId.RAFT_LOG) {
-      logs.damageFound(table.range());
+      wiring.logs().damageFound(table.range());
     }
   }
 }

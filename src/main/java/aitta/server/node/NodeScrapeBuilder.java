@@ -72,11 +72,13 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
         "Timestamps ignored because they were too far ahead",
         data.clock().notAdopted());
     if (data.actors() != null) {
-      actors(data.actors(), data.actors().reports().of(view.self()));
+      actors(data.actors(), data.actors().admin.reports().of(view.self()));
       flags(
           "aitta_alerts",
           "1 for each condition in the cluster that needs an operator",
-          Reports.cluster(node.view().get(), data.actors().reports(), Map.of()).alerts().stream()
+          Reports.cluster(node.view().get(), data.actors().admin.reports(), Map.of())
+              .alerts()
+              .stream()
               .map(
                   one ->
                       Labels.of(
@@ -87,24 +89,24 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
   private void actors(DataWiring data, NodeReport own) {
     gauge("aitta_ring_transfers", "Ranges being transferred to this node", own.transfers().size());
     gauges("aitta_hint_held", "Hints stored for each node", "target", own.hintsFor());
-    messages(data.shared().peers());
-    coordinators(data.engines().statistics());
-    logs(data.logStatistics());
-    feeds(data.feeds().statistics());
-    hints(data.local().hintStatistics());
-    replicas(data.local().router().statistics());
+    messages(data.shared.peers());
+    coordinators(data.wiring.engines().statistics());
+    logs(data.wiring.logStatistics());
+    feeds(data.store.feeds().statistics());
+    hints(data.wiring.local().hintStatistics());
+    replicas(data.wiring.local().router().statistics());
     scrub(data.scrubber().report(), data.scrubber().completedMillis());
-    repair(data.repairs().own().join());
-    rowCache(data.local().rowCache().statistics());
-    transfers(data.repairWiring().transfers(), data.throttling().handoff().bytesPerSecond());
+    repair(data.admin.repairs().own().join());
+    rowCache(data.wiring.local().rowCache().statistics());
+    transfers(data.wiring.repair().transfers(), data.store.throttling().handoff().bytesPerSecond());
     gauge(
         "aitta_backup_age_seconds",
         "Time since the continuous backup last saved all of this node's data",
-        seconds(data.backups().continuous().age()));
+        seconds(data.admin.backups().continuous().age()));
     gauge(
         "aitta_backup_one_time_age_seconds",
         "Time since the start of the last complete one-time backup",
-        seconds(data.backups().oneTime().age()));
+        seconds(data.admin.backups().oneTime().age()));
   }
 
   private void scrub(ScrubReport.Node scrub, long completedMillis) {

@@ -100,12 +100,14 @@ class StartupReplayTest {
 
     hold = new HeldJournal.Hold(TableId.RAFT_LOG);
     node.start();
-    await().until(() -> areReplicasRead() && data.actors().local().hintStatistics().hasReplayed());
+    await()
+        .until(
+            () -> areReplicasRead() && data.actors().wiring.local().hintStatistics().hasReplayed());
     assertThat(node.context().directory().id()).isNotEqualTo(before);
     expectToWaitUntilReleased();
 
     // The lost events may have held strong writes of any range, so none resumes by itself.
-    await().until(() -> data.actors().lostLogs().ranges().isEmpty());
+    await().until(() -> data.actors().wiring.lostLogs().ranges().isEmpty());
     int ranges = node.context().settings().ring().ranges();
     Path state = node.context().directory().path().resolve("state");
     stop();
@@ -131,7 +133,7 @@ class StartupReplayTest {
     assertThat(stateOf("early")).isEqualTo(BackupReport.State.FAILED);
 
     hold.released.complete(null);
-    await().untilAsserted(() -> assertThatNoException().isThrownBy(data.actors().replay()::check));
+    await().untilAsserted(() -> assertThatNoException().isThrownBy(data.actors().replay::check));
     backUp("late");
     await().until(() -> stateOf("late") == BackupReport.State.DONE);
   }
@@ -197,7 +199,7 @@ class StartupReplayTest {
   }
 
   private void expectToWaitUntilReleased() {
-    assertThat(data.actors().replay().isDone()).isFalse();
+    assertThat(data.actors().replay.isDone()).isFalse();
     assertThat(backUp("early")).isEqualTo(BackupReport.State.FAILED);
     assertThat(node.isReady()).isFalse();
     hold.released.complete(null);
@@ -208,15 +210,15 @@ class StartupReplayTest {
 
   private boolean areReplicasRead() {
     DataWiring actors = data == null ? null : data.actors();
-    return actors != null && actors.local().router().haveRecovered();
+    return actors != null && actors.wiring.local().router().haveRecovered();
   }
 
   private BackupReport.State backUp(String name) {
-    return get(data.actors().backups().startBackup(name)).report().state();
+    return get(data.actors().admin.backups().startBackup(name)).report().state();
   }
 
   private BackupReport.State stateOf(String name) {
-    return get(data.actors().backups().backup(name)).state();
+    return get(data.actors().admin.backups().backup(name)).state();
   }
 
   /**
@@ -239,7 +241,7 @@ class StartupReplayTest {
             TestLimits.REQUEST);
     await()
         .until(
-            () -> get(data.actors().engines().submit(delete, RequestScope.NONE)),
+            () -> get(data.actors().wiring.engines().submit(delete, RequestScope.NONE)),
             Outcome.PreconditionFailed.class::isInstance);
   }
 
