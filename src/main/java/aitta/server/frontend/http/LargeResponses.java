@@ -1,8 +1,11 @@
 package aitta.server.frontend.http;
 
+import aitta.api.Problem;
 import aitta.server.frontend.http.limit.BodyMemory;
 import aitta.server.frontend.http.request.ApiCall;
 import aitta.server.frontend.http.response.Problems;
+import aitta.server.frontend.http.response.Refusal;
+import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Permit;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,12 +27,17 @@ final class LargeResponses {
    */
   static final int CHUNK_BYTES = 128 * 1024;
 
+  private static final Problem DROPPED =
+      Problem.quorumNotMet(
+          1, 0, "this node has no memory for the response; the request may have been done");
+
   private LargeResponses() {}
 
   /**
    * Reserves memory for a response until the response has been sent or the connection has closed.
    * If the account is full, the response to a read is replaced with a 429, unless the read has
-   * waited for its memory already. The response to a write is always sent.
+   * waited for its memory already. A write has been executed, so its response is replaced with a
+   * 503 only once the account holds twice its capacity.
    */
   static HttpResponse counted(ApiCall call, HttpResponse response) {
     Permit room = call.responseMemory();
@@ -40,10 +48,12 @@ final class LargeResponses {
       return response;
     }
     ByteString bytes = strict.getData();
-    if (!call.isRead() || room.bytes() > 0) {
+    Account account = room.account();
+    if (call.isRead() ? room.bytes() > 0 : account.used() < 2 * account.capacity()) {
       room.forceGrow(Math.max(0, bytes.size() - room.bytes()));
     } else if (!room.tryAcquire(bytes.size())) {
-      return Problems.response(BodyMemory.exhausted());
+      room.release();
+      return Problems.response(call.isRead() ? BodyMemory.exhausted() : new Refusal(DROPPED));
     }
     call.setAwaitingClient(room, true);
     Runnable release =

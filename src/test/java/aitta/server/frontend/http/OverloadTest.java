@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import aitta.core.request.Outcome;
 import aitta.core.request.Request;
 import aitta.server.frontend.connection.AdmissionQueue;
+import aitta.server.support.memory.Permit;
 import aitta.testing.TestLimits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -263,6 +264,27 @@ class OverloadTest {
       assertThat(slow.send("x\r\n0\r\n\r\n").read().status()).isEqualTo(204);
     }
     Awaitility.await().until(() -> large.server.bodyBytes() == 0);
+    large.afterAll(null);
+  }
+
+  @Test
+  void responsesToWritesOverdrawTheAccountByAtMostItsCapacityAndOneResponse() throws Exception {
+    String put = "PUT /v1/buckets/b/keys/k";
+    String value = "x".repeat(LargeResponses.CHUNK_BYTES + 1);
+    TestHttpServer large =
+        TestHttpServer.withMemory(TestHttpServer.options().maxValueBytes(1 << 20).build(), 4 << 20);
+    Permit unread = large.accounts.replies().newPermit();
+    unread.forceGrow(2 * unread.account().capacity() - 1);
+    assertThat(large.sendWithBody(put + "?return=body", value).text()).isEqualTo(value);
+
+    unread.forceGrow(1);
+    RawConnection.Response dropped = large.sendWithBody(put + "?return=body", value);
+    assertThat(dropped.status()).isEqualTo(503);
+    assertThat(dropped.text()).contains("quorum-not-met", "may have been done");
+    assertThat(large.accounts.replies().contention().shortages())
+        .as("makes slow clients yield")
+        .isPositive();
+    assertThat(large.sendWithBody(put, value).status()).isEqualTo(204);
     large.afterAll(null);
   }
 
