@@ -7,7 +7,6 @@
   <groupId>aitta</groupId>
   <artifactId>aitta</artifactId>
   <version>1.1.0</version>
-  <packaging>jar</packaging>
   <name>Aitta</name>
   <description>A distributed key-value store with eventually consistent and linearizable buckets.</description>
 
@@ -20,7 +19,6 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
     <!-- Reproducible archives: every entry carries this time. -->
     <project.build.outputTimestamp>2026-12-31T00:00:00Z</project.build.outputTimestamp>
     <!-- The commit that nodes report. With `auto`, the build asks Git, or uses `unknown` outside a Git repository. -->
@@ -305,10 +303,6 @@
           <artifactId>maven-install-plugin</artifactId>
           <version>3.2.0</version>
         </plugin>
-        <plugin>
-          <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.2.0</version>
-        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
@@ -351,7 +345,6 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
         <configuration>
-          <showWarnings>true</showWarnings>
           <compilerArgs>
             <!-- classfile: Scala's class files name annotations that are not on the class path. -->
             <arg>-Xlint:all,-classfile,-processing,-serial</arg>
@@ -398,7 +391,6 @@
           <environmentVariables>
             <LC_CTYPE>${tests.encoding}</LC_CTYPE>
           </environmentVariables>
-          <trimStackTrace>false</trimStackTrace>
           <groups>(${tests.tier}) &amp; ${tests.endurance}</groups>
         </configuration>
       </plugin>
@@ -418,7 +410,6 @@
           <environmentVariables>
             <LC_CTYPE>${tests.encoding}</LC_CTYPE>
           </environmentVariables>
-          <trimStackTrace>false</trimStackTrace>
           <groups>(${tests.tier}) &amp; ${tests.endurance}</groups>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <systemPropertyVariables>
