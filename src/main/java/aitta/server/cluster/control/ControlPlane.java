@@ -21,6 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -133,7 +134,7 @@ public final class ControlPlane implements ControlRequests {
             executor);
   }
 
-  private static MissingNode.Reason reasonOf(PeerMessage.PeerResponse response) {
+  private static MissingNode.Reason reasonOf(PeerMessage.@Nullable PeerResponse response) {
     return response instanceof PeerMessage.Refused refused
             && refused.reason() == PeerMessage.Reason.NOT_UNDERSTOOD
         ? MissingNode.Reason.OLD_VERSION

@@ -105,12 +105,10 @@ final class HintExpiry {
    */
   @Nullable Expired replied(NodeId from, PeerMessage.PeerResponse reply) {
     Expired expired = open.byId().get(reply.id());
-    boolean has =
-        expired != null
-            && reply instanceof EventualMessage.DigestReply digested
-            && digested.caughtUp()
-            && digested.digest().includes(expired.siblings().digest());
-    if (expired == null || !has) {
+    if (expired == null
+        || !(reply instanceof EventualMessage.DigestReply digested)
+        || !digested.caughtUp()
+        || !digested.digest().includes(expired.siblings().digest())) {
       return null;
     }
     expired.holders().add(from);
