@@ -107,7 +107,7 @@ public record MemberRoles(
               role.apply("dir"),
               Integer.parseInt(role.apply("level")),
               Integer.parseInt(named.getOrDefault("port", "0")),
-              Boolean.parseBoolean(role.apply("founds-alone")),
+              Boolean.parseBoolean(named.get("founds-alone")),
               Long.parseLong(named.getOrDefault("started-at", "0")),
               named.getOrDefault("redis", ""),
               named.getOrDefault("redis-cluster", "")));
