@@ -73,6 +73,8 @@ final class SimulatedBackup implements AutoCloseable {
   // The simulated time until which each node's backups fail, in ns.
   private final Map<SimulatedNode, Long> failingUntil = new HashMap<>();
   private final Set<Saved> saved = new HashSet<>();
+  // The last round of tombstone collection in each node's files, by range. It outlasts a restart.
+  private final Map<SimulatedNode, long[]> savedRounds = new HashMap<>();
   private boolean isAtRest;
 
   SimulatedBackup(SimulatedCluster cluster, Plan plan) {
@@ -123,6 +125,12 @@ final class SimulatedBackup implements AutoCloseable {
   private void save(SimulatedNode node) {
     if (node.isUp()) {
       of(node).saveIfDue();
+      for (int range = 0; range < SimulatedCluster.RANGES; range++) {
+        long round = backedUpRound(node, range);
+        if (0 < round && round < Long.MAX_VALUE) {
+          savedRounds(node)[range] = round;
+        }
+      }
       for (Key key : keys) {
         node.process()
             .state()
@@ -217,7 +225,7 @@ final class SimulatedBackup implements AutoCloseable {
         int each = range;
         backup.visit(
             range,
-            warning -> checkSkipped(each, warning),
+            warning -> checkWarning(each, warning),
             entry -> restored.put(entry.key(), entry.siblings()));
       }
     }
@@ -225,30 +233,40 @@ final class SimulatedBackup implements AutoCloseable {
   }
 
   /**
-   * Checks a warning that a restore skips a backup. A current owner's backup is usable however old
-   * it is, because the other owners save the rounds of tombstone collection that it lacks. They can
-   * save only the rounds that they applied, which excludes those from before they had a replica.
+   * Checks a warning of a restore. The only valid warning about a current owner is that its backup
+   * is skipped because merging it could resurrect keys. {@link #check} verifies that nothing is
+   * lost.
    */
-  private void checkSkipped(int range, String warning) {
+  private void checkWarning(int range, String warning) {
     for (SimulatedNode owner : cluster.ownersOf(range)) {
       cluster
           .audit()
           .require(
               Check.BACKUP_RESTORES,
-              !warning.contains("/" + owner.id + ":") || isAloneWithUnsavedRound(owner, range),
-              () -> "a restore skips the backup of a current owner: " + warning);
+              !warning.contains("/" + owner.id + ":")
+                  || warning.contains(" is skipped:") && lacksUnsavableRound(owner, range),
+              () -> "a restore cannot rely on the backup of a current owner: " + warning);
     }
   }
 
-  private boolean isAloneWithUnsavedRound(SimulatedNode owner, int range) {
-    return LongStream.rangeClosed(
-            backedUpRound(owner, range) + 1, owner.process().ownReplica(range).collections())
-        .mapToObj(
-            round ->
-                cluster.ownersOf(range).stream()
-                    .filter(one -> one.hasApplied(range, round))
-                    .toList())
-        .anyMatch(List.of(owner)::equals);
+  /**
+   * Whether an owner's backup is several rounds of tombstone collection behind another owner's, and
+   * no other owner could save one of those rounds. For example, A collects twice as the sole owner
+   * while its backup fails. B then copies the range and saves it, without ever seeing those
+   * deletes.
+   */
+  private boolean lacksUnsavableRound(SimulatedNode owner, int range) {
+    List<SimulatedNode> owners = cluster.ownersOf(range);
+    long own = savedRounds(owner)[range];
+    long newest = owners.stream().mapToLong(one -> savedRounds(one)[range]).max().orElseThrow();
+    return newest - own > 1
+        && LongStream.rangeClosed(own + 1, newest)
+            .mapToObj(round -> owners.stream().filter(one -> one.hasApplied(range, round)).toList())
+            .anyMatch(List.of(owner)::equals);
+  }
+
+  private long[] savedRounds(SimulatedNode node) {
+    return savedRounds.computeIfAbsent(node, any -> new long[SimulatedCluster.RANGES]);
   }
 
   private void check(Key key, Siblings restored) {

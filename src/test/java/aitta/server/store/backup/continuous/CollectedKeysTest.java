@@ -132,6 +132,30 @@ class CollectedKeysTest {
     assertThat(restored(home, SavedOwner.RANGE)).isEqualTo(onlyThere.versions());
   }
 
+  /** The older backup holds a value that was deleted and collected in round 1 of 2. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void olderBackupIsSkippedExactlyIfNoBackupHasARoundThatItLacks(boolean hasRound)
+      throws IOException {
+    Key gone = Key.of("barn", "gone");
+    owner.join(gone, VALUE);
+    Siblings onlyThere = value(-6, 200, false);
+    owner.join(KEY, onlyThere);
+    save(owner);
+    SavedOwner added = new SavedOwner("n1");
+    Key other = Key.of("barn", "other");
+    added.join(other, deleted(VALUE));
+    if (hasRound) {
+      added.join(gone, deleted(VALUE));
+    }
+    added.collect(hasRound ? List.of(new DeadKey(gone, deleted(VALUE).digest())) : List.of());
+    added.collect(List.of(new DeadKey(other, deleted(VALUE).digest())));
+    save(added);
+
+    assertThat(restored(home, SavedOwner.RANGE))
+        .isEqualTo(hasRound ? onlyThere.versions() : List.of());
+  }
+
   @Test
   void newReplicaThatSkippedRoundsSupersedesAnOlderBackupOnlyOnceItIsComplete() throws IOException {
     owner.join(KEY, VALUE);
