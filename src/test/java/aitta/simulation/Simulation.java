@@ -269,7 +269,7 @@ final class Simulation {
       List<SimulatedNode> owners = cluster.ownersOf(key);
       Siblings first = held(owners.get(0), key);
       for (SimulatedNode owner : owners) {
-        if (!haveConverged(held(owner, key), first, owner.clock.millis())) {
+        if (!held(owner, key).equals(first)) {
           return owners.get(0).id
               + " holds "
               + WriteLedger.describe(first)
@@ -290,19 +290,6 @@ final class Simulation {
     waiting = waiting == null ? strong.whatIsUnsettled() : waiting;
     waiting = waiting == null ? jobs.whatIsUnsettled() : waiting;
     return waiting == null ? readers.whatIsUnsettled() : waiting;
-  }
-
-  /**
-   * Returns whether two replicas of a key have the same versions. An owner discards an expired
-   * value only while the key has no live version. If a live sibling reaches A after that and B
-   * before it, only B keeps the expired bytes, which no client can read.
-   */
-  static boolean haveConverged(Siblings one, Siblings other, long nowMillis) {
-    return one.equals(other)
-        || one.hasLive(nowMillis)
-            && one.join(other).equals(other.join(one))
-            && one.withoutValuesExpiredBy(nowMillis)
-                .equals(other.withoutValuesExpiredBy(nowMillis));
   }
 
   private static boolean isDead(Siblings held) {

@@ -550,13 +550,13 @@ public final class RangeReplica
   }
 
   private void onDiscard(DiscardExpired command) {
+    long millis = command.millis();
+    boolean hasMore = false;
     if (tracker.isCaughtUp()) {
       rangeRequests.dropExpiredRounds();
+      hasMore = table.visitExpired(millis, key -> pending.discardExpired(key, millis));
+      hasMore = hasMore || table.visitExpiredSiblings(millis, pending::newest, pending::put);
     }
-    boolean hasMore =
-        tracker.isCaughtUp()
-            && table.visitExpired(
-                command.millis(), key -> pending.discardExpired(key, command.millis()));
     command.replyTo().tell(new ExpiredDiscarded(range, hasMore));
   }
 

@@ -42,9 +42,8 @@ public interface TombstoneProtocol {
   record DeadKeys(int range, List<DeadKey> keys, byte @Nullable [] next) {}
 
   /**
-   * Discards the values of one page of keys whose versions have all expired by {@code millis}, in
-   * ms since 1970. The keys stay as tombstones. The replica also drops its expired {@link
-   * KeptRounds}.
+   * Discards one page of the values that have expired by {@code millis}, in ms since 1970. Their
+   * versions stay as tombstones. The replica also drops its expired {@link KeptRounds}.
    */
   record DiscardExpired(int range, long millis, ActorRef<ExpiredDiscarded> replyTo)
       implements Refusable {

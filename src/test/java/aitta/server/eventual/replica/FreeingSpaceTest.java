@@ -19,11 +19,16 @@ import aitta.server.cluster.peer.message.ReplicaStatus;
 import aitta.server.eventual.replica.table.RangeStatistics;
 import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.eventual.replica.table.StoredSiblings;
+import aitta.server.persistence.state.table.RowChange;
 import aitta.testing.DirectRef;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how a replica gets rid of deleted and expired values. */
 class FreeingSpaceTest extends ReplicaFixture {
@@ -114,12 +119,52 @@ class FreeingSpaceTest extends ReplicaFixture {
   }
 
   @Test
-  void expiredValueWithALiveSiblingStaysAndNeedsNoRepair() {
+  void eachSiblingIsDiscardedAtItsOwnExpiry() {
+    discardExpired(0);
+    Siblings value = expiring(PEER, 6000).join(expiring(PEER + 1, 0));
+    get(replica.store(KEY, value));
+    value = value.join(expiring(PEER + 2, 5000));
+    get(replica.store(KEY, value));
+    Key other = Key.of("bucket", "other");
+    get(replica.store(other, expiring(PEER, 7000).join(expiring(PEER + 1, 9000))));
+    long change = changeNumber();
+    for (long millis : List.of(4999, 5000, 5999, 6000, 7000)) {
+      discardExpired(millis);
+      assertThat(replica.fetch(KEY)).isEqualTo(value.withoutValuesExpiredBy(millis));
+    }
+    assertThat(replica.fetch(other).valueBytes()).isEqualTo(10);
+    assertThat(changeNumber()).isEqualTo(change);
+  }
+
+  /** Release 1.1.0 writes an empty index row, or leaves the time of earlier siblings in it. */
+  @ParameterizedTest
+  @ValueSource(strings = {"", "0000000000000001", "00000000ffffffff"})
+  void siblingThatThePreviousReleaseStoredIsDiscardedToo(String listed) {
     Siblings value = expiring(PEER, 5000).join(expiring(PEER + 1, 0));
     get(replica.store(KEY, value));
-    discardExpired(5000);
+    byte[] row = "\0sbucket\0key".getBytes(StandardCharsets.US_ASCII);
+    assertThat(system.store().get(TABLE, row)).asHexString().isEqualTo("0000000000001388");
+    system
+        .store()
+        .repair(
+            TABLE,
+            system.store().mark(TABLE).orElseThrow(),
+            List.of(RowChange.put(row, HexFormat.of().parseHex(listed))));
+    system.store().flush();
+    restart();
+    discardExpired(4999);
     assertThat(replica.fetch(KEY)).isEqualTo(value);
-    assertThat(value.includes(value.withoutValuesExpiredBy(5000))).isTrue();
+    discardExpired(5000);
+    assertThat(replica.fetch(KEY)).isEqualTo(value.withoutValuesExpiredBy(5000));
+  }
+
+  @Test
+  void manyExpiredSiblingsAreDiscardedInPages() {
+    Siblings value = expiring(PEER, 5000).join(expiring(PEER + 1, 0));
+    List<Key> keys = IntStream.range(0, 1100).mapToObj(i -> Key.of("bucket", "k" + i)).toList();
+    repair(keys.stream().map(key -> new KeySiblings(key, value)).toList());
+    assertThat(discardExpired(5000)).isEqualTo(3);
+    assertThat(keys).allMatch(key -> replica.fetch(key).valueBytes() == 10);
   }
 
   @Test

@@ -55,7 +55,7 @@ final class ExpiringKeys {
         if (Arrays.compareUnsigned(position, notDue) >= 0) {
           return false;
         }
-        if (rows == MAX_ROWS || keys == MAX_KEYS || bytes >= MAX_BYTES) {
+        if (isPageFull(rows, keys, bytes)) {
           return true;
         }
         if (!Arrays.equals(scan.value(), HOLDS_NO_VALUES)) {
@@ -66,5 +66,9 @@ final class ExpiringKeys {
     }
     position = END;
     return false;
+  }
+
+  static boolean isPageFull(int rows, int keys, long bytes) {
+    return rows == MAX_ROWS || keys == MAX_KEYS || bytes >= MAX_BYTES;
   }
 }

@@ -25,11 +25,10 @@ public final class KeyIndex {
   /** The result of {@link #deadFrom} for a key that has a value without an expiry time. */
   public static final long NEVER = -1;
 
-  private static final byte[] LISTED = new byte[0];
-
   private final int ranges;
   private final MerkleTree tree;
   private final ExpiringKeys expiring = new ExpiringKeys();
+  private final ExpiringSiblings expiringSiblings = new ExpiringSiblings();
   private long sum;
 
   private KeyIndex(int ranges) {
@@ -62,6 +61,10 @@ public final class KeyIndex {
     return expiring;
   }
 
+  ExpiringSiblings expiringSiblings() {
+    return expiringSiblings;
+  }
+
   /** Stages the index rows for the changes of one event, and updates the Merkle tree. */
   void stage(List<KeyChange> changes, EventSourcedTable<?> rows) {
     Map<Integer, Long> leaves = new HashMap<>();
@@ -77,8 +80,10 @@ public final class KeyIndex {
       rows.stage(
           new RowChange(
               RowNames.leafIndexRow(leaf, row), after.isEmpty() ? null : RowNames.hash(hash)));
-      if (hasSiblings(before) != hasSiblings(after)) {
-        rows.stage(new RowChange(RowNames.conflict(row), hasSiblings(after) ? LISTED : null));
+      if (hasSiblings(after)) {
+        rows.stage(RowChange.put(RowNames.conflict(row), expiringSiblings.listed(after)));
+      } else if (hasSiblings(before)) {
+        rows.stage(RowChange.delete(RowNames.conflict(row)));
       }
       stageDead(row, before, after, rows);
     }

@@ -20,6 +20,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -148,14 +150,16 @@ public final class ReplicaTable {
 
   private KeyChange change(Key key, KeyMetadata before, Siblings after, int position) {
     long number =
-        onlyDiscardsValues(before.siblings(), after)
+        lost() == null && onlyDiscardsValues(before.siblings(), after)
             ? before.change() // Change feeds and backups have nothing new to report.
             : FeedPosition.numberOf(rows.currentSeqNr(), position);
     return new KeyChange(key, RowNames.of(key), before, new StoredSiblings(after, number));
   }
 
   private static boolean onlyDiscardsValues(Siblings before, Siblings after) {
-    return !after.holdsValues() && before.holdsValues() && before.digest().equals(after.digest());
+    return before.holdsValues()
+        && before.context().equals(after.context())
+        && before.digest().equals(after.digest());
   }
 
   private RangeStatistics stage(List<KeyChange> changes) {
@@ -369,6 +373,12 @@ public final class ReplicaTable {
   /** See {@link ExpiringKeys#visitPage}. */
   public boolean visitExpired(long millis, ToLongFunction<Key> discard) {
     return keyIndex().expiring().visitPage(rows.store(), rows.id(), millis, discard);
+  }
+
+  /** See {@link ExpiringSiblings#visitPage}. */
+  public boolean visitExpiredSiblings(
+      long millis, Function<Key, Siblings> read, BiConsumer<Key, Siblings> write) {
+    return keyIndex().expiringSiblings().visitPage(rows.store(), rows.id(), millis, read, write);
   }
 
   public MerkleTree tree() {

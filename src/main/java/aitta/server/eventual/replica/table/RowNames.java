@@ -34,7 +34,8 @@ import java.util.Arrays;
  *   <li>{@code p} holds the positions at which change feed cursors can resume.
  *   <li>{@code r} holds the last applied round of tombstone garbage collection. With a round's
  *       number as the suffix, it holds that recent round.
- *   <li>{@code s} lists a key that has several siblings. The suffix is the key's row name.
+ *   <li>{@code s} lists a key that has several siblings. The suffix is the key's row name. {@link
+ *       ExpiringSiblings} defines the value.
  *   <li>{@code w} holds the {@link RecoverySources}.
  *   <li>{@code x} holds the {@link LostKeys}. Release 1.1.0 takes any table with this row for
  *       damaged.

@@ -97,7 +97,7 @@ class BucketIndexTest {
           computed.put(text(RowNames.dead(dead, row)), siblings.holdsValues() ? "" : "\1");
         }
         if (siblings.versions().size() > 1) {
-          computed.put(text(RowNames.conflict(row)), "");
+          computed.put(text(RowNames.conflict(row)), text(new ExpiringSiblings().listed(siblings)));
         }
         RangeStatistics size = RangeStatistics.NONE.changed(Siblings.EMPTY, siblings);
         if (!size.equals(RangeStatistics.NONE)) {
