@@ -233,7 +233,7 @@ final class Operator {
                       ? cluster.withUnused(
                           DeparturePlan.removedByForce(
                               cluster.withoutUnused(newest, asked.id), node.id))
-                      : DeparturePlan.removed(newest, node.id));
+                      : newest.withoutMember(node.id));
     }
     return verdict == DeparturePlan.Unknown.INSTANCE || verdict instanceof DeparturePlan.Granted;
   }

@@ -1,8 +1,11 @@
 package aitta.core.codec;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /**
  * Decodes the bytes that {@link Output} wrote. Not thread-safe.
@@ -126,6 +129,16 @@ public final class Input {
               .formatted(Long.toUnsignedString(count), remaining()));
     }
     return (int) count;
+  }
+
+  /** Reads a {@linkplain #getCount count}, and then that many elements. */
+  public <T> List<T> getList(int eachBytes, Supplier<T> readElement) {
+    int count = getCount(eachBytes);
+    List<T> elements = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      elements.add(readElement.get());
+    }
+    return elements;
   }
 
   public byte[] getBytes() {

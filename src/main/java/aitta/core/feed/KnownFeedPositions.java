@@ -278,15 +278,12 @@ public record KnownFeedPositions(
     }
     Input in = new Input(row).expectFormat(FORMAT, "the change feed history");
     long floor = in.getVarint();
-    List<Incarnation> starts = new ArrayList<>();
-    for (int left = in.getCount(9); left > 0; left--) {
-      starts.add(new Incarnation(in.getLong(), in.getVarint()));
-    }
-    List<FeedSyncPoint> matches = new ArrayList<>();
-    for (int left = in.getCount(10); left > 0; left--) {
-      matches.add(
-          new FeedSyncPoint(new FeedPosition(in.getLong(), in.getVarint()), in.getVarint()));
-    }
+    List<Incarnation> starts = in.getList(9, () -> new Incarnation(in.getLong(), in.getVarint()));
+    List<FeedSyncPoint> matches =
+        in.getList(
+            10,
+            () ->
+                new FeedSyncPoint(new FeedPosition(in.getLong(), in.getVarint()), in.getVarint()));
     Map<String, Long> floors = new HashMap<>();
     for (int left = in.getCount(2); left > 0; left--) {
       floors.put(in.getString(), in.getVarint());

@@ -136,14 +136,6 @@ public final class DeparturePlan {
   }
 
   /**
-   * Returns the ring with {@code node} marked as removed. Replica sets stay unchanged, even those
-   * that have lost a majority of their owners.
-   */
-  public static Ring removed(Ring ring, NodeId node) {
-    return ring.withoutMember(node);
-  }
-
-  /**
    * Returns the ring with {@code node} removed, and with new owners forced on each range that has
    * lost a majority of its owners. Each of these ranges keeps its surviving owners. If none
    * survive, the range gets the owners that {@link Ring#target} computes. Writes that only the lost

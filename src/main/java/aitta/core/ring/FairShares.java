@@ -28,6 +28,9 @@ final class FairShares {
   /** Tolerance for rounding errors in a sum of shares. */
   private static final double EPSILON = 1e-6;
 
+  /** The number of bisection steps, which is enough to exhaust the precision of a double. */
+  private static final int HALVINGS = 120;
+
   private final int ranges;
   private final int wanted;
   private final int extras;
@@ -94,7 +97,7 @@ final class FairShares {
   private double[] among(double[] weights, double replicaCount) {
     double[] most = new double[weights.length];
     Arrays.fill(most, ranges);
-    return ProportionalShares.shares(weights, new double[weights.length], most, replicaCount);
+    return proportional(weights, new double[weights.length], most, replicaCount);
   }
 
   private double[] amongZones(double[] fair, int zoneCount) {
@@ -107,7 +110,7 @@ final class FairShares {
       least[z] = extras > 0 ? ranges : 0;
       most[z] = Math.min(most[z] + ranges, (double) ranges * (extras + 1));
     }
-    return ProportionalShares.shares(sums, least, most, (double) ranges * wanted);
+    return proportional(sums, least, most, (double) ranges * wanted);
   }
 
   private double[] withinZones(double[] weights) {
@@ -167,47 +170,40 @@ final class FairShares {
     return replicaCount >= (long) ranges * wanted;
   }
 
-  /** Divides a total in proportion to weights, within bounds. */
-  private static final class ProportionalShares {
-    /** The number of bisection steps, which is enough to exhaust the precision of a double. */
-    private static final int HALVINGS = 120;
-
-    private ProportionalShares() {}
-
-    /**
-     * Finds by bisection a level at which the shares {@code level × weight}, each clamped between
-     * {@code least} and {@code most}, add up to {@code total} or come as close as the bounds allow.
-     *
-     * @param weights positive weights
-     * @return the shares in the order of the weights; the result is deterministic to the last bit
-     */
-    static double[] shares(double[] weights, double[] least, double[] most, double total) {
-      double low = 0;
-      double high = 0;
-      for (int i = 0; i < weights.length; i++) {
-        high = Math.max(high, most[i] / weights[i]);
-      }
-      double[] shares = new double[weights.length];
-      for (int i = 0; i < HALVINGS; i++) {
-        double level = (low + high) / 2;
-        if (fill(shares, weights, least, most, level) < total) {
-          low = level;
-        } else {
-          high = level;
-        }
-      }
-      fill(shares, weights, least, most, high);
-      return shares;
+  /**
+   * Finds by bisection a level at which the shares {@code level × weight}, each clamped between
+   * {@code least} and {@code most}, add up to {@code total} or come as close as the bounds allow.
+   *
+   * @param weights positive weights
+   * @return the shares in the order of the weights; the result is deterministic to the last bit
+   */
+  private static double[] proportional(
+      double[] weights, double[] least, double[] most, double total) {
+    double low = 0;
+    double high = 0;
+    for (int i = 0; i < weights.length; i++) {
+      high = Math.max(high, most[i] / weights[i]);
     }
-
-    private static double fill(
-        double[] shares, double[] weights, double[] least, double[] most, double level) {
-      double sum = 0;
-      for (int i = 0; i < weights.length; i++) {
-        shares[i] = Math.max(least[i], Math.min(most[i], level * weights[i]));
-        sum += shares[i];
+    double[] shares = new double[weights.length];
+    for (int i = 0; i < HALVINGS; i++) {
+      double level = (low + high) / 2;
+      if (fill(shares, weights, least, most, level) < total) {
+        low = level;
+      } else {
+        high = level;
       }
-      return sum;
     }
+    fill(shares, weights, least, most, high);
+    return shares;
+  }
+
+  private static double fill(
+      double[] shares, double[] weights, double[] least, double[] most, double level) {
+    double sum = 0;
+    for (int i = 0; i < weights.length; i++) {
+      shares[i] = Math.max(least[i], Math.min(most[i], level * weights[i]));
+      sum += shares[i];
+    }
+    return sum;
   }
 }

@@ -113,11 +113,7 @@ public record ReplicationPlan(List<Region> regions) {
   }
 
   private static int sum(List<Region> regions) {
-    int sum = 0;
-    for (Region region : regions) {
-      sum += region.replicas();
-    }
-    return sum;
+    return regions.stream().mapToInt(Region::replicas).sum();
   }
 
   /** Returns whether the plan distinguishes nodes by their zones, unlike a plain number. */

@@ -146,10 +146,7 @@ public final class RingFormat {
           "a ring can have at most 2^" + MAX_LOG_RANGES + " ranges, not 2^" + logRanges);
     }
     int replicas = in.getByte();
-    List<NodeId> nodes = new ArrayList<>();
-    for (int left = in.getCount(2); left > 0; left--) {
-      nodes.add(new NodeId(in.getString()));
-    }
+    List<NodeId> nodes = in.getList(2, () -> new NodeId(in.getString()));
     List<RingEntry> members = new ArrayList<>();
     for (int left = in.getCount(13); left > 0; left--) {
       NodeId node = nodes.get(intOf(in));

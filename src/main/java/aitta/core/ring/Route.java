@@ -112,4 +112,9 @@ public record Route(
   public boolean isOwner(NodeId node) {
     return owners.contains(node);
   }
+
+  /** Returns the reachable owners in preference order. */
+  public List<NodeId> reachableOwners() {
+    return owners.stream().filter(reachable::contains).toList();
+  }
 }

@@ -10,7 +10,6 @@ import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Rows.Row;
 import aitta.core.strong.row.Scan;
 import aitta.core.version.Version;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -41,11 +40,7 @@ public final class StreamEntries {
     /** Decodes an entry's stored value into alternating field names and values. */
     public static List<byte[]> decode(byte[] bytes) {
       Input in = new Input(bytes);
-      List<byte[]> fields = new ArrayList<>();
-      for (int left = in.getCount(1); left > 0; left--) {
-        fields.add(in.getBytes());
-      }
-      return fields;
+      return in.getList(1, in::getBytes);
     }
 
     public static byte[] encode(List<byte[]> fields) {

@@ -3,7 +3,6 @@ package aitta.core.version;
 import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -106,11 +105,7 @@ public final class SiblingsFormat {
     in.expectFormat(FORMAT, "versions");
     Context context = Context.readFrom(in);
     Newest newest = Newest.readFrom(in);
-    int count = in.getCount(12);
-    List<Version> versions = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      versions.add(readVersion(in, context));
-    }
+    List<Version> versions = in.getList(12, () -> readVersion(in, context));
     Siblings siblings = new Siblings(context, versions, newest);
     checkInvariants(siblings);
     return siblings;

@@ -186,16 +186,19 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
     counter(
         "aitta_coordinator_hedges",
         "Reads that asked one more owner because another was slow",
-        coordinators.hedges());
-    counter("aitta_coordinator_stand_ins", "Requests to fallback nodes", coordinators.fallbacks());
+        coordinators.hedges().sum());
+    counter(
+        "aitta_coordinator_stand_ins",
+        "Requests to fallback nodes",
+        coordinators.fallbacks().sum());
     counter(
         "aitta_coordinator_read_repairs",
         "Stale replicas repaired by reads",
-        coordinators.readRepairs());
+        coordinators.readRepairs().sum());
     counter(
         "aitta_coordinator_forwards",
         "Writes forwarded to an owner that coordinates them",
-        coordinators.forwards());
+        coordinators.forwards().sum());
   }
 
   private void logs(RaftStatistics logs) {
@@ -215,10 +218,10 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
   }
 
   private void feeds(FeedStatistics feeds) {
-    gauge("aitta_feed_open", "Open change feeds", feeds.openCount());
-    counter("aitta_feed_changes", "Changes delivered to change feeds", feeds.deliveredCount());
+    gauge("aitta_feed_open", "Open change feeds", feeds.open().get());
+    counter("aitta_feed_changes", "Changes delivered to change feeds", feeds.delivered().sum());
     counter(
-        "aitta_feed_cut", "Feeds closed because no owner of a range responded", feeds.cutCount());
+        "aitta_feed_cut", "Feeds closed because no owner of a range responded", feeds.cut().sum());
   }
 
   private void hints(HintStatistics hints) {

@@ -175,8 +175,8 @@ class DeparturePlanTest {
   @Test
   void unforcedNodeRemovalDoesNotImmediatelyChangeAnyReplicaSet() {
     Ring before = ring(4, 3);
-    assertThat(DeparturePlan.removed(before, N1).replicaSets()).isEqualTo(before.replicaSets());
-    assertThat(DeparturePlan.removed(before, N1).isRemoved(N1)).isTrue();
+    assertThat(before.withoutMember(N1).replicaSets()).isEqualTo(before.replicaSets());
+    assertThat(before.withoutMember(N1).isRemoved(N1)).isTrue();
   }
 
   /** Member entries and replica sets are gossiped separately and can arrive in any order. */

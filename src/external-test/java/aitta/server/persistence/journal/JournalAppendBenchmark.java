@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.apache.pekko.Done;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
@@ -84,7 +85,7 @@ public class JournalAppendBenchmark {
    */
   private void append(Writer writer) {
     writer.seqNr++;
-    CompletableFuture<Void> written =
+    CompletableFuture<Done> written =
         journal.writeLater(OpenJournal.events(writer.id, writer.seqNr, writer.seqNr, BODY));
     OpenJournal.await(written);
     if (writer.seqNr % DELETE_EVERY == 0) {

@@ -3,7 +3,6 @@ package aitta.core.strong.row;
 import aitta.core.codec.Input;
 import aitta.core.codec.Output;
 import aitta.core.strong.row.Rows.Row;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -49,12 +48,8 @@ public record EntryEffects(long millis, List<Row> rows) {
   public static EntryEffects decode(byte[] bytes) {
     Input in = new Input(bytes).expectFormat(FORMAT, "an entry's effects");
     long millis = in.getVarint();
-    int count = in.getCount(2);
-    List<Row> rows = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      byte[] name = in.getBytes();
-      rows.add(new Row(name, in.getByte() == DELETED ? null : in.getBytes()));
-    }
+    List<Row> rows =
+        in.getList(2, () -> new Row(in.getBytes(), in.getByte() == DELETED ? null : in.getBytes()));
     return new EntryEffects(millis, rows);
   }
 }

@@ -19,6 +19,7 @@ final class RangeChange {
    */
   private static final long HELD_UP_NANOS = Duration.ofSeconds(5).toNanos();
 
+  final int range;
   final HandoffReadiness readiness;
   // The target node of each outstanding request.
   final OpenRequests<NodeId> open;
@@ -38,6 +39,7 @@ final class RangeChange {
 
   RangeChange(Peers peers, HandoffReadiness readiness, long nowNanos) {
     this.open = new OpenRequests<>(peers);
+    this.range = readiness.replicaSet().range();
     this.readiness = readiness;
     this.startNanos = nowNanos;
     this.notBeforeNanos = nowNanos;

@@ -247,52 +247,44 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
         Set<NodeId> silent = Set.copyOf(change.open.byId().values());
         change.open.closeAll();
         silent.forEach(change::failed);
-        decideNext(range, change);
+        decideNext(change);
       }
       return;
     }
     if (now - change.notBeforeNanos >= 0) {
-      askForState(range, change);
+      askForState(change);
     }
   }
 
-  private void askForState(int range, RangeChange change) {
+  private void askForState(RangeChange change) {
     long now = shared.clock().nanos();
     change.ownersAsked =
         !change.readiness.isOnlyBeingFilled() || now - change.ownersAskedNanos >= REFRESH_NANOS;
     if (change.ownersAsked) {
       change.ownersAskedNanos = now;
       for (NodeId owner : change.readiness.owners()) {
-        ask(range, change, owner, id -> new OwnerMessage.FetchOwnerState(id, range));
+        ask(change, owner, id -> new OwnerMessage.FetchOwnerState(id, change.range));
       }
     }
     change.filling |=
         change.readiness.haveAllOwnersResponded() || areReachable(change.readiness.owners());
     NodeId source = change.readiness.formerOwner().orElse(owners.self());
-    change
-        .readiness
-        .newOwner()
-        // Do not start a copy while owners are unreachable: it would take resources from changes
-        // that can complete.
-        .filter(node -> change.filling)
-        .ifPresent(
-            node ->
-                ask(
-                    range,
-                    change,
-                    node,
-                    id ->
-                        new OwnerMessage.Fill(
-                            id, change.readiness.replicaSet(), source, change.readiness.bytes())));
+    Optional<NodeId> newOwner = change.readiness.newOwner();
+    // Do not start a copy while owners are unreachable: it would take resources from changes that
+    // can complete.
+    if (change.filling && newOwner.isPresent()) {
+      ReplicaSet set = change.readiness.replicaSet();
+      long bytes = change.readiness.bytes();
+      ask(change, newOwner.get(), id -> new OwnerMessage.Fill(id, set, source, bytes));
+    }
     if (change.open.byId().isEmpty()) {
-      decideNext(range, change);
+      decideNext(change);
     }
   }
 
-  private void ask(
-      int range, RangeChange change, NodeId node, LongFunction<PeerMessage.PeerRequest> what) {
+  private void ask(RangeChange change, NodeId node, LongFunction<PeerMessage.PeerRequest> what) {
     ActorRef<Command> self = getContext().getSelf();
-    long id = change.open.add(node, self, (from, reply) -> new Replied(range, from, reply));
+    long id = change.open.add(node, self, (from, reply) -> new Replied(change.range, from, reply));
     change.untilNanos = shared.clock().nanos() + REQUEST_TIMEOUT_NANOS;
     shared.peers().ask(node, what.apply(id), REQUEST_TIMEOUT_MILLIS);
   }
@@ -305,7 +297,7 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
     NodeId from = message.from();
     if (message.reply() instanceof OwnerMessage.Voted voted && change.round != null) {
       change.round.replied(from, voted.reply());
-      followRound(message.range(), change);
+      followRound(change);
       return this;
     }
     if (message.reply() instanceof OwnerMessage.OwnerState ownerState) {
@@ -317,14 +309,14 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
       change.failed(from);
     }
     if (change.open.byId().isEmpty()) {
-      decideNext(message.range(), change);
+      decideNext(change);
     }
     return this;
   }
 
-  private void decideNext(int range, RangeChange change) {
+  private void decideNext(RangeChange change) {
     if (change.round != null) {
-      followRound(range, change);
+      followRound(change);
       return;
     }
     long now = shared.clock().nanos();
@@ -333,28 +325,28 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
         now + (change.readiness.isOnlyBeingFilled() ? FILLING_PAUSE_NANOS : PAUSE_NANOS);
     Optional<ReplicaSet> proposal = change.readiness.proposal();
     if (proposal.isPresent() && change.ownersAsked) {
-      propose(range, change, proposal.get());
+      propose(change, proposal.get());
       return;
     } else if (proposal.isPresent()) {
-      askForState(range, change); // poll the owners again, so that the proposal uses fresh state
+      askForState(change); // poll the owners again, so that the proposal uses fresh state
       return;
     }
     for (NodeId owner : change.readiness.toCompare()) {
-      shared.peers().ask(owner, new RangeMessage.StartRepair(0, range), 0);
+      shared.peers().ask(owner, new RangeMessage.StartRepair(0, change.range), 0);
     }
-    report(range, change, now);
+    report(change, now);
   }
 
-  private void report(int range, RangeChange change, long now) {
+  private void report(RangeChange change, long now) {
     if (!change.reported && now - change.startNanos > SLOW_CHANGE_NANOS) {
       change.reported = true;
       getContext()
           .getLog()
           .warn(
               "Range {} has been moving from {} to {} for {} s and is still waiting: {}",
-              range,
+              change.range,
               change.readiness.replicaSet(),
-              owners.ring().target().get(range),
+              owners.ring().target().get(change.range),
               SLOW_CHANGE_NANOS / 1_000_000_000,
               change.readiness.missing().orElse(""));
     }
@@ -362,7 +354,7 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
 
   // Deciding the next replica set
 
-  private void propose(int range, RangeChange change, ReplicaSet wanted) {
+  private void propose(RangeChange change, ReplicaSet wanted) {
     change.open.closeAll();
     // The proposal number is random, so that this node never reuses a number, even after a restart.
     long above = change.highest == null ? 0 : change.highest.round();
@@ -370,15 +362,15 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
     change.round =
         new ReconfigurationRound(
             change.readiness.replicaSet(), wanted, new ProposalNumber(number, owners.self()));
-    followRound(range, change);
+    followRound(change);
   }
 
-  private void followRound(int range, RangeChange change) {
+  private void followRound(RangeChange change) {
+    int range = change.range;
     ReconfigurationRound.Step step = Objects.requireNonNull(change.round).step();
     if (step instanceof ReconfigurationRound.Prepare prepare) {
       for (NodeId owner : prepare.to()) {
         ask(
-            range,
             change,
             owner,
             id -> new OwnerMessage.Prepare(id, range, prepare.epoch(), prepare.proposal()));
@@ -386,11 +378,7 @@ public final class Rebalancer extends AbstractBehavior<Rebalancer.Command> {
     } else if (step instanceof ReconfigurationRound.Accept accept) {
       change.open.closeAll(); // The accept phase also includes owners that have not promised yet.
       for (NodeId owner : accept.to()) {
-        ask(
-            range,
-            change,
-            owner,
-            id -> new OwnerMessage.Accept(id, accept.proposal(), accept.next()));
+        ask(change, owner, id -> new OwnerMessage.Accept(id, accept.proposal(), accept.next()));
       }
     } else if (step instanceof ReconfigurationRound.Done done) {
       decided(done.replicaSet());

@@ -5,14 +5,11 @@ import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.OwnerMessage;
-import aitta.server.cluster.peer.message.PeerMessage;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,20 +30,14 @@ public final class StrongHandoff {
    */
   private static final int WARN_AFTER_CHECKS = 5;
 
-  /** Sends a request that has a single response, like {@link Peers#request}. */
-  public interface Requests {
-    CompletionStage<PeerMessage.PeerResponse> request(
-        NodeId to, LongFunction<PeerMessage.PeerRequest> request, int millis);
-  }
-
   private record Replica(int range, int epoch, NodeId owner) {}
 
   private final Owners owners;
-  private final Requests peers;
+  private final Peers.Requests peers;
   private final Set<Replica> caughtUp = ConcurrentHashMap.newKeySet();
   private int failedChecks;
 
-  public StrongHandoff(Owners owners, Requests peers) {
+  public StrongHandoff(Owners owners, Peers.Requests peers) {
     this.owners = owners;
     this.peers = peers;
   }

@@ -66,7 +66,7 @@ public sealed interface RingChange {
       }
       return DeparturePlan.evaluateRemoval(ring, node, reachable::contains, false)
               instanceof DeparturePlan.Granted
-          ? DeparturePlan.removed(ring, node)
+          ? ring.withoutMember(node)
           : ring;
     }
   }

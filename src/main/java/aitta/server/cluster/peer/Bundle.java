@@ -4,7 +4,6 @@ import aitta.core.codec.Input;
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Output;
 import aitta.core.codec.Rope;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -35,11 +34,7 @@ public record Bundle(List<Rope> messages) {
    */
   public static Bundle decode(byte[] bytes) {
     Input in = new Input(bytes).expectFormat(FORMAT, "a bundle of messages");
-    int count = in.getCount(1);
-    List<Rope> messages = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      messages.add(in.getRope());
-    }
+    List<Rope> messages = in.getList(1, in::getRope);
     return new Bundle(messages);
   }
 }

@@ -151,7 +151,7 @@ public final class ColdFormat {
   /** The CBOR codec for all records that contain keys, siblings, digests or replica sets. */
   public static final Cbor RECORDS =
       new Cbor()
-          .compact(Key.class, PeerFormat::writeKey, PeerFormat::readKey)
+          .compact(Key.class, Key::writeTo, Key::readFrom)
           .compact(Siblings.class, SiblingsFormat::write, SiblingsFormat::read)
           .compact(Digest.class, Digest::writeTo, Digest::readFrom)
           .compact(Context.class, Context::writeTo, Context::readFrom)

@@ -16,7 +16,6 @@ import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.StrongMessage;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -172,10 +171,9 @@ public final class PeerFormat {
   private static RangeMessage.Piece readPiece(long id, Input in) {
     long collections = in.getVarint();
     long nextBytes = in.getVarint();
-    List<RangeMessage.KeySiblings> keys = new ArrayList<>();
-    for (int left = in.getCount(8); left > 0; left--) {
-      keys.add(new RangeMessage.KeySiblings(readKey(in), SiblingsFormat.read(in)));
-    }
+    List<RangeMessage.KeySiblings> keys =
+        in.getList(
+            8, () -> new RangeMessage.KeySiblings(Key.readFrom(in), SiblingsFormat.read(in)));
     return new RangeMessage.Piece(id, collections, nextBytes, keys);
   }
 
@@ -232,78 +230,71 @@ public final class PeerFormat {
   }
 
   private static PeerMessage readRequest(int kind, long id, Input in) {
-    switch (kind) {
-      case 1:
-        return new EventualMessage.Fetch(id, readKey(in), intOf(in.optional()), intOf(in));
-      case 2:
-        return new EventualMessage.Store(
-            id,
-            readKey(in),
-            SiblingsFormat.read(in),
-            in.optional().getLong(),
-            in.getVarint(),
-            intOf(in));
-      case 5:
-        return new EventualMessage.FetchHint(
-            id, readKey(in), readNodes(in), in.optional().getByte() == 1);
-      case 6:
-        return new EventualMessage.StoreHint(
-            id, readKey(in), new HashSet<>(readNodes(in)), SiblingsFormat.read(in));
-      case 7:
-        return new EventualMessage.FetchContext(id, readKey(in), intOf(in.optional()));
-      case 8:
-        return new StrongMessage.ForwardToLeader(
-            id, intOf(in), RequestFormat.read(in), RequestFormat.readConfirmation(in));
-      case 9:
-        return new StrongMessage.RaftPayload(id, intOf(in), in.getBytes());
-      default:
-        throw new MalformedException("unknown request kind " + kind);
-    }
+    return switch (kind) {
+      case 1 -> new EventualMessage.Fetch(id, Key.readFrom(in), intOf(in.optional()), intOf(in));
+      case 2 ->
+          new EventualMessage.Store(
+              id,
+              Key.readFrom(in),
+              SiblingsFormat.read(in),
+              in.optional().getLong(),
+              in.getVarint(),
+              intOf(in));
+      case 5 ->
+          new EventualMessage.FetchHint(
+              id, Key.readFrom(in), readNodes(in), in.optional().getByte() == 1);
+      case 6 ->
+          new EventualMessage.StoreHint(
+              id, Key.readFrom(in), new HashSet<>(readNodes(in)), SiblingsFormat.read(in));
+      case 7 -> new EventualMessage.FetchContext(id, Key.readFrom(in), intOf(in.optional()));
+      case 8 ->
+          new StrongMessage.ForwardToLeader(
+              id, intOf(in), RequestFormat.read(in), RequestFormat.readConfirmation(in));
+      case 9 -> new StrongMessage.RaftPayload(id, intOf(in), in.getBytes());
+      default -> throw new MalformedException("unknown request kind " + kind);
+    };
   }
 
   private static PeerMessage readReply(int kind, long id, Input in) {
-    switch (kind) {
-      case 65:
-        return new EventualMessage.DataReply(
-            id, SiblingsFormat.read(in), in.optional().getByte() == 1);
-      case 66:
-        return new EventualMessage.DigestReply(
-            id, Digest.readFrom(in), in.optional().getByte() == 1);
-      case 67:
-        long newest = in.getLong();
-        int flags = in.getByte();
-        long incarnation = in.getLong();
-        long seqNr = in.getVarint();
-        return new EventualMessage.Stored(
-            id, newest, (flags & 1) != 0, (flags & 2) != 0, incarnation, seqNr);
-      case 68:
-        return new EventualMessage.HintStored(id, new HashSet<>(readNodes(in)));
-      case 69:
-        return new EventualMessage.ContextReply(id, readContext(in), in.optional().getByte() == 1);
-      case 70:
-        return new PeerMessage.Refused(id, reason(in.getByte()), in.optional().getString());
-      case 71:
-        return new PeerMessage.Proceed(id);
-      case 72:
-        return new PeerMessage.InProgress(id, in.getVarint(), readContext(in));
-      case 74:
-        return readForwarded(id, in, new Outcome.CommandsDone(in.getBytes()));
-      case 75:
-        return readForwarded(
-            id,
-            in,
-            new Outcome.ReadDone(SiblingsFormat.read(in), intOf(in), intOf(in), in.getByte() == 1));
-      case 76:
-        return readForwarded(
-            id,
-            in,
-            new Outcome.WriteDone(
-                SiblingsFormat.read(in), Dot.readFrom(in), readContext(in), intOf(in), intOf(in)));
-      case 80:
-        return readPiece(id, in);
-      default:
-        throw new MalformedException("unknown response kind " + kind);
-    }
+    return switch (kind) {
+      case 65 ->
+          new EventualMessage.DataReply(id, SiblingsFormat.read(in), in.optional().getByte() == 1);
+      case 66 ->
+          new EventualMessage.DigestReply(id, Digest.readFrom(in), in.optional().getByte() == 1);
+      case 67 -> readStored(id, in);
+      case 68 -> new EventualMessage.HintStored(id, new HashSet<>(readNodes(in)));
+      case 69 ->
+          new EventualMessage.ContextReply(id, readContext(in), in.optional().getByte() == 1);
+      case 70 -> new PeerMessage.Refused(id, reason(in.getByte()), in.optional().getString());
+      case 71 -> new PeerMessage.Proceed(id);
+      case 72 -> new PeerMessage.InProgress(id, in.getVarint(), readContext(in));
+      case 74 -> readForwarded(id, in, new Outcome.CommandsDone(in.getBytes()));
+      case 75 ->
+          readForwarded(
+              id,
+              in,
+              new Outcome.ReadDone(
+                  SiblingsFormat.read(in), intOf(in), intOf(in), in.getByte() == 1));
+      case 76 ->
+          readForwarded(
+              id,
+              in,
+              new Outcome.WriteDone(
+                  SiblingsFormat.read(in),
+                  Dot.readFrom(in),
+                  readContext(in),
+                  intOf(in),
+                  intOf(in)));
+      case 80 -> readPiece(id, in);
+      default -> throw new MalformedException("unknown response kind " + kind);
+    };
+  }
+
+  private static EventualMessage.Stored readStored(long id, Input in) {
+    long newest = in.getLong();
+    int flags = in.getByte();
+    return new EventualMessage.Stored(
+        id, newest, (flags & 1) != 0, (flags & 2) != 0, in.getLong(), in.getVarint());
   }
 
   private static int intOf(Input in) {
@@ -325,21 +316,12 @@ public final class PeerFormat {
     return out;
   }
 
-  static Key readKey(Input in) {
-    return Key.readFrom(in);
-  }
-
   static void writeNodes(Collection<NodeId> nodes, Output out) {
     out.putVarint(nodes.size());
     nodes.forEach(node -> out.putString(node.value()));
   }
 
   static List<NodeId> readNodes(Input in) {
-    int count = in.getCount(2);
-    List<NodeId> nodes = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      nodes.add(new NodeId(in.getString()));
-    }
-    return nodes;
+    return in.getList(2, () -> new NodeId(in.getString()));
   }
 }

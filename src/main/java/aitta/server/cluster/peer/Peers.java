@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
@@ -40,6 +41,15 @@ public final class Peers {
   @FunctionalInterface
   public interface Handler {
     void replied(NodeId from, PeerMessage.PeerResponse reply);
+  }
+
+  /**
+   * Sends a request like {@link Peers#request}. It is an interface so that the simulation can run
+   * the timeouts on its own clock.
+   */
+  public interface Requests {
+    CompletionStage<PeerMessage.PeerResponse> request(
+        NodeId to, LongFunction<PeerMessage.PeerRequest> request, int millis);
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(Peers.class);

@@ -8,7 +8,6 @@ import aitta.core.raft.Confirmation;
 import aitta.core.request.ConsistencyLevel;
 import aitta.core.request.Request;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +67,7 @@ final class RequestFormat {
   static Request read(Input in) {
     int kind = in.getByte();
     if (kind == COMMANDS || kind == BLOCKING || kind == RETRIABLE) {
-      Key key = PeerFormat.readKey(in);
+      Key key = Key.readFrom(in);
       byte[] commands = in.getBytes();
       int what = in.getByte();
       Duration timeout = Duration.ofMillis(in.getVarint());
@@ -88,10 +87,7 @@ final class RequestFormat {
     }
     if (kind == BATCH) {
       Duration timeout = Duration.ofMillis(in.getVarint());
-      List<Request> requests = new ArrayList<>();
-      for (int left = in.getCount(2); left > 0; left--) {
-        requests.add(read(in));
-      }
+      List<Request> requests = in.getList(2, () -> read(in));
       if (requests.isEmpty()) {
         throw new MalformedException("a batch must contain at least one request");
       }
@@ -111,10 +107,7 @@ final class RequestFormat {
   private static Request.Read readValueRead(Input in) {
     Request.Read read =
         new Request.Read(
-            PeerFormat.readKey(in),
-            readLevel(in),
-            in.getByte() == 1,
-            Duration.ofMillis(in.getVarint()));
+            Key.readFrom(in), readLevel(in), in.getByte() == 1, Duration.ofMillis(in.getVarint()));
     in.endRecord();
     return read;
   }
@@ -148,7 +141,7 @@ final class RequestFormat {
             in.getVarint());
     Request.Write write =
         new Request.Write(
-            PeerFormat.readKey(in),
+            Key.readFrom(in),
             content,
             Request.Supersedes.AllKnown.INSTANCE,
             null,

@@ -2,46 +2,17 @@ package aitta.server.cluster.request;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** Collects the metrics of all request coordinators on a node. This class is thread-safe. */
-public final class CoordinatorStatistics {
-  private final LongAdder hedges = new LongAdder();
-  private final LongAdder fallbacks = new LongAdder();
-  private final LongAdder readRepairs = new LongAdder();
-  private final LongAdder forwards = new LongAdder();
-
-  public void hedged() {
-    hedges.increment();
-  }
-
-  public void fallbackAsked() {
-    fallbacks.increment();
-  }
-
-  public void repaired() {
-    readRepairs.increment();
-  }
-
-  public void forwarded() {
-    forwards.increment();
-  }
-
-  /** Returns the number of reads that contacted additional nodes because owners were slow. */
-  public long hedges() {
-    return hedges.sum();
-  }
-
-  /** Returns the number of requests sent to fallback nodes. */
-  public long fallbacks() {
-    return fallbacks.sum();
-  }
-
-  /** Returns the number of stale replicas that read repair has updated. */
-  public long readRepairs() {
-    return readRepairs.sum();
-  }
-
-  /** Returns the number of writes forwarded to an owner. */
-  public long forwards() {
-    return forwards.sum();
+/**
+ * The counters of all request coordinators on a node. This record is thread-safe.
+ *
+ * @param hedges reads that contacted additional nodes because owners were slow
+ * @param fallbacks requests sent to fallback nodes
+ * @param readRepairs stale replicas that read repair has updated
+ * @param forwards writes forwarded to an owner
+ */
+public record CoordinatorStatistics(
+    LongAdder hedges, LongAdder fallbacks, LongAdder readRepairs, LongAdder forwards) {
+  public CoordinatorStatistics() {
+    this(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder());
   }
 }

@@ -20,10 +20,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerHealth {
   private static final class Peer {
-    final UsualLatency latency = new UsualLatency(10_000);
+    volatile double p99Micros = 10_000;
     volatile boolean silent;
     volatile @Nullable Long ledNanos; // when the peer last responded as a Raft leader, or null
     final AtomicLong triedNanos = new AtomicLong(); // when the peer last timed out or was probed
+
+    /**
+     * Updates the moving estimate of the 99th percentile of the latency. A higher sample raises the
+     * estimate by 99 % of a step, and a lower sample reduces it by 1 % of a step. A step is a
+     * quarter of the estimate.
+     */
+    synchronized void sample(long micros) {
+      double step = p99Micros / 4;
+      double change = micros > p99Micros ? step * QUANTILE : -step * (1 - QUANTILE);
+      p99Micros = Math.max(100, p99Micros + change);
+    }
   }
 
   /**
@@ -33,6 +44,7 @@ public final class PeerHealth {
    */
   private record CatchingUp(int epoch, long sinceNanos) {}
 
+  private static final double QUANTILE = 0.99;
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long SOON_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -45,10 +57,7 @@ public final class PeerHealth {
   }
 
   public void answered(NodeId node, long micros) {
-    Peer peer = peer(node);
-    synchronized (peer.latency) {
-      peer.latency.sample(micros);
-    }
+    peer(node).sample(micros);
     answered(node);
   }
 
@@ -106,9 +115,7 @@ public final class PeerHealth {
     for (NodeId node : nodes) {
       Peer peer = peers.get(node);
       if (peer != null) {
-        synchronized (peer.latency) {
-          most = Math.max(most, peer.latency.p99Micros());
-        }
+        most = Math.max(most, (long) peer.p99Micros);
       }
     }
     return most;
@@ -149,31 +156,5 @@ public final class PeerHealth {
 
   private Peer peer(NodeId node) {
     return peers.computeIfAbsent(node, n -> new Peer());
-  }
-
-  /**
-   * A moving estimate of the 99th percentile of a latency, in microseconds. A higher sample raises
-   * the estimate by 99 % of a step, and a lower sample reduces it by 1 % of a step. A step is a
-   * quarter of the estimate. Not thread-safe.
-   */
-  private static final class UsualLatency {
-    private static final double STEP = 0.25;
-    private static final double QUANTILE = 0.99;
-
-    private double micros;
-
-    UsualLatency(long initialMicros) {
-      this.micros = initialMicros;
-    }
-
-    void sample(long sampleMicros) {
-      double step = micros * STEP;
-      micros += sampleMicros > micros ? step * QUANTILE : -step * (1 - QUANTILE);
-      micros = Math.max(100, micros);
-    }
-
-    long p99Micros() {
-      return (long) micros;
-    }
   }
 }

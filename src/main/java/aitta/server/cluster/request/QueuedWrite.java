@@ -1,9 +1,7 @@
 package aitta.server.cluster.request;
 
-import aitta.core.model.NodeId;
 import aitta.core.request.Outcome;
 import aitta.core.request.Request;
-import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Permit;
 import java.time.Duration;
@@ -87,11 +85,6 @@ public final class QueuedWrite implements Coordinator {
     running.wakeAt(RunningRequest.NEVER);
     running.leaveWindowAfter(LEASE);
     return nextPhase.get();
-  }
-
-  @Override
-  public Coordinator onResponse(NodeId from, PeerMessage.PeerResponse reply) {
-    return this;
   }
 
   @Override

@@ -1,8 +1,9 @@
 package aitta.server.cluster.request;
 
 import aitta.core.model.NodeId;
-import java.util.Arrays;
-import java.util.Objects;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,22 +13,25 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestTrace {
   private static final int MAX_STEPS = 48;
-  private static final int FIRST_ROOM = 8;
 
   /** A trace that records nothing. */
-  public static final RequestTrace NONE = new RequestTrace(0);
+  public static final RequestTrace NONE = new RequestTrace(false);
 
   /** The latency of a request, divided by what the request was doing. */
   public record Times(long waitingNanos, long executingNanos, long replicatingNanos) {}
+
+  private record Step(String what, @Nullable NodeId who, long afterNanos) {
+    @Override
+    public String toString() {
+      return Math.round(afterNanos / 1e5) / 10.0 + " ms " + what + (who == null ? "" : " " + who);
+    }
+  }
 
   private static final long NOT_YET = -1;
 
   private final boolean hasSteps;
   private final long startNanos;
-  private String @Nullable [] what;
-  private NodeId @Nullable [] who;
-  private long @Nullable [] when;
-  private int steps;
+  private final List<Step> steps;
   private int leftOut;
   // For an eventual bucket: when each phase began, counted from startNanos.
   private long executionBegan = NOT_YET;
@@ -36,24 +40,20 @@ public final class RequestTrace {
   private long leaderNanos;
   private long leaderReplicatingNanos;
 
-  private RequestTrace(int room) {
-    hasSteps = room > 0;
-    if (hasSteps) {
-      what = new String[room];
-      who = new NodeId[room];
-      when = new long[room];
-    }
-    startNanos = hasSteps ? System.nanoTime() : 0;
+  private RequestTrace(boolean hasSteps) {
+    this.hasSteps = hasSteps;
+    this.steps = hasSteps ? new ArrayList<>() : List.of();
+    this.startNanos = hasSteps ? System.nanoTime() : 0;
   }
 
   /** Starts a trace now. */
   public static RequestTrace begin() {
-    return new RequestTrace(FIRST_ROOM);
+    return new RequestTrace(true);
   }
 
   /** Starts a cheaper trace for a strong bucket, which records only {@link #leaderSpent}. */
   public static RequestTrace withoutSteps() {
-    return new RequestTrace(0);
+    return new RequestTrace(false);
   }
 
   /** Records that a coordinator of an eventual bucket has started to work on the request. */
@@ -120,40 +120,22 @@ public final class RequestTrace {
    */
   public void add(String what, @Nullable NodeId who) {
     if (hasSteps) {
-      append(what, who, System.nanoTime());
+      append(new Step(what, who, System.nanoTime() - startNanos));
     }
   }
 
-  private synchronized void append(String text, @Nullable NodeId node, long now) {
-    if (steps == MAX_STEPS) {
+  private synchronized void append(Step step) {
+    if (steps.size() < MAX_STEPS) {
+      steps.add(step);
+    } else {
       leftOut++;
-      return;
     }
-    if (steps == Objects.requireNonNull(what).length) {
-      int room = Math.min(MAX_STEPS, steps * 2);
-      what = Arrays.copyOf(what, room);
-      who = Arrays.copyOf(who, room);
-      when = Arrays.copyOf(when, room);
-    }
-    what[steps] = text;
-    Objects.requireNonNull(who)[steps] = node;
-    Objects.requireNonNull(when)[steps] = now;
-    steps++;
   }
 
   /** Formats the steps with the time since the start, such as {@code 0.1 ms asked n2, ...}. */
   @Override
   public synchronized String toString() {
-    StringBuilder text = new StringBuilder();
-    for (int i = 0; i < steps; i++) {
-      text.append(i == 0 ? "" : ", ")
-          .append(Math.round((Objects.requireNonNull(when)[i] - startNanos) / 1e5) / 10.0)
-          .append(" ms ")
-          .append(Objects.requireNonNull(what)[i]);
-      if (Objects.requireNonNull(who)[i] != null) {
-        text.append(' ').append(who[i]);
-      }
-    }
-    return leftOut == 0 ? text.toString() : text + ", and " + leftOut + " more steps";
+    String text = steps.stream().map(Step::toString).collect(Collectors.joining(", "));
+    return leftOut == 0 ? text : text + ", and " + leftOut + " more steps";
   }
 }

@@ -92,15 +92,9 @@ public final class ComparedEpochs {
 
   /** Returns the peers with which an exchange of this range has completed in the given epoch. */
   public List<NodeId> with(int range, int epoch) {
-    List<NodeId> peers = new ArrayList<>();
-    epochs
-        .getOrDefault(range, Map.of())
-        .forEach(
-            (peer, recorded) -> {
-              if (recorded == epoch) {
-                peers.add(peer);
-              }
-            });
-    return peers;
+    return epochs.getOrDefault(range, Map.of()).entrySet().stream()
+        .filter(recorded -> recorded.getValue() == epoch)
+        .map(Map.Entry::getKey)
+        .toList();
   }
 }

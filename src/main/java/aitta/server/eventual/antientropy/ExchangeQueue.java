@@ -2,8 +2,8 @@ package aitta.server.eventual.antientropy;
 
 import aitta.server.eventual.antientropy.RangeExchanger.Task;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -40,8 +40,7 @@ final class ExchangeQueue {
     if (running.size() >= concurrency.getAsInt()) {
       return null;
     }
-    Task next = first(true);
-    next = next == null ? first(false) : next;
+    Task next = first(true).or(() -> first(false)).orElse(null);
     if (next != null) {
       waiting.remove(next);
       running.add(next);
@@ -49,15 +48,11 @@ final class ExchangeQueue {
     return next;
   }
 
-  private @Nullable Task first(boolean catchUp) {
-    for (Iterator<Task> tasks = waiting.iterator(); tasks.hasNext(); ) {
-      Task task = tasks.next();
-      if (task.catchUp() == catchUp
-          && running.stream().noneMatch(other -> other.range() == task.range())) {
-        return task;
-      }
-    }
-    return null;
+  private Optional<Task> first(boolean catchUp) {
+    return waiting.stream()
+        .filter(task -> task.catchUp() == catchUp)
+        .filter(task -> running.stream().noneMatch(other -> other.range() == task.range()))
+        .findFirst();
   }
 
   void ended(Task task) {

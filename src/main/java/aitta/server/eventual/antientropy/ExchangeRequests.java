@@ -77,7 +77,11 @@ final class ExchangeRequests {
 
   /** Ends the exchange because of a refusal or an unexpected response. */
   void fail(ExchangeSide side, PeerMessage.PeerResponse reply) {
-    end(new ExchangeStep.Failed(describe(side, reply)));
+    fail(describe(side, reply));
+  }
+
+  void fail(String reason) {
+    end(new ExchangeStep.Failed(reason));
   }
 
   void requestAny(

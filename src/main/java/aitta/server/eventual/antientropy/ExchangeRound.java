@@ -91,7 +91,7 @@ public final class ExchangeRound {
 
   /** Aborts the exchange, because the peer is unreachable or too slow. */
   public List<ExchangeStep> abort(String reason) {
-    requests.end(new ExchangeStep.Failed(reason));
+    requests.fail(reason);
     return requests.take();
   }
 
@@ -124,9 +124,7 @@ public final class ExchangeRound {
   private void compare() {
     comparisons++;
     if (comparisons > MAX_COMPARISONS) {
-      requests.end(
-          new ExchangeStep.Failed(
-              "tombstone garbage collection kept restarting the comparison of the replicas"));
+      requests.fail("tombstone garbage collection kept restarting the comparison of the replicas");
       return;
     }
     requests.request(
@@ -177,7 +175,7 @@ public final class ExchangeRound {
         && (own().incarnation() != ownIncarnation
             || theirs.theirs().incarnation() != peer().incarnation())) {
       // A replica has lost data during the exchange, so the repairs may be gone or incomplete.
-      requests.end(new ExchangeStep.Failed("one of the replicas was replaced during the exchange"));
+      requests.fail("one of the replicas was replaced during the exchange");
       return;
     }
     ReplicaStatus other = theirs.theirs();
@@ -278,12 +276,8 @@ public final class ExchangeRound {
         Objects.requireNonNull(ownBranches).length == 0 ? new long[theirs.length] : ownBranches;
     int[] differing = IntStream.range(0, theirs.length).filter(i -> mine[i] != theirs[i]).toArray();
     if (mine.length != theirs.length) {
-      requests.end(
-          new ExchangeStep.Failed(
-              "the peer's Merkle tree has "
-                  + theirs.length
-                  + " branches, expected "
-                  + mine.length));
+      requests.fail(
+          "the peer's Merkle tree has " + theirs.length + " branches, expected " + mine.length);
     } else if (differing.length == 0) {
       compare(); // The replicas converged while the request was in flight.
     } else {
@@ -309,9 +303,8 @@ public final class ExchangeRound {
 
   private void compareLeaves(int[] branches, long[] mine, long[] theirs) {
     if (mine.length != theirs.length) {
-      requests.end(
-          new ExchangeStep.Failed(
-              "the peer sent " + theirs.length + " Merkle tree leaves, expected " + mine.length));
+      requests.fail(
+          "the peer sent " + theirs.length + " Merkle tree leaves, expected " + mine.length);
       return;
     }
     int fanOut = mine.length / branches.length;

@@ -1,5 +1,6 @@
 package aitta.server.eventual.antientropy;
 
+import aitta.core.model.Key;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.KeyHash;
 import aitta.server.eventual.antientropy.LeafSearch.KeyDifference;
@@ -8,10 +9,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class LeafWalk {
   private static final byte[] START = new byte[0];
 
-  private static final Comparator<KeyHash> ORDER =
-      Comparator.comparing(KeyHash::leaf).thenComparing(KeyHash::key);
+  // Null means that a replica has no more keys.
+  private static final Comparator<@Nullable KeyHash> ORDER =
+      Comparator.nullsLast(Comparator.comparing(KeyHash::leaf).thenComparing(KeyHash::key));
 
   /**
    * A Merkle tree leaf whose hash differs between the two replicas.
@@ -60,15 +59,16 @@ final class LeafWalk {
     }
   }
 
-  private final Map<ExchangeSide, Cursor> cursors = new EnumMap<>(ExchangeSide.class);
+  private final Cursor own;
+  private final Cursor peer;
   private List<KeyDifference> found = new ArrayList<>();
   private long compared;
   private boolean done;
 
   /** Creates a walk over the given leaves, which must be in ascending order. */
   LeafWalk(List<Leaf> differing) {
-    cursors.put(ExchangeSide.OWN, new Cursor(differing.stream().filter(one -> one.own() != 0)));
-    cursors.put(ExchangeSide.PEER, new Cursor(differing.stream().filter(one -> one.peer() != 0)));
+    own = new Cursor(differing.stream().filter(one -> one.own() != 0));
+    peer = new Cursor(differing.stream().filter(one -> one.peer() != 0));
   }
 
   /**
@@ -77,7 +77,7 @@ final class LeafWalk {
    */
   void ask(ExchangeRequests requests, int range, Runnable advanced) {
     for (ExchangeSide side : ExchangeSide.values()) {
-      Cursor cursor = Objects.requireNonNull(cursors.get(side));
+      Cursor cursor = side == ExchangeSide.OWN ? own : peer;
       if (!done && cursor.needsPage()) {
         int[] listed = cursor.leaves;
         byte[] after = cursor.after;
@@ -97,43 +97,28 @@ final class LeafWalk {
   }
 
   private boolean needsPage() {
-    return cursors.values().stream().anyMatch(Cursor::needsPage);
+    return own.needsPage() || peer.needsPage();
   }
 
   private void advance() {
-    Cursor own = Objects.requireNonNull(cursors.get(ExchangeSide.OWN));
-    Cursor peer = Objects.requireNonNull(cursors.get(ExchangeSide.PEER));
     while (!done && !needsPage()) {
-      int order = order(own.keys.peek(), peer.keys.peek());
+      int order = ORDER.compare(own.keys.peek(), peer.keys.peek());
       KeyHash mine = order <= 0 ? own.keys.poll() : null;
       KeyHash theirs = order >= 0 ? peer.keys.poll() : null;
-      if (mine == null && theirs == null) {
-        done = true;
+      if (mine != null) {
+        compare(mine.key(), mine.hash(), theirs == null ? 0 : theirs.hash());
+      } else if (theirs != null) {
+        compare(theirs.key(), 0, theirs.hash());
       } else {
-        compare(mine, theirs);
+        done = true;
       }
     }
   }
 
-  /**
-   * Compares the next keys of the two replicas. Null means that a replica has no more keys, and
-   * sorts last.
-   */
-  private static int order(@Nullable KeyHash own, @Nullable KeyHash peer) {
-    if (own == null || peer == null) {
-      return own == peer ? 0 : own == null ? 1 : -1;
-    }
-    return ORDER.compare(own, peer);
-  }
-
-  private void compare(@Nullable KeyHash mine, @Nullable KeyHash theirs) {
+  private void compare(Key key, long ownHash, long peerHash) {
     compared++;
-    long own = mine == null ? 0 : mine.hash();
-    long peer = theirs == null ? 0 : theirs.hash();
-    if (own != peer) {
-      found.add(
-          new KeyDifference(
-              Objects.requireNonNull((mine != null ? mine : theirs)).key(), own, peer));
+    if (ownHash != peerHash) {
+      found.add(new KeyDifference(key, ownHash, peerHash));
     }
   }
 

@@ -263,25 +263,19 @@ public final class RecoverySupervisor extends AbstractBehavior<RecoverySuperviso
   private void settle(Map<Integer, ReplicaSummary> unverified) {
     unverified.forEach(
         (range, replica) -> {
-          switch (verification.verdict(range, owners::isReachable)) {
-            case CONFIRMED:
-              // A replica in a copied data directory must also complete anti-entropy exchanges
-              // first.
-              if (!setup.copied().getAsBoolean()) {
-                replicas.confirmed(range, replica.incarnation());
-              }
-              break;
-            case DENIED:
-              getContext()
-                  .getLog()
-                  .warn(
-                      "range {}: another owner has seen a later state of this node's replica, so the"
-                          + " replica has lost writes and will catch up from the other owners. Check"
-                          + " the disk, unless it was restored from an older copy",
-                      range);
-              replicas.denied(range, replica.incarnation());
-              break;
-            default: // The verdict is still open, so wait for more responses.
+          Verdict verdict = verification.verdict(range, owners::isReachable);
+          // A replica in a copied data directory must also complete anti-entropy exchanges first.
+          if (verdict == Verdict.CONFIRMED && !setup.copied().getAsBoolean()) {
+            replicas.confirmed(range, replica.incarnation());
+          } else if (verdict == Verdict.DENIED) {
+            getContext()
+                .getLog()
+                .warn(
+                    "range {}: another owner has seen a later state of this node's replica, so the"
+                        + " replica has lost writes and will catch up from the other owners. Check"
+                        + " the disk, unless it was restored from an older copy",
+                    range);
+            replicas.denied(range, replica.incarnation());
           }
         });
   }

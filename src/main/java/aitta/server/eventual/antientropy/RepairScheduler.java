@@ -25,7 +25,6 @@ import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
-import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * The actor that runs this node's anti-entropy exchanges, a few at a time, and records their
@@ -129,7 +128,7 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
         context ->
             Behaviors.withTimers(
                 timers -> {
-                  startChecking(timers, setup.interval());
+                  timers.startTimerWithFixedDelay(CheckStewards.INSTANCE, setup.interval());
                   return new RepairScheduler(context, shared, setup);
                 }));
   }
@@ -144,10 +143,6 @@ public final class RepairScheduler extends AbstractBehavior<RepairScheduler.Comm
     Stream<NodeId> others = owners.othersOf(range).stream().filter(owners::isReachable);
     (mayBegin ? Stream.of(shared.self()) : others.limit(1))
         .forEach(owner -> shared.peers().ask(owner, new RangeMessage.StartRepair(0, range), 0));
-  }
-
-  private static void startChecking(TimerScheduler<Command> timers, Duration interval) {
-    timers.startTimerWithFixedDelay(CheckStewards.INSTANCE, interval);
   }
 
   @Override

@@ -393,13 +393,11 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
     if (reply instanceof EventualMessage.Stored) {
       return one.pass.round().applied(from);
     }
-    return one.pass
-        .round()
-        .failed(
-            from,
-            reply instanceof PeerMessage.Refused refused
-                ? refused.reason() + ", " + refused.detail()
-                : reply.getClass().getSimpleName());
+    String why =
+        reply instanceof PeerMessage.Refused refused
+            ? refused.reason() + ", " + refused.detail()
+            : reply.getClass().getSimpleName();
+    return one.pass.round().failed(from, why);
   }
 
   private Behavior<Command> onSettled(Settled message) {

@@ -6,6 +6,7 @@ import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.eventual.replica.table.RowNames;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,21 +33,15 @@ public record VerificationResponse(int[] confirmed, int[] denied) {
       List<RangeIncarnation> positions,
       LocalReplicas replicas,
       Function<Integer, @Nullable PeerPosition> seen) {
-    int[] confirmed =
-        positions.stream()
-            .filter(
-                position ->
-                    knows(replicas, position) && isTrue(position, seen.apply(position.range())))
-            .mapToInt(RangeIncarnation::range)
-            .toArray();
-    int[] denied =
-        positions.stream()
-            .filter(
-                position ->
-                    knows(replicas, position) && !isTrue(position, seen.apply(position.range())))
-            .mapToInt(RangeIncarnation::range)
-            .toArray();
-    return new VerificationResponse(confirmed, denied);
+    IntStream.Builder confirmed = IntStream.builder();
+    IntStream.Builder denied = IntStream.builder();
+    for (RangeIncarnation position : positions) {
+      if (knows(replicas, position)) {
+        int range = position.range();
+        (isTrue(position, seen.apply(range)) ? confirmed : denied).add(range);
+      }
+    }
+    return new VerificationResponse(confirmed.build().toArray(), denied.build().toArray());
   }
 
   private static boolean knows(LocalReplicas replicas, RangeIncarnation position) {

@@ -3,7 +3,6 @@ package aitta.server.eventual.coordinator;
 import aitta.core.model.NodeId;
 import aitta.core.quorum.HistoryRound;
 import aitta.core.request.Request;
-import aitta.core.ring.Route;
 import aitta.core.version.ClientContext;
 import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
@@ -34,8 +33,7 @@ final class HistoryCoordinator implements Coordinator {
     this.shared = shared;
     this.write = write;
     this.running = running;
-    Route route = shared.routes().of(write.key());
-    List<NodeId> owners = route.owners().stream().filter(route.reachable()::contains).toList();
+    List<NodeId> owners = shared.routes().of(write.key()).reachableOwners();
     this.round = new HistoryRound(write.seen(), shared.self(), owners);
     this.id = running.open();
   }

@@ -196,7 +196,7 @@ final class ReadCoordinator implements Coordinator {
     if (now - running.deadlineNanos() >= 0) {
       round.late();
     } else {
-      shared.statistics().hedged();
+      shared.statistics().hedges().increment();
       round.slow();
     }
     return followInTime();
@@ -284,7 +284,7 @@ final class ReadCoordinator implements Coordinator {
 
     running.trace().add(ask.fallback() ? "asked fallback node" : "asked", ask.node());
     if (ask.fallback()) {
-      shared.statistics().fallbackAsked();
+      shared.statistics().fallbacks().increment();
     }
     askedNanos.put(ask.node(), shared.clock().nanos());
     if (!route.isLocal(ask.node())) {
@@ -305,25 +305,22 @@ final class ReadCoordinator implements Coordinator {
   }
 
   private void repair(NodeId stale, Siblings merged) {
-    shared.statistics().repaired();
+    shared.statistics().readRepairs().increment();
     running.send(stale, new EventualMessage.Store(0, request.key(), merged), REPAIR_BUDGET_MILLIS);
   }
 
   private String describe(ReadRound.GiveUp gaveUp) {
-    return "a read of range "
-        + route.range()
-        + " needs "
-        + gaveUp.required()
-        + (request.strict() ? " of its owners " : " of its owners or their fallback nodes ")
-        + route.owners()
-        + " to respond within "
-        + request.timeout().toMillis()
-        + " ms, but only "
-        + gaveUp.received()
-        + " did"
-        + (refusals.isEmpty() ? "" : "; refused by " + refusals)
-        + WriteOutcomes.catchingUp(gaveUp.catchingUp())
-        + "; retry later, and check that the owners are up";
+    return String.format(
+        "a read of range %s needs %s of its %s %s to respond within %s ms, but only %s did%s%s;"
+            + " retry later, and check that the owners are up",
+        route.range(),
+        gaveUp.required(),
+        request.strict() ? "owners" : "owners or their fallback nodes",
+        route.owners(),
+        request.timeout().toMillis(),
+        gaveUp.received(),
+        refusals.isEmpty() ? "" : "; refused by " + refusals,
+        WriteOutcomes.catchingUp(gaveUp.catchingUp()));
   }
 
   @Override

@@ -1,6 +1,5 @@
 package aitta.server.eventual.coordinator;
 
-import aitta.core.model.NodeId;
 import aitta.core.request.Request;
 import aitta.server.cluster.peer.message.OwnerMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
@@ -14,17 +13,11 @@ import org.jspecify.annotations.Nullable;
  * Restarts a request after a pause, because the replica set of its range was changing or the disks
  * of its owners were slow.
  */
-final class Retry implements Coordinator {
+record Retry(Supplier<Coordinator> next) implements Coordinator {
   /** The typical time for a change of owners to be decided and propagated. */
   private static final Duration PAUSE = Duration.ofMillis(10);
 
   private static final Duration STALL_PAUSE = Duration.ofMillis(100);
-
-  private final Supplier<Coordinator> next;
-
-  private Retry(Supplier<Coordinator> next) {
-    this.next = next;
-  }
 
   /**
    * Returns a coordinator that does nothing but wait for {@link #PAUSE}, and then restarts the
@@ -53,17 +46,9 @@ final class Retry implements Coordinator {
   }
 
   @Override
-  public Coordinator onResponse(NodeId from, PeerMessage.PeerResponse reply) {
-    return this;
-  }
-
-  @Override
   public Coordinator onWake() {
     return next.get();
   }
-
-  @Override
-  public void close() {}
 
   /** Returns the time of the next attempt, in nanoseconds on the monotonic clock. */
   static long at(CoordinatorContext shared) {

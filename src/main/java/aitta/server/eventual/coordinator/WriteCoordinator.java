@@ -428,7 +428,7 @@ class WriteCoordinator implements Coordinator {
     Sent sent = sent();
     Siblings siblings = sent.version().siblings();
     if (send instanceof WriteRound.SendHint hint) {
-      shared.statistics().fallbackAsked();
+      shared.statistics().fallbacks().increment();
       running.send(
           hint.to(),
           new EventualMessage.StoreHint(sent.hintId(), request.key(), hint.targets(), siblings),

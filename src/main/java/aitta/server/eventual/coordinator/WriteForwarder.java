@@ -152,7 +152,7 @@ final class WriteForwarder implements Coordinator {
             task.earlierAttempts());
     trace.add("forwarded to", next);
     trace.beginReplicating();
-    shared.statistics().forwarded();
+    shared.statistics().forwards().increment();
     running.send(next, forward, firstResponseTimeout);
     wakeBy(until);
     return this;

@@ -1,5 +1,6 @@
 package aitta.server.eventual.hint;
 
+import aitta.core.codec.Output;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.server.eventual.replica.table.RowNames;
@@ -16,27 +17,22 @@ public record HintId(NodeId target, Key key) {
    * the key's row name.
    */
   public byte[] row() {
-    return joined(prefix(target), RowNames.of(key));
+    return row(target, RowNames.of(key));
   }
 
   /** Returns the common row prefix of a target's hints for one bucket. */
   static byte[] ofBucket(NodeId target, String bucket) {
-    return joined(prefix(target), (bucket + '\0').getBytes(StandardCharsets.US_ASCII));
-  }
-
-  private static byte[] joined(byte[] prefix, byte[] rest) {
-    byte[] row = Arrays.copyOf(prefix, prefix.length + rest.length);
-    System.arraycopy(rest, 0, row, prefix.length, rest.length);
-    return row;
+    return row(target, (bucket + '\0').getBytes(StandardCharsets.US_ASCII));
   }
 
   /** Returns the common prefix of a target's rows. */
   static byte[] prefix(NodeId target) {
+    return row(target, new byte[0]);
+  }
+
+  private static byte[] row(NodeId target, byte[] rest) {
     byte[] name = target.value().getBytes(StandardCharsets.US_ASCII);
-    byte[] prefix = new byte[name.length + 1];
-    prefix[0] = (byte) name.length;
-    System.arraycopy(name, 0, prefix, 1, name.length);
-    return prefix;
+    return new Output(64).putByte(name.length).putRaw(name).putRaw(rest).toBytes();
   }
 
   static HintId ofRow(byte[] row) {

@@ -1,19 +1,31 @@
 package aitta.server.eventual.hint;
 
 import aitta.core.codec.MalformedException;
+import aitta.core.model.Key;
+import aitta.core.model.NodeId;
+import aitta.core.version.Siblings;
+import aitta.server.eventual.replica.table.RowNames;
+import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Iterates over the hints in a table, skipping damaged rows. Not thread-safe. */
+/** Reads the committed hints of a table. Scans skip damaged rows. Not thread-safe. */
 final class HintRows {
   /** Receives each readable hint of a scan. */
   interface Visitor {
@@ -25,6 +37,7 @@ final class HintRows {
     boolean visit(HintId id, Hint hint, int bytes);
   }
 
+  private static final Logger LOG = LoggerFactory.getLogger(HintStore.class);
   private static final int MAX_REPORTED = 1000;
 
   private final RowStore store;
@@ -32,8 +45,15 @@ final class HintRows {
   private final Consumer<String> onUnreadable;
   private final Set<String> reported = new HashSet<>();
 
+  HintRows(RowStore store, TableId table) {
+    this(
+        store,
+        table,
+        what -> LOG.error("Skipping an unreadable hint; check the disk for errors: {}", what));
+  }
+
   /**
-   * Creates an iterator over hints.
+   * Creates a reader.
    *
    * @param onUnreadable called once for each row or block that cannot be read
    */
@@ -46,6 +66,54 @@ final class HintRows {
   /** Returns the number of unreadable rows and blocks found so far. */
   int unreadableCount() {
     return reported.size();
+  }
+
+  @Nullable Hint stored(HintId id) {
+    byte[] row = store.get(table, id.row());
+    return row == null ? null : Hint.decode(row);
+  }
+
+  /** Merges the siblings of a key from the hints that are held for the given owners. */
+  static Siblings joined(Key key, List<NodeId> owners, Function<HintId, Hint> hints) {
+    Siblings known = Siblings.EMPTY;
+    for (NodeId owner : owners) {
+      Hint hint = hints.apply(new HintId(owner, key));
+      known = hint == null ? known : known.join(hint.siblings());
+    }
+    return known;
+  }
+
+  /** Counts the hints on disk for each target. */
+  Map<NodeId, Long> count() {
+    Map<NodeId, Long> counts = new TreeMap<>();
+    forEach((id, hint) -> counts.merge(id.target(), 1L, Long::sum));
+    return counts;
+  }
+
+  /** Returns whether any hint for one of the targets holds a live value in the given bucket. */
+  boolean hasLive(String bucket, Collection<NodeId> targets, long nowMillis) {
+    Visitor untilLive = (id, hint, bytes) -> !hint.siblings().hasLive(nowMillis);
+    return targets.stream()
+        .map(target -> HintId.ofBucket(target, bucket))
+        .anyMatch(from -> scan(from, RowNames.endOf(from), untilLive) != null);
+  }
+
+  /** Returns whether a key has a hint for one of the targets. */
+  boolean hasHint(Key key, Collection<NodeId> targets) {
+    return targets.stream().anyMatch(target -> stored(new HintId(target, key)) != null);
+  }
+
+  /**
+   * Returns the size of a hint in bytes, or 0 if there is none. A damaged hint also yields 0, so
+   * that the damage cannot stop a replay of the event journal.
+   */
+  long sizeOf(HintId id) {
+    try {
+      Hint hint = stored(id);
+      return hint == null ? 0 : hint.sizeBound();
+    } catch (CorruptionException | MalformedException e) {
+      return 0;
+    }
   }
 
   /**
@@ -65,6 +133,17 @@ final class HintRows {
       }
       return null;
     }
+  }
+
+  /** Passes all readable hints to {@code action}. */
+  void forEach(BiConsumer<HintId, Hint> action) {
+    scan(
+        new byte[0],
+        null,
+        (id, hint, bytes) -> {
+          action.accept(id, hint);
+          return true;
+        });
   }
 
   /**

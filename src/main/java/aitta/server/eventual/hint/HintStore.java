@@ -209,7 +209,7 @@ public final class HintStore
   private final ActorRef<Report> parent;
   private final HintSetup setup;
   private final EventSourcedTable<State> rows;
-  private final HintLookup lookup;
+  private final HintRows lookup;
   private PendingHints pending; // Recreated after each recovery.
 
   static Behavior<Command> create(TableId table, HintSetup setup, ActorRef<Report> parent) {
@@ -234,7 +234,7 @@ public final class HintStore
     this.setup = setup;
     this.rows =
         new EventSourcedTable<>(table, setup.disk().store(), HintStoreSerializer::encodeState);
-    this.lookup = new HintLookup(setup.disk().store(), table);
+    this.lookup = new HintRows(setup.disk().store(), table);
     this.pending = new PendingHints(Map.of(), setup.disk().budget());
   }
 
@@ -272,7 +272,7 @@ public final class HintStore
   }
 
   private static EventHandler<State, Event> eventHandler(EventSourcedTable<State> rows) {
-    HintLookup committed = new HintLookup(rows.store(), rows.id());
+    HintRows committed = new HintRows(rows.store(), rows.id());
     return EventHandlerBuilder.<State, Event>builder()
         .forAnyState()
         .onEvent(
@@ -315,15 +315,8 @@ public final class HintStore
     // Report the completed replay first, so that node startup does not wait for the slow count of
     // hints below.
     setup.statistics().replayed(true);
-    HintRows all =
-        new HintRows(
-            setup.disk().store(),
-            rows.id(),
-            place ->
-                context
-                    .getLog()
-                    .error("Skipping an unreadable hint; check the disk for errors: {}", place));
-    pending = new PendingHints(HintLookup.count(all), setup.disk().budget());
+    HintRows all = new HintRows(setup.disk().store(), rows.id());
+    pending = new PendingHints(all.count(), setup.disk().budget());
     if (setup.outdated().isCopied()) {
       dropOutdated(all);
     }
@@ -337,14 +330,11 @@ public final class HintStore
    */
   private void dropOutdated(HintRows all) {
     long before = pending.hintCount();
-    all.scan(
-        new byte[0],
-        null,
-        (id, hint, bytes) -> {
+    all.forEach(
+        (id, hint) -> {
           if (setup.outdated().includes(hint, setup.clock())) {
             pending.delete(id, hint, hint.siblings().digest());
           }
-          return true;
         });
     if (pending.hintCount() < before) {
       context
@@ -399,12 +389,7 @@ public final class HintStore
       try {
         handler.run();
       } catch (StorageException | MalformedException e) {
-        context
-            .getLog()
-            .error(
-                "Cannot read the hints for key {}; check the disk for errors: {}",
-                write.key(),
-                e.getMessage());
+        logDiskError("Cannot read the hints for key " + write.key(), e);
         write.refuse(LocalDisk.reasonOf(e), String.valueOf(e.getMessage()));
       }
     }
@@ -449,12 +434,12 @@ public final class HintStore
     // replace anything that is written after the deadline.
     long above = Math.max(command.replaced().timestamp(), setup.clock().hybrid());
     long now = setup.clock().millis();
-    Siblings current = HintLookup.joined(key, command.owners(), this::newest);
+    Siblings current = HintRows.joined(key, command.owners(), this::newest);
     if (command.isLate(setup.clock().nanos())) {
       command.refuse(Reason.LATE, "hints");
       return;
     }
-    long writer = pending.writers().of(key, current, Dot.drawWriter(setup.random()));
+    long writer = pending.writerOf(key, current, Dot.drawWriter(setup.random()));
     NextVersion outcome =
         VersionAssignment.onFallback(
             writer,
@@ -466,7 +451,7 @@ public final class HintStore
             setup.limits().ofKey());
     command.requester().assigned(outcome);
     if (outcome instanceof AssignedVersion version) {
-      pending.writers().assigned(key, version.dot());
+      pending.assigned(key, version.dot());
       setup.clock().observe(version.timestamp());
       EventualMessage.HintStored response =
           new EventualMessage.HintStored(0, Set.copyOf(command.owners()));
@@ -505,10 +490,7 @@ public final class HintStore
         setup.statistics().expired();
       }
     } catch (StorageException | MalformedException e) {
-      context
-          .getLog()
-          .error(
-              "Cannot delete hint {}; check the disk for errors: {}", command.id(), e.getMessage());
+      logDiskError("Cannot delete hint " + command.id(), e);
     }
     return Effect().none();
   }
@@ -517,6 +499,10 @@ public final class HintStore
   private @Nullable Hint newest(HintId id) {
     Hint hint = pending.get(id);
     return hint != null ? hint : lookup.stored(id);
+  }
+
+  private void logDiskError(String what, RuntimeException e) {
+    context.getLog().error("{}; check the disk for errors: {}", what, e.getMessage());
   }
 
   // Group commit

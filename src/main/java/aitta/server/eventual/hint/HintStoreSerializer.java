@@ -9,7 +9,6 @@ import aitta.server.eventual.hint.HintStore.HintsStored;
 import aitta.server.eventual.hint.HintStore.State;
 import aitta.server.eventual.hint.HintStore.StoredHint;
 import aitta.server.support.serialization.ManifestSerializer;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -47,10 +46,8 @@ public final class HintStoreSerializer extends ManifestSerializer {
 
   private static HintsStored decodeStored(byte[] bytes) {
     Input in = new Input(bytes).expectFormat(FORMAT, "stored hints");
-    List<StoredHint> hints = new ArrayList<>();
-    for (int left = in.getCount(8); left > 0; left--) {
-      hints.add(new StoredHint(readId(in), Hint.decode(in.getBytes())));
-    }
+    List<StoredHint> hints =
+        in.getList(8, () -> new StoredHint(readId(in), Hint.decode(in.getBytes())));
     return new HintsStored(List.copyOf(hints));
   }
 
@@ -62,10 +59,7 @@ public final class HintStoreSerializer extends ManifestSerializer {
 
   private static HintsDeleted decodeDeleted(byte[] bytes) {
     Input in = new Input(bytes).expectFormat(FORMAT, "deleted hints");
-    List<HintId> ids = new ArrayList<>();
-    for (int left = in.getCount(7); left > 0; left--) {
-      ids.add(readId(in));
-    }
+    List<HintId> ids = in.getList(7, () -> readId(in));
     return new HintsDeleted(List.copyOf(ids));
   }
 

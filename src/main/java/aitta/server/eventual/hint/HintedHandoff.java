@@ -17,12 +17,13 @@ import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -111,8 +112,9 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
   private final HintSetup setup;
   private final TableId table;
   private final HintRows rows;
-  private final HintLookup lookup;
-  private final HintDeliveries deliveries;
+  private final Map<NodeId, HintDelivery> deliveries = new HashMap<>();
+  // The former members whose departure has already been logged.
+  private final Set<NodeId> departed = new HashSet<>();
   private final HintExpiry expiry;
   private final CommandQueue<HintStore.Command> queue;
   // All nodes for which the table may have hints.
@@ -152,22 +154,9 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
     context.setLoggerName(HintedHandoff.class);
     this.timers = timers;
     this.setup = setup;
-    Consumer<String> onUnreadable =
-        place ->
-            context
-                .getLog()
-                .error("Skipping an unreadable hint; check the disk for errors: {}", place);
     table = found.get(found.size() - 1);
     found.subList(0, found.size() - 1).forEach(setup.disk().discard());
-    rows = new HintRows(setup.disk().store(), table, onUnreadable);
-    lookup = new HintLookup(setup.disk().store(), table);
-    deliveries =
-        new HintDeliveries(
-            setup,
-            rows,
-            context.getLog(),
-            context.getSelf().narrow(),
-            (target, wait) -> timers.startSingleTimer(target, new ResumeDelivery(target), wait));
+    rows = new HintRows(setup.disk().store(), table);
     expiry = new HintExpiry(setup, rows, context.getSelf().narrow());
     queue = new CommandQueue<>(setup.disk().budget());
     timers.startTimerWithFixedDelay(Timer.DELIVER, setup.throttling().get().interval());
@@ -216,16 +205,14 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
     }
     try {
       if (request instanceof EventualMessage.FetchHint fetch) {
-        Siblings known = HintLookup.joined(fetch.key(), fetch.owners(), lookup::stored);
+        Siblings known = HintRows.joined(fetch.key(), fetch.owners(), rows::stored);
         return fetch.full()
             ? new EventualMessage.DataReply(fetch.id(), known, true)
             : new EventualMessage.DigestReply(fetch.id(), known.digest(), true);
       }
       return heldHints((RangeMessage.FindHints) request);
     } catch (StorageException | MalformedException e) {
-      getContext()
-          .getLog()
-          .error("Cannot look up hints; check the disk for errors: {}", e.getMessage());
+      logDiskError("Cannot look up hints", e);
       return new PeerMessage.Refused(
           request.id(), LocalDisk.reasonOf(e), String.valueOf(e.getMessage()));
     }
@@ -244,7 +231,7 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
     List<Key> keys = request.keys();
     int[] held =
         IntStream.range(0, keys.size())
-            .filter(i -> incoming.contains(keys.get(i)) || lookup.hasHint(keys.get(i), targets))
+            .filter(i -> incoming.contains(keys.get(i)) || rows.hasHint(keys.get(i), targets))
             .toArray();
     return new RangeMessage.HeldHints(request.id(), held);
   }
@@ -252,16 +239,9 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
   private Behavior<Command> onFindLive(FindLive request) {
     boolean mayHaveLive = true;
     try {
-      mayHaveLive =
-          !isServing()
-              || HintLookup.hasLive(request.bucket(), targets, rows, setup.clock().millis());
+      mayHaveLive = !isServing() || rows.hasLive(request.bucket(), targets, setup.clock().millis());
     } catch (StorageException e) {
-      getContext()
-          .getLog()
-          .error(
-              "Cannot read the hints for bucket {}; check the disk for errors: {}",
-              request.bucket(),
-              e.getMessage());
+      logDiskError("Cannot read the hints for bucket " + request.bucket(), e);
     }
     request.replyTo().tell(mayHaveLive);
     return this;
@@ -327,15 +307,11 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
 
   private Behavior<Command> onDeliver() {
     if (isServing()) {
-      deliveries.tick(Objects.requireNonNull(setup.statistics().counts()));
+      deliver(Objects.requireNonNull(setup.statistics().counts()));
       try {
         expiry.advance();
       } catch (StorageException | MalformedException e) {
-        getContext()
-            .getLog()
-            .error(
-                "Cannot scan for hints that exceed the maximum age; check the disk for errors: {}",
-                e.getMessage());
+        logDiskError("Cannot scan for hints that exceed the maximum age", e);
       }
       setup.statistics().damaged(rows.unreadableCount());
     }
@@ -346,10 +322,73 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
     long now = setup.clock().nanos();
     refuseQueued(write -> write.isLate(now), Reason.LATE);
     if (isServing()) {
-      deliveries.startPasses(Objects.requireNonNull(setup.statistics().counts()).keySet());
+      startPasses(Objects.requireNonNull(setup.statistics().counts()).keySet());
     }
     // A new store counts the remaining hints, and draws new writer ids.
     return isServing() && !setup.disk().store().holes(table).isEmpty() ? replaceStore() : this;
+  }
+
+  /**
+   * Starts a delivery pass for each reachable target, and forgets targets that have no hints left.
+   * Called once per delivery interval.
+   */
+  private void deliver(Map<NodeId, Long> counts) {
+    counts.forEach(
+        (target, count) -> {
+          if (setup.targets().isMember(target)) {
+            departed.remove(target);
+          } else if (departed.add(target)) {
+            String text =
+                "{} hints are for node {}, which has left the ring; delivering them to the current owners instead";
+            getContext().getLog().info(text, count, target);
+          }
+        });
+    deliveries.values().forEach(HintDelivery::tryAgain);
+    startPasses(counts.keySet());
+    // A hint that was sent twice may still have an outstanding request.
+    deliveries.values().stream()
+        .filter(delivery -> !counts.containsKey(delivery.target()))
+        .forEach(HintDelivery::giveUp);
+    deliveries.keySet().retainAll(counts.keySet());
+  }
+
+  /**
+   * Starts a delivery pass for each target that has become reachable or accepted hints in its last
+   * pass, and resumes passes whose last batch timed out. Called more often than {@link #deliver}.
+   */
+  private void startPasses(Set<NodeId> hinted) {
+    ActorRef<DeliveryReplied> self = getContext().getSelf().narrow();
+    for (NodeId target : hinted) {
+      HintDelivery delivery =
+          deliveries.computeIfAbsent(target, any -> new HintDelivery(target, setup, rows, self));
+      if (!canSendTo(target)) {
+        delivery.tryAgain();
+      } else if (delivery.mayDeliver()) {
+        advance(delivery);
+      }
+    }
+  }
+
+  /**
+   * Returns whether a target's hints can be sent now. They go to the target if it is reachable, to
+   * the current owners if the target has left the ring, or to another node if this node is leaving.
+   */
+  private boolean canSendTo(NodeId target) {
+    return setup.targets().isReachable(target)
+        || !setup.targets().isMember(target)
+        || setup.targets().isLeaving();
+  }
+
+  private void advance(HintDelivery delivery) {
+    NodeId target = delivery.target();
+    try {
+      long waitNanos = delivery.advance();
+      if (waitNanos > 0) {
+        timers.startSingleTimer(target, new ResumeDelivery(target), Duration.ofNanos(waitNanos));
+      }
+    } catch (StorageException | MalformedException e) {
+      logDiskError("Cannot read the hints for node " + target, e);
+    }
   }
 
   private Behavior<Command> onDeliveryReplied(DeliveryReplied message) {
@@ -357,7 +396,9 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
     boolean isAccepted =
         message.reply() instanceof EventualMessage.Stored
             || message.reply() instanceof EventualMessage.HintStored;
-    HintDelivery.Sent sent = deliveries.replied(message.target(), message.reply().id(), isAccepted);
+    HintDelivery delivery = deliveries.get(message.target());
+    HintDelivery.Sent sent =
+        delivery == null ? null : delivery.replied(message.reply().id(), isAccepted);
     if (sent != null && isAccepted) {
       setup.statistics().delivered(message.target());
       delete(sent.id(), sent.siblings(), false);
@@ -365,9 +406,15 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
     return resumeDelivery(message.target());
   }
 
+  /**
+   * Sends the next batch of a delivery pass that is in progress. Only {@link #startPasses} begins a
+   * new pass, because the delivered hints may not have been deleted yet.
+   */
   private Behavior<Command> resumeDelivery(NodeId target) {
-    if (isServing()) {
-      deliveries.resume(target);
+    HintDelivery delivery = deliveries.get(target);
+    boolean awaitsBatch = delivery != null && delivery.isIdle() && delivery.isUnderWay();
+    if (isServing() && awaitsBatch && canSendTo(target)) {
+      advance(Objects.requireNonNull(delivery));
     }
     return this;
   }
@@ -384,6 +431,10 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
 
   private boolean isServing() {
     return phase == Phase.IDLE || phase == Phase.FLUSHING;
+  }
+
+  private void logDiskError(String what, RuntimeException e) {
+    getContext().getLog().error("{}; check the disk for errors: {}", what, e.getMessage());
   }
 
   private Behavior<Command> startStore() {
@@ -444,7 +495,7 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
 
   private Behavior<Command> onStop() {
     refuseQueued(write -> true, Reason.STARTING);
-    deliveries.giveUp();
+    deliveries.values().forEach(HintDelivery::giveUp);
     expiry.giveUp();
     return this;
   }
@@ -457,16 +508,13 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
     RowStore disk = setup.disk().store();
     TableMark mark = disk.mark(table).orElse(TableMark.NONE);
     long[] bytes = {0};
-    rows.scan(
-        new byte[0],
-        null,
-        (id, hint, size) -> {
+    rows.forEach(
+        (id, hint) -> {
           if (setup.outdated().includes(hint, setup.clock())) {
             disk.repair(table, mark, List.of(RowChange.delete(id.row())));
           } else {
             bytes[0] += hint.sizeBound();
           }
-          return true;
         });
     byte[] note = HintStoreSerializer.encodeState(new HintStore.State(bytes[0]));
     disk.repair(table, new TableMark(Math.max(mark.seqNr(), seqNr), note), List.of());

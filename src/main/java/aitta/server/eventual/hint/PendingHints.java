@@ -1,8 +1,10 @@
 package aitta.server.eventual.hint;
 
 import aitta.core.model.Invariant;
+import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.version.Digest;
+import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
@@ -41,7 +43,9 @@ final class PendingHints {
 
   private final Permit budget;
   private final Map<NodeId, Long> counts;
-  private final HintWriters writers = new HintWriters();
+  // A fallback node creates versions with a separate writer id for each key. The id is forgotten
+  // whenever one of the key's hints is deleted.
+  private final Map<Key, Dot> lastDots = new HashMap<>();
   private final Map<HintId, Change> changes = new LinkedHashMap<>();
   private final List<Response> responses = new ArrayList<>();
   private long growth;
@@ -98,7 +102,7 @@ final class PendingHints {
       return false;
     }
     counts.computeIfPresent(id.target(), (target, count) -> count > 1 ? count - 1 : null);
-    writers.forget(id.key());
+    lastDots.remove(id.key());
     add(id, Hint.DELETED, -current.sizeBound());
     return true;
   }
@@ -190,8 +194,24 @@ final class PendingHints {
     return waiting;
   }
 
-  HintWriters writers() {
-    return writers;
+  /**
+   * Returns the writer id for a key's next version. The key's previous writer id is reused if this
+   * node's hints still contain every dot issued under that id. Otherwise, the result is {@code
+   * fresh}. Dots can be missing after a change of owners, because only the hints for the current
+   * owners are read.
+   *
+   * @param current the key's merged siblings from the hints for the current owners
+   */
+  long writerOf(Key key, Siblings current, long fresh) {
+    Dot last = lastDots.get(key);
+    return last != null && current.context().counterOf(last.writer()) == last.counter()
+        ? last.writer()
+        : fresh;
+  }
+
+  /** Records the dot of a new version, whose writer id came from {@link #writerOf}. */
+  void assigned(Key key, Dot dot) {
+    lastDots.put(key, dot);
   }
 
   /** Returns the number of hints for each target that has any. */

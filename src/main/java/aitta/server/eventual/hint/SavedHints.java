@@ -123,9 +123,14 @@ public final class SavedHints {
    */
   public static <E extends Exception> void read(CheckpointReader state, Visitor<E> visitor)
       throws E {
-    for (TableId table : state.marks().keySet()) {
-      if (isOfHints(table)) {
-        read(state, table, visitor);
+    for (TableId table : state.marks().keySet().stream().filter(SavedHints::isOfHints).toList()) {
+      try (TableScan scan = state.scanReadable(table, new byte[0], null)) {
+        while (scan.next()) {
+          Hint hint = Hint.decode(scan.value());
+          if (!hint.isDeleted()) {
+            visitor.visit(HintId.ofRow(scan.row()).key(), hint.siblings());
+          }
+        }
       }
     }
   }
@@ -133,17 +138,5 @@ public final class SavedHints {
   /** Returns whether a table is a hint table. */
   public static boolean isOfHints(TableId table) {
     return table.kind() == TableId.HINTS;
-  }
-
-  private static <E extends Exception> void read(
-      CheckpointReader state, TableId table, Visitor<E> visitor) throws E {
-    try (TableScan scan = state.scanReadable(table, new byte[0], null)) {
-      while (scan.next()) {
-        Hint hint = Hint.decode(scan.value());
-        if (!hint.isDeleted()) {
-          visitor.visit(HintId.ofRow(scan.row()).key(), hint.siblings());
-        }
-      }
-    }
   }
 }

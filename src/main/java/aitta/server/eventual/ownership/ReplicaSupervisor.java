@@ -34,6 +34,7 @@ import java.util.function.IntSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -243,15 +244,9 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
 
   private void begin(int range, TableId table) {
     // Replicas block on disk I/O, so they run on this actor's storage dispatcher.
-    setup
-        .replicas()
-        .put(
-            range,
-            getContext()
-                .spawn(
-                    setup.replica().apply(table),
-                    table.persistenceId(),
-                    DispatcherSelector.sameAsParent()));
+    Props props = DispatcherSelector.sameAsParent();
+    var replica = getContext().spawn(setup.replica().apply(table), table.persistenceId(), props);
+    setup.replicas().put(range, replica);
   }
 
   private Behavior<Command> onFill(Fill message) {

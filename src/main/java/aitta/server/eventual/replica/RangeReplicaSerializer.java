@@ -28,7 +28,6 @@ import aitta.server.eventual.replica.table.RecoverySources;
 import aitta.server.eventual.replica.table.TombstoneCollection;
 import aitta.server.support.serialization.ManifestSerializer;
 import aitta.server.support.serialization.RopeSerializer;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -120,10 +119,8 @@ public final class RangeReplicaSerializer extends ManifestSerializer implements 
 
   private static VersionsStored decodeVersions(byte[] bytes) {
     Input in = input(bytes);
-    List<KeySiblings> keys = new ArrayList<>();
-    for (int left = in.getCount(8); left > 0; left--) {
-      keys.add(new KeySiblings(Key.readFrom(in), SiblingsFormat.read(in)));
-    }
+    List<KeySiblings> keys =
+        in.getList(8, () -> new KeySiblings(Key.readFrom(in), SiblingsFormat.read(in)));
     return new VersionsStored(List.copyOf(keys), readPositions(in));
   }
 

@@ -5,6 +5,8 @@ import aitta.server.persistence.journal.index.Segments;
 import aitta.server.persistence.journal.segment.RecordHeader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.Done;
 
 /**
  * The records of one group commit that have been appended but not yet acknowledged. They all become
@@ -17,7 +19,7 @@ final class CommitGroup {
 
   private final List<Appended> appended = new ArrayList<>();
   private final List<Deleted> deleted = new ArrayList<>();
-  private List<Submission.Outcome> outcomes = new ArrayList<>();
+  private List<CompletableFuture<Done>> outcomes = new ArrayList<>();
   private long bytes;
   private boolean mustSync;
 
@@ -32,7 +34,7 @@ final class CommitGroup {
     deleted.add(new Deleted(id, toSeqNr));
   }
 
-  void addCallback(Submission.Outcome outcome) {
+  void addCallback(CompletableFuture<Done> outcome) {
     outcomes.add(outcome);
   }
 
@@ -85,8 +87,8 @@ final class CommitGroup {
   }
 
   /** Removes and returns the callbacks that are waiting for the result of this group. */
-  List<Submission.Outcome> takeOutcomes() {
-    List<Submission.Outcome> taken = outcomes;
+  List<CompletableFuture<Done>> takeOutcomes() {
+    List<CompletableFuture<Done>> taken = outcomes;
     outcomes = new ArrayList<>(Math.max(16, taken.size()));
     return taken;
   }

@@ -11,8 +11,10 @@ import aitta.server.persistence.journal.segment.RecordType;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -207,7 +209,7 @@ final class GroupWriter implements Runnable {
         return Optional.of(failStagedRecords(e));
       }
     }
-    List<Submission.Outcome> outcomes = group.takeOutcomes();
+    List<CompletableFuture<Done>> outcomes = group.takeOutcomes();
     if (deletions) {
       try {
         active.dropEmpty();
@@ -239,22 +241,16 @@ final class GroupWriter implements Runnable {
     return why;
   }
 
-  private void answer(List<Submission.Outcome> outcomes, @Nullable JournalException failure) {
+  private void answer(List<CompletableFuture<Done>> outcomes, @Nullable JournalException failure) {
     if (outcomes.isEmpty()) {
       return;
     }
     // One task completes the whole group, because waking a thread for each callback would cost more
     // than the write.
     Runnable completeAll =
-        () -> {
-          for (Submission.Outcome outcome : outcomes) {
-            if (failure == null) {
-              outcome.done();
-            } else {
-              outcome.failed(failure);
-            }
-          }
-        };
+        failure == null
+            ? () -> outcomes.forEach(outcome -> outcome.complete(Done.getInstance()))
+            : () -> outcomes.forEach(outcome -> outcome.completeExceptionally(failure));
     try {
       completions.execute(completeAll);
     } catch (RejectedExecutionException shuttingDown) {

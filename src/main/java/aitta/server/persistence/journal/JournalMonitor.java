@@ -168,24 +168,12 @@ public final class JournalMonitor implements Extension {
     return submit(Submission.Probe::new);
   }
 
-  private CompletableFuture<Done> submit(Function<Submission.Outcome, Submission> submission) {
+  private CompletableFuture<Done> submit(Function<CompletableFuture<Done>, Submission> submission) {
     CompletableFuture<Done> done = new CompletableFuture<>();
     try {
       JournalStore store =
           journal().orElseThrow(() -> new IllegalStateException("the journal is not open"));
-      store.submit(
-          submission.apply(
-              new Submission.Outcome() {
-                @Override
-                public void done() {
-                  done.complete(Done.getInstance());
-                }
-
-                @Override
-                public void failed(JournalException why) {
-                  done.completeExceptionally(why);
-                }
-              }));
+      store.submit(submission.apply(done));
     } catch (JournalException | IllegalStateException e) {
       done.completeExceptionally(e);
     }

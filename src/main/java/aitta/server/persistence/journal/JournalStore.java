@@ -168,10 +168,6 @@ final class JournalStore implements AutoCloseable {
     return !writer.isAlive();
   }
 
-  int maxRecordBytes() {
-    return settings.maxRecordBytes();
-  }
-
   /**
    * Returns a description of each corrupt or missing part of the journal that was found at startup.
    */

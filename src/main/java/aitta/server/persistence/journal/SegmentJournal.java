@@ -11,9 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.dispatch.Futures;
@@ -126,14 +129,14 @@ public final class SegmentJournal extends AsyncWriteJournal {
       return noResponse();
     }
 
-    JournalStore journal = store();
+    store(); // Fails if the journal could not be opened.
     List<Submission.Events> records = new ArrayList<>();
     List<Optional<Exception>> results = new ArrayList<>();
     boolean rejected = false;
     boolean mustSync = false;
     boolean isDeferrable = true;
     for (AtomicWrite write : messages) {
-      Optional<Exception> rejection = encode(write, journal.maxRecordBytes(), records);
+      Optional<Exception> rejection = encode(write, records);
       rejected |= rejection.isPresent();
       results.add(rejection);
       mustSync |= write.payload().exists(event -> event.payload() instanceof SyncedEvent);
@@ -144,22 +147,18 @@ public final class SegmentJournal extends AsyncWriteJournal {
                   event -> event.payload() instanceof DeferrableEvent one && one.isDeferrable());
     }
     // An empty list means that nothing was rejected.
-    Promise<Iterable<Optional<Exception>>> promise = Futures.promise();
-    PromiseOutcome<Iterable<Optional<Exception>>> outcome =
-        new PromiseOutcome<>(promise, rejected ? results : List.of());
-    if (records.isEmpty()) {
-      outcome.done();
-    } else {
-      journal.submit(new Submission.Write(records, mustSync, isDeferrable, outcome));
-    }
-    return promise.future();
+    Iterable<Optional<Exception>> result = rejected ? results : List.of();
+    return records.isEmpty()
+        ? Futures.successful(result)
+        : submit(
+            new Submission.Write(records, mustSync, isDeferrable, new CompletableFuture<>()),
+            () -> result);
   }
 
-  private Optional<Exception> encode(
-      AtomicWrite write, int maxRecordBytes, List<Submission.Events> records) {
+  private Optional<Exception> encode(AtomicWrite write, List<Submission.Events> records) {
     try {
       Submission.Events events = codec.encode(write);
-      int limit = maxRecordBytes - RecordHeader.FIXED_BYTES - RecordHeader.MAX_ID_BYTES;
+      int limit = settings.maxRecordBytes() - RecordHeader.FIXED_BYTES - RecordHeader.MAX_ID_BYTES;
       if (events.bodyBytes() > limit) {
         throw new JournalException(
             String.format(
@@ -184,12 +183,8 @@ public final class SegmentJournal extends AsyncWriteJournal {
       return noResponse();
     }
 
-    Promise<Void> promise = Futures.promise();
-    store()
-        .submit(
-            new Submission.Delete(
-                persistenceId, toSequenceNr, new PromiseOutcome<>(promise, null)));
-    return promise.future();
+    return submit(
+        new Submission.Delete(persistenceId, toSequenceNr, new CompletableFuture<>()), () -> null);
   }
 
   /**
@@ -205,25 +200,8 @@ public final class SegmentJournal extends AsyncWriteJournal {
     // Every recovery starts with this call, and the sender of the current message is the recovering
     // actor. Remember that actor, so that the replay can be throttled to its speed.
     recovering.put(persistenceId, context().sender());
-    Promise<Long> promise = Futures.promise();
-    journal.submit(
-        new Submission.Barrier(
-            new Submission.Outcome() {
-              @Override
-              public void done() {
-                try {
-                  promise.success(journal.highest(persistenceId));
-                } catch (JournalException e) {
-                  promise.failure(e);
-                }
-              }
-
-              @Override
-              public void failed(JournalException why) {
-                promise.failure(why);
-              }
-            }));
-    return promise.future();
+    return submit(
+        new Submission.Barrier(new CompletableFuture<>()), () -> journal.highest(persistenceId));
   }
 
   @Override
@@ -257,16 +235,19 @@ public final class SegmentJournal extends AsyncWriteJournal {
     return promise.future();
   }
 
-  private record PromiseOutcome<T>(Promise<T> promise, @Nullable T value)
-      implements Submission.Outcome {
-    @Override
-    public void done() {
-      promise.success(value);
-    }
-
-    @Override
-    public void failed(JournalException why) {
-      promise.failure(why);
-    }
+  /** Queues a submission, and computes the result once it has succeeded. */
+  private <T extends @Nullable Object> Future<T> submit(Submission submission, Supplier<T> result) {
+    Promise<T> promise = Futures.promise();
+    CompletableFuture<Done> outcome = submission.outcome();
+    outcome.whenComplete(
+        (done, failure) -> {
+          if (failure == null) {
+            promise.success(result.get());
+          } else {
+            promise.failure(failure);
+          }
+        });
+    store().submit(submission);
+    return promise.future();
   }
 }

@@ -3,20 +3,15 @@ package aitta.server.persistence.journal;
 import aitta.core.codec.Rope;
 import aitta.server.persistence.journal.segment.JournalException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.zip.CRC32C;
+import org.apache.pekko.Done;
 
 /** A request to the journal's writer thread. */
 sealed interface Submission {
-  /**
-   * Receives the result of a submission. Exactly one method is called, on the completion executor.
-   */
-  interface Outcome {
-    void done();
 
-    void failed(JournalException why);
-  }
-
-  Outcome outcome();
+  /** Completes on the completion executor, or fails there with a {@link JournalException}. */
+  CompletableFuture<Done> outcome();
 
   /** Returns the number of bytes that this submission counts against the queue's size limit. */
   default int bytes() {
@@ -46,7 +41,8 @@ sealed interface Submission {
    * @param mustSync whether the batch holds a {@link SyncedEvent}
    * @param isDeferrable whether each event is a {@link DeferrableEvent} that may wait
    */
-  record Write(List<Events> records, boolean mustSync, boolean isDeferrable, Outcome outcome)
+  record Write(
+      List<Events> records, boolean mustSync, boolean isDeferrable, CompletableFuture<Done> outcome)
       implements Submission {
     @Override
     public int bytes() {
@@ -58,22 +54,22 @@ sealed interface Submission {
     }
   }
 
-  record Delete(String id, long toSeqNr, Outcome outcome) implements Submission {}
+  record Delete(String id, long toSeqNr, CompletableFuture<Done> outcome) implements Submission {}
 
   /** A request to give back the disk space that the journal has preallocated for future events. */
-  record Shrink(Outcome outcome) implements Submission {}
+  record Shrink(CompletableFuture<Done> outcome) implements Submission {}
 
   /** A request to continue in a new segment. */
-  record RollOver(Outcome outcome) implements Submission {}
+  record RollOver(CompletableFuture<Done> outcome) implements Submission {}
 
   /**
    * A request that writes nothing. It completes once everything submitted before it has succeeded
    * or failed.
    */
-  record Barrier(Outcome outcome) implements Submission {}
+  record Barrier(CompletableFuture<Done> outcome) implements Submission {}
 
   /** Like a {@link Barrier}, but it does not end the wait of deferrable writes. */
-  record Probe(Outcome outcome) implements Submission {}
+  record Probe(CompletableFuture<Done> outcome) implements Submission {}
 
   /** Returns whether this submission may wait for another one. */
   default boolean isDeferrable() {

@@ -4,8 +4,7 @@ import aitta.server.persistence.journal.segment.JournalException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +15,6 @@ final class SubmissionQueue {
   private final Path dir;
   private final int maxCount;
   private final long maxBytes;
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition arrived = lock.newCondition();
   private List<Submission> waiting = new ArrayList<>();
   private long waitingBytes;
   private boolean isUrgent; // whether a waiting submission is not deferrable
@@ -49,27 +46,22 @@ final class SubmissionQueue {
    *
    * @throws JournalException if a limit would be exceeded or the queue is closed
    */
-  void put(Submission submission) {
+  synchronized void put(Submission submission) {
     int bytes = submission.bytes();
-    lock.lock();
-    try {
-      if (closedBecause != null) {
-        throw closed(dir, closedBecause);
-      }
-      if (waiting.size() >= maxCount) {
-        throw full("max-queued-writes", maxCount);
-      }
-      if (!waiting.isEmpty() && waitingBytes + bytes > maxBytes) {
-        throw full("max-queued-size", maxBytes);
-      }
-      waiting.add(submission);
-      waitingBytes += bytes;
-      isUrgent |= !submission.isDeferrable();
-      if (waiting.size() == 1 || isUrgent) {
-        arrived.signal();
-      }
-    } finally {
-      lock.unlock();
+    if (closedBecause != null) {
+      throw closed(dir, closedBecause);
+    }
+    if (waiting.size() >= maxCount) {
+      throw full("max-queued-writes", maxCount);
+    }
+    if (!waiting.isEmpty() && waitingBytes + bytes > maxBytes) {
+      throw full("max-queued-size", maxBytes);
+    }
+    waiting.add(submission);
+    waitingBytes += bytes;
+    isUrgent |= !submission.isDeferrable();
+    if (waiting.size() == 1 || isUrgent) {
+      notifyAll();
     }
   }
 
@@ -79,68 +71,51 @@ final class SubmissionQueue {
    *
    * @param deferNanos how much longer to wait while all submissions are deferrable
    */
-  List<Submission> takeAll(long maxWaitNanos, long deferNanos) throws InterruptedException {
-    lock.lock();
-    try {
-      long left = maxWaitNanos;
-      while (waiting.isEmpty() && closedBecause == null && left > 0) {
-        left = arrived.awaitNanos(left);
-      }
-      left = waiting.isEmpty() ? 0 : deferNanos;
-      while (!isUrgent && closedBecause == null && left > 0) {
-        left = arrived.awaitNanos(left);
-      }
-      return takeNow();
-    } finally {
-      lock.unlock();
+  synchronized List<Submission> takeAll(long maxWaitNanos, long deferNanos)
+      throws InterruptedException {
+    long left = maxWaitNanos;
+    while (waiting.isEmpty() && closedBecause == null && left > 0) {
+      left = await(left);
     }
+    left = waiting.isEmpty() ? 0 : deferNanos;
+    while (!isUrgent && closedBecause == null && left > 0) {
+      left = await(left);
+    }
+    return takeNow();
+  }
+
+  /** Waits for a notification, and returns how much of the time is left. */
+  private long await(long nanos) throws InterruptedException {
+    long begin = System.nanoTime();
+    TimeUnit.NANOSECONDS.timedWait(this, nanos);
+    return nanos - (System.nanoTime() - begin);
   }
 
   /** Removes and returns all submissions without waiting. */
-  List<Submission> takeNow() {
-    lock.lock();
-    try {
-      if (waiting.isEmpty()) {
-        return List.of();
-      }
-      List<Submission> taken = waiting;
-      waiting = new ArrayList<>(Math.max(16, taken.size()));
-      waitingBytes = 0;
-      isUrgent = false;
-      return taken;
-    } finally {
-      lock.unlock();
+  synchronized List<Submission> takeNow() {
+    if (waiting.isEmpty()) {
+      return List.of();
     }
+    List<Submission> taken = waiting;
+    waiting = new ArrayList<>(Math.max(16, taken.size()));
+    waitingBytes = 0;
+    isUrgent = false;
+    return taken;
   }
 
   /** Refuses further submissions. Those already queued can still be taken. */
-  void close(String why) {
-    lock.lock();
-    try {
-      if (closedBecause == null) {
-        closedBecause = why;
-      }
-      arrived.signal();
-    } finally {
-      lock.unlock();
+  synchronized void close(String why) {
+    if (closedBecause == null) {
+      closedBecause = why;
     }
+    notifyAll();
   }
 
-  boolean isDrained() {
-    lock.lock();
-    try {
-      return closedBecause != null && waiting.isEmpty();
-    } finally {
-      lock.unlock();
-    }
+  synchronized boolean isDrained() {
+    return closedBecause != null && waiting.isEmpty();
   }
 
-  int size() {
-    lock.lock();
-    try {
-      return waiting.size();
-    } finally {
-      lock.unlock();
-    }
+  synchronized int size() {
+    return waiting.size();
   }
 }

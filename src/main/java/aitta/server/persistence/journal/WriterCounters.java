@@ -9,7 +9,27 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * updates the counters; any thread may read them.
  */
 final class WriterCounters {
-  private final FsyncTimes fsyncs = new FsyncTimes();
+  /** Upper bounds of the fsync buckets in ns; one more bucket holds everything slower. */
+  private static final long[] BOUNDS = {
+    50_000L,
+    100_000L,
+    200_000L,
+    500_000L,
+    1_000_000L,
+    2_000_000L,
+    5_000_000L,
+    10_000_000L,
+    20_000_000L,
+    50_000_000L,
+    100_000_000L,
+    200_000_000L,
+    500_000_000L,
+    1_000_000_000L,
+    5_000_000_000L
+  };
+
+  private final AtomicLongArray counts = new AtomicLongArray(BOUNDS.length + 1);
+  private final AtomicLong sumNanos = new AtomicLong();
   private volatile Totals totals = new Totals(0, 0, 0, 0, 0);
 
   record Totals(long groups, long records, long bytes, int lastGroupRecords, long failures) {}
@@ -25,55 +45,22 @@ final class WriterCounters {
     totals = new Totals(old.groups, old.records, old.bytes, old.lastGroupRecords, old.failures + 1);
   }
 
-  void fsync(long nanos) {
-    fsyncs.record(nanos);
-  }
-
   Totals totals() {
     return totals;
   }
 
-  JournalStatistics.Fsyncs fsyncs() {
-    return fsyncs.snapshot();
+  void fsync(long nanos) {
+    int bucket = 0;
+    while (bucket < BOUNDS.length && nanos > BOUNDS[bucket]) {
+      bucket++;
+    }
+    counts.incrementAndGet(bucket);
+    sumNanos.addAndGet(nanos);
   }
 
-  /** A histogram of fsync durations. One thread updates it; any thread may read it. */
-  private static final class FsyncTimes {
-    /** Upper bounds of the buckets in ns; one more bucket holds everything slower. */
-    private static final long[] BOUNDS = {
-      50_000L,
-      100_000L,
-      200_000L,
-      500_000L,
-      1_000_000L,
-      2_000_000L,
-      5_000_000L,
-      10_000_000L,
-      20_000_000L,
-      50_000_000L,
-      100_000_000L,
-      200_000_000L,
-      500_000_000L,
-      1_000_000_000L,
-      5_000_000_000L
-    };
-
-    private final AtomicLongArray counts = new AtomicLongArray(BOUNDS.length + 1);
-    private final AtomicLong sumNanos = new AtomicLong();
-
-    void record(long nanos) {
-      int bucket = 0;
-      while (bucket < BOUNDS.length && nanos > BOUNDS[bucket]) {
-        bucket++;
-      }
-      counts.incrementAndGet(bucket);
-      sumNanos.addAndGet(nanos);
-    }
-
-    JournalStatistics.Fsyncs snapshot() {
-      long[] copy = new long[counts.length()];
-      Arrays.setAll(copy, counts::get);
-      return new JournalStatistics.Fsyncs(BOUNDS.clone(), copy, sumNanos.get());
-    }
+  JournalStatistics.Fsyncs fsyncs() {
+    long[] copy = new long[counts.length()];
+    Arrays.setAll(copy, counts::get);
+    return new JournalStatistics.Fsyncs(BOUNDS.clone(), copy, sumNanos.get());
   }
 }

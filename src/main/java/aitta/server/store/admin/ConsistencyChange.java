@@ -192,11 +192,9 @@ public final class ConsistencyChange {
         .thenCompose(
             keys -> {
               if (keys == Keys.SOME) {
+                var notEmpty = new BucketNotEmptyException(bucket);
                 return open(bucket, self)
-                    .thenApply(
-                        all -> {
-                          throw new BucketNotEmptyException(bucket);
-                        });
+                    .thenCompose(all -> CompletableFuture.failedStage(notEmpty));
               }
               if (keys == Keys.UNKNOWN) {
                 return tryLater(bucket, NOT_LISTED);

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -125,11 +126,7 @@ public record MemberAdmin(
    */
   CompletionStage<RingKeeper.ChangeResult> change(RingChange change) {
     CompletionStage<RingKeeper.ChangeResult> kept =
-        AskPattern.ask(
-            keeper,
-            replyTo -> new RingKeeper.Change(change, replyTo),
-            timeFactor.dilate(RING_CHANGE_TIMEOUT),
-            system.scheduler());
+        ask(replyTo -> new RingKeeper.Change(change, replyTo));
     return kept.thenApply(
         answer -> {
           if (!answer.problem().isEmpty()) {
@@ -144,12 +141,7 @@ public record MemberAdmin(
     if (!now.waitingFor().isEmpty()) {
       return CompletableFuture.completedFuture(now);
     }
-    CompletionStage<FeatureLevel> kept =
-        AskPattern.ask(
-            keeper,
-            RingKeeper.RaiseFeatureLevel::new,
-            timeFactor.dilate(RING_CHANGE_TIMEOUT),
-            system.scheduler());
+    CompletionStage<FeatureLevel> kept = ask(RingKeeper.RaiseFeatureLevel::new);
     return kept.thenApply(
         level -> {
           if (level.number() < now.newestLevel()) {
@@ -157,6 +149,11 @@ public record MemberAdmin(
           }
           return new ClusterReport.Upgrade(level.number(), now.newestLevel(), List.of());
         });
+  }
+
+  private <T> CompletionStage<T> ask(Function<ActorRef<T>, RingKeeper.Command> command) {
+    Duration timeout = timeFactor.dilate(RING_CHANGE_TIMEOUT);
+    return AskPattern.ask(keeper, command::apply, timeout, system.scheduler());
   }
 
   private static MemberOutcome refusal(MemberOutcome now) {

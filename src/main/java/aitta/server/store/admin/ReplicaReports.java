@@ -9,6 +9,7 @@ import aitta.server.cluster.control.ControlPlane;
 import aitta.server.cluster.membership.view.Readiness;
 import aitta.server.eventual.ReplicaRouter;
 import aitta.server.eventual.hint.HintStatistics;
+import aitta.server.eventual.replica.ReplicaStatistics.ReplicaSummary;
 import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.strong.replica.RaftRouter;
 import java.time.Duration;
@@ -139,17 +140,11 @@ public final class ReplicaReports {
   private Map<Integer, Integer> caughtUp() {
     Map<Integer, Integer> epochs = new HashMap<>();
     for (int range = 0; range < owners.ranges(); range++) {
-      local
-          .replicas()
-          .statistics()
-          .of(range)
-          .filter(replica -> replica.recovery() == RecoveryState.CAUGHT_UP)
-          .ifPresent(
-              replica ->
-                  epochs.put(
-                      replica.replicaSet().range(),
-                      // A sealed replica has already voted for the next epoch.
-                      replica.replicaSet().epoch() + (replica.sealed() ? 1 : 0)));
+      ReplicaSummary replica = local.replicas().of(range).orElse(null);
+      if (replica != null && replica.recovery() == RecoveryState.CAUGHT_UP) {
+        // A sealed replica has already voted for the next epoch.
+        epochs.put(range, replica.replicaSet().epoch() + (replica.sealed() ? 1 : 0));
+      }
     }
     return epochs;
   }

@@ -4,7 +4,6 @@ import static aitta.server.support.concurrent.Supervision.every;
 import static aitta.server.support.concurrent.Supervision.restarting;
 
 import aitta.core.model.NodeId;
-import aitta.core.ring.Route;
 import aitta.server.cluster.changes.ChangeSignals;
 import aitta.server.cluster.control.DilatedRequests;
 import aitta.server.cluster.membership.view.RouteTable;
@@ -79,7 +78,7 @@ public final class FeedService {
             new DilatedRequests(shared.peers(), shared.owners(), settings.request().timeFactor())
                 ::request,
             this::eventualOwners,
-            this::reachableOwners,
+            range -> routes.of(range).reachableOwners(),
             range -> routes.of(range).epoch(),
             routes::reachable,
             bucket -> buckets.propertiesOf(bucket).strong(),
@@ -99,11 +98,6 @@ public final class FeedService {
     lacks = now;
   }
 
-  private List<NodeId> reachableOwners(int range) {
-    Route route = routes.of(range);
-    return route.owners().stream().filter(route.reachable()::contains).toList();
-  }
-
   /**
    * Returns the owners from which to read the changes of eventual buckets. Local owners precede
    * remote ones. Within a region, the owner that is missing the fewest versions comes first, and
@@ -113,7 +107,7 @@ public final class FeedService {
   private List<NodeId> eventualOwners(int range) {
     Map<NodeId, Long> lacking = lacks;
     List<NodeId> all =
-        reachableOwners(range).stream()
+        routes.of(range).reachableOwners().stream()
             .sorted(
                 Comparator.comparing((NodeId owner) -> lacking.getOrDefault(owner, 0L))
                     .thenComparing(owner -> !owner.equals(shared.self())))

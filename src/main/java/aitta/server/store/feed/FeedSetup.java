@@ -1,16 +1,14 @@
 package aitta.server.store.feed;
 
 import aitta.core.model.NodeId;
+import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.SharedContext;
-import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.support.memory.Account;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
-import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -31,7 +29,7 @@ import java.util.function.Supplier;
  */
 public record FeedSetup(
     SharedContext shared,
-    Requests requests,
+    Peers.Requests requests,
     IntFunction<List<NodeId>> eventualOwners,
     IntFunction<List<NodeId>> strongOwners,
     IntUnaryOperator epochs,
@@ -41,13 +39,4 @@ public record FeedSetup(
     int max,
     Account memory,
     Duration stall,
-    FeedStatistics statistics) {
-  /**
-   * Sends a request like {@link Peers#request}. It is an interface so that the simulation can run
-   * the timeouts on its own clock.
-   */
-  public interface Requests {
-    CompletionStage<PeerMessage.PeerResponse> request(
-        NodeId to, LongFunction<PeerMessage.PeerRequest> request, int millis);
-  }
-}
+    FeedStatistics statistics) {}

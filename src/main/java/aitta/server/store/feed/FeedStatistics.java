@@ -3,39 +3,15 @@ package aitta.server.store.feed;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Metrics about the change feeds of a node. This class is thread-safe. */
-public final class FeedStatistics {
-  private final AtomicInteger open = new AtomicInteger();
-  private final LongAdder delivered = new LongAdder();
-  private final LongAdder cut = new LongAdder();
-
-  void opened(int now) {
-    open.set(now);
-  }
-
-  void delivered(long changes) {
-    delivered.add(changes);
-  }
-
-  void cut() {
-    cut.increment();
-  }
-
-  /** Returns the number of feeds that are currently open. */
-  public int openCount() {
-    return open.get();
-  }
-
-  /** Returns the number of changes delivered to clients since the node started. */
-  public long deliveredCount() {
-    return delivered.sum();
-  }
-
-  /**
-   * Returns the number of feeds that were aborted, for example because no owner of a range could
-   * serve them.
-   */
-  public long cutCount() {
-    return cut.sum();
+/**
+ * Metrics about the change feeds of a node. This record is thread-safe.
+ *
+ * @param open feeds that are currently open
+ * @param delivered changes delivered to clients since the node started
+ * @param cut feeds that were aborted, for example because no owner of a range could serve them
+ */
+public record FeedStatistics(AtomicInteger open, LongAdder delivered, LongAdder cut) {
+  public FeedStatistics() {
+    this(new AtomicInteger(), new LongAdder(), new LongAdder());
   }
 }

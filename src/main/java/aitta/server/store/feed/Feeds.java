@@ -126,7 +126,8 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
   private final Map<Name, Followed> buckets = new HashMap<>();
   private final Map<BucketReader, Client> clients = new HashMap<>();
   private final Map<Long, Client> clientsById = new HashMap<>();
-  private final WatchedNodes watched = new WatchedNodes();
+  private final Map<NodeId, WatchedNode> watched = new HashMap<>();
+  private final BitSet slots = new BitSet(); // the hash slots of all followed buckets
   private final Permit memory;
 
   private Feeds(ActorContext<Command> context, TimerScheduler<Command> timers, FeedSetup setup) {
@@ -164,13 +165,9 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
   private Behavior<Command> onOpen(Open message) {
     FeedRequest request = message.request();
     if (clients.size() >= setup.max()) {
-      message
-          .replyTo()
-          .tell(
-              new FeedOutcome.Overloaded(
-                  "this node already has "
-                      + setup.max()
-                      + " open feeds, which is its limit; try again later or use another node"));
+      String why =
+          "this node already has %s open feeds, which is its limit; try again later or use another node";
+      message.replyTo().tell(new FeedOutcome.Overloaded(why.formatted(setup.max())));
       return this;
     }
     Name name = new Name(request.bucket(), request.strong(), request.values());
@@ -183,7 +180,7 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
     Client client = new Client(followed, new BucketReader(request, memory), message.replyTo());
     clients.put(client.reader, client);
     clientsById.put(client.id, client);
-    setup.statistics().opened(clients.size());
+    setup.statistics().open().set(clients.size());
     if (client.reader.waits()) {
       watch();
     }
@@ -224,7 +221,7 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
     }
     clientsById.remove(client.id);
     timers.cancel(client);
-    setup.statistics().opened(clients.size());
+    setup.statistics().open().set(clients.size());
     client.followed.bucket().close(client.reader);
     if (client.followed.bucket().isUnused()) {
       buckets.remove(client.followed.name());
@@ -233,7 +230,8 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
   }
 
   private void followedHaveChanged() {
-    watched.follow(buckets.keySet().stream().map(Name::bucket));
+    slots.clear();
+    buckets.keySet().forEach(name -> slots.set(Watchers.slotOf(name.bucket())));
   }
 
   /**
@@ -280,9 +278,8 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
       timers.startSingleTimer(client, new Due(client), quiet);
       return;
     }
-    setup
-        .statistics()
-        .delivered(batch.lines().stream().filter(Feed.Change.class::isInstance).count());
+    long changes = batch.lines().stream().filter(Feed.Change.class::isInstance).count();
+    setup.statistics().delivered().add(changes);
     client.taking.tell(StatusReply.success(batch));
     client.taking = null;
     if (batch.isLast()) {
@@ -300,7 +297,7 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
       client.opening.tell(outcome);
       return;
     }
-    setup.statistics().cut();
+    setup.statistics().cut().increment();
     if (client.taking != null) {
       client.taking.tell(
           StatusReply.error(new Feed.CutException("the feed was aborted: " + outcome)));
@@ -387,12 +384,18 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
    * all buckets that clients follow.
    */
   private void watch() {
-    watched.toPoll(setup.nodes().get()).forEach(this::watch);
+    for (NodeId node : setup.nodes().get()) {
+      WatchedNode polled = watched.get(node);
+      if (!slots.isEmpty() && (polled == null || !polled.covers(slots))) {
+        watch(node);
+      }
+    }
   }
 
   private void watch(NodeId node) {
     var self = getContext().getSelf();
-    WatchedNode watchedNode = watched.startPoll(node);
+    WatchedNode watchedNode = watched.computeIfAbsent(node, any -> new WatchedNode());
+    watchedNode.startPoll(slots);
     long pollNumber = watchedNode.pollNumber();
     setup
         .requests()
@@ -402,12 +405,12 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
 
   private Behavior<Command> onNoticed(Noticed message) {
     NodeId node = message.node();
-    WatchedNode watchedNode = watched.of(node, message.pollNumber());
-    if (watchedNode == null) {
+    WatchedNode watchedNode = watched.get(node);
+    if (watchedNode == null || watchedNode.pollNumber() != message.pollNumber()) {
       return this; // a newer poll has superseded this one
     }
     if (!(message.reply() instanceof FeedMessage.WatchResponse noticed)) {
-      watched.forget(node); // the next periodic check polls the node again
+      watched.remove(node); // the next periodic check polls the node again
       each(bucket -> bucket.onNodeLost(node, now()));
       return this;
     }
@@ -424,10 +427,10 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
   }
 
   private Behavior<Command> onWatchAgain(WatchAgain message) {
-    if (watched.isFollowingAnyBucket() && setup.nodes().get().contains(message.node())) {
+    if (!slots.isEmpty() && setup.nodes().get().contains(message.node())) {
       watch(message.node());
     } else {
-      watched.forget(message.node());
+      watched.remove(message.node());
     }
     return this;
   }

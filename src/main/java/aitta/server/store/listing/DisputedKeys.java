@@ -1,6 +1,5 @@
 package aitta.server.store.listing;
 
-import aitta.core.model.Key;
 import aitta.core.request.ConsistencyLevel;
 import aitta.core.request.ListEntry;
 import aitta.core.request.ListOutcome;
@@ -9,10 +8,10 @@ import aitta.core.request.Outcome;
 import aitta.core.request.Request;
 import aitta.core.version.ClientView;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -20,7 +19,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves the keys of a page on which the owners disagreed, with a quorum read of each key. Owners
@@ -35,59 +33,65 @@ record DisputedKeys(
     Function<Request, CompletionStage<Outcome>> submit,
     Supplier<Duration> left,
     long nowMillis) {
+  private static final int MAX_CONCURRENT_READS = 16;
+  private static final ListOutcome NO_QUORUM =
+      new ListOutcome.Incomplete(
+          "the replicas disagree on some keys, and too few owners responded to a quorum read of them; try again");
 
   /**
    * Returns the page with each disputed entry replaced by the result of a quorum read, or removed
    * if the key is absent.
    */
   CompletionStage<ListOutcome> resolve(ListOutcome.Page page, Set<String> disputed) {
-    Map<String, ListEntry> open = new HashMap<>();
-    page.entries().stream()
-        .filter(entry -> disputed.contains(entry.name()))
-        .forEach(entry -> open.put(entry.name(), entry));
-    Map<String, Optional<ListEntry>> settled = new ConcurrentHashMap<>();
+    List<ListEntry> open =
+        page.entries().stream().filter(entry -> disputed.contains(entry.name())).toList();
+    Map<String, Outcome.ReadDone> reads = new ConcurrentHashMap<>();
     AtomicBoolean hasFailed = new AtomicBoolean();
-    return BoundedConcurrency.forEach(
-            List.copyOf(open.values()),
-            entry ->
-                hasFailed.get()
-                    ? CompletableFuture.completedStage(null)
-                    : read(entry)
-                        .thenAccept(
-                            outcome -> {
-                              if (outcome instanceof Outcome.ReadDone done) {
-                                settled.put(entry.name(), Optional.ofNullable(shown(entry, done)));
-                              } else {
-                                hasFailed.set(true);
-                              }
-                            }))
-        .thenApply(
-            done ->
-                hasFailed.get()
-                    ? new ListOutcome.Incomplete(
-                        "the replicas disagree on some keys, and too few owners responded to a quorum read of them; try again")
-                    : new ListOutcome.Page(
-                        page.entries().stream()
-                            .flatMap(
-                                entry ->
-                                    settled.getOrDefault(entry.name(), Optional.of(entry)).stream())
-                            .toList(),
-                        page.next()));
-  }
-
-  private CompletionStage<Outcome> read(ListEntry entry) {
-    Key key = request.keyOf(entry);
-    return submit.apply(new Request.Read(key, ConsistencyLevel.QUORUM, true, left.get()));
-  }
-
-  /** Returns the entry that the quorum read found, or null if the key is absent. */
-  private @Nullable ListEntry shown(ListEntry listed, Outcome.ReadDone read) {
-    ClientView view = ClientView.of(read.siblings(), request.latest(), nowMillis);
-    if (view instanceof ClientView.One one) {
-      return ListEntry.of(listed.name(), List.of(one.version()), request.show());
+    // Each lane reads its share of the keys serially.
+    CompletableFuture<?>[] lanes = new CompletableFuture<?>[MAX_CONCURRENT_READS];
+    Arrays.fill(lanes, CompletableFuture.completedFuture(null));
+    for (int i = 0; i < open.size(); i++) {
+      ListEntry entry = open.get(i);
+      int lane = i % lanes.length;
+      lanes[lane] = lanes[lane].thenCompose(previous -> read(entry, reads, hasFailed));
     }
-    return view instanceof ClientView.Several several
-        ? ListEntry.of(listed.name(), several.versions(), request.show())
-        : null;
+    return CompletableFuture.allOf(lanes)
+        .thenApply(done -> hasFailed.get() ? NO_QUORUM : resolved(page, reads));
+  }
+
+  private CompletionStage<Void> read(
+      ListEntry entry, Map<String, Outcome.ReadDone> reads, AtomicBoolean hasFailed) {
+    if (hasFailed.get()) {
+      return CompletableFuture.completedStage(null);
+    }
+    return submit
+        .apply(new Request.Read(request.keyOf(entry), ConsistencyLevel.QUORUM, true, left.get()))
+        .thenAccept(
+            outcome -> {
+              if (outcome instanceof Outcome.ReadDone done) {
+                reads.put(entry.name(), done);
+              } else {
+                hasFailed.set(true);
+              }
+            });
+  }
+
+  /** Replaces the entries that were read again, and omits those whose keys are absent. */
+  private ListOutcome resolved(ListOutcome.Page page, Map<String, Outcome.ReadDone> reads) {
+    List<ListEntry> entries = new ArrayList<>();
+    for (ListEntry listed : page.entries()) {
+      Outcome.ReadDone read = reads.get(listed.name());
+      if (read == null) {
+        entries.add(listed);
+        continue;
+      }
+      ClientView view = ClientView.of(read.siblings(), request.latest(), nowMillis);
+      if (view instanceof ClientView.One one) {
+        entries.add(ListEntry.of(listed.name(), List.of(one.version()), request.show()));
+      } else if (view instanceof ClientView.Several several) {
+        entries.add(ListEntry.of(listed.name(), several.versions(), request.show()));
+      }
+    }
+    return new ListOutcome.Page(entries, page.next());
   }
 }

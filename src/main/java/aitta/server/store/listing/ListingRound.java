@@ -61,7 +61,7 @@ final class ListingRound {
    */
   record RangeOwners(List<NodeId> reachable, int needed, int n) {
     static RangeOwners of(Route route, Comparator<NodeId> order, int needed) {
-      Stream<NodeId> reachable = route.owners().stream().filter(route.reachable()::contains);
+      Stream<NodeId> reachable = route.reachableOwners().stream();
       return new RangeOwners(reachable.sorted(order).toList(), needed, route.owners().size());
     }
   }

@@ -2,19 +2,15 @@ package aitta.server.store.listing;
 
 import aitta.core.model.NodeId;
 import aitta.core.model.Spread;
-import aitta.core.request.ConsistencyLevel;
 import aitta.core.request.ListOutcome;
 import aitta.core.request.ListRequest;
 import aitta.core.request.Outcome;
 import aitta.core.request.Request;
 import aitta.core.ring.Route;
 import aitta.server.cluster.peer.SharedContext;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -88,36 +84,13 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
     ListRequest request = message.request();
     int weight = request.show() == ListRequest.Show.VALUES ? WITH_VALUES : 1;
     if (running.values().stream().mapToInt(Integer::intValue).sum() + weight > MAX_RUNNING) {
-      message
-          .replyTo()
-          .tell(
-              new ListOutcome.Overloaded(
-                  "this node is at its limit with "
-                      + running.size()
-                      + " listings in progress; try again"));
+      String why = "this node is at its limit with %s listings in progress; try again";
+      message.replyTo().tell(new ListOutcome.Overloaded(why.formatted(running.size())));
       return this;
     }
-    ListingRound.Plan plan =
-        new ListingRound.Plan(request.from(), request.limit(), request.maxBytes());
-    String bucket = request.bucket();
-    Spread spread = bucket == null ? Spread.APART : setup.spreads().apply(bucket);
-    boolean ledOnly = spread != Spread.APART;
-    ActorRef<?> page =
-        getContext()
-            .spawnAnonymous(
-                PageCoordinator.create(
-                    setup.shared(),
-                    request,
-                    ledOnly,
-                    () ->
-                        new ListingRound(
-                            plan,
-                            ledOnly
-                                ? leadersFirst(Objects.requireNonNull(bucket), spread)
-                                : owners(request.r()),
-                            request::keyOf),
-                    setup.submit(),
-                    message.replyTo()));
+    Spread spread =
+        request.bucket() == null ? Spread.APART : setup.spreads().apply(request.bucket());
+    ActorRef<?> page = getContext().spawnAnonymous(PageCoordinator.create(setup, message, spread));
     running.put(page, weight);
     getContext().watch(page);
     return this;
@@ -126,43 +99,5 @@ public final class Listings extends AbstractBehavior<Listings.Submit> {
   private Behavior<Submit> onEnded(Terminated signal) {
     running.remove(signal.getRef());
     return this;
-  }
-
-  /**
-   * Returns the owners of each range for a strong bucket, with the last known leader first. One
-   * response is required for each range that can hold keys of the bucket, and no response for any
-   * other range.
-   */
-  private List<ListingRound.RangeOwners> leadersFirst(String bucket, Spread spread) {
-    List<Route> all = setup.routes().get();
-    Set<Integer> its = Set.copyOf(spread.rangesOf(bucket, all.size()));
-    return all.stream()
-        .map(
-            route ->
-                ListingRound.RangeOwners.of(
-                    route,
-                    Comparator.comparing(
-                        owner -> !owner.equals(setup.leaders().apply(route.range()))),
-                    its.contains(route.range()) ? 1 : 0))
-        .toList();
-  }
-
-  /**
-   * Returns the owners of each range for an eventual bucket, least stale first. Ties go to this
-   * node, and then to its region.
-   */
-  private List<ListingRound.RangeOwners> owners(ConsistencyLevel r) {
-    Map<NodeId, Long> lacks = setup.lacking().get();
-    Comparator<NodeId> order =
-        Comparator.comparing((NodeId owner) -> lacks.getOrDefault(owner, 0L))
-            .thenComparing(owner -> !owner.equals(setup.shared().self()));
-    return setup.routes().get().stream()
-        .map(
-            route ->
-                ListingRound.RangeOwners.of(
-                    route,
-                    order.thenComparing(route.remote()::contains),
-                    r.of(route.owners().size())))
-        .toList();
   }
 }

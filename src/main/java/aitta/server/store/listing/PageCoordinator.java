@@ -1,19 +1,23 @@
 package aitta.server.store.listing;
 
 import aitta.core.model.NodeId;
+import aitta.core.model.Spread;
+import aitta.core.request.ConsistencyLevel;
 import aitta.core.request.ListOutcome;
 import aitta.core.request.ListRequest;
-import aitta.core.request.Outcome;
-import aitta.core.request.Request;
+import aitta.core.ring.Route;
 import aitta.server.cluster.peer.OpenRequests;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.ListingMessage;
 import aitta.server.cluster.peer.message.PeerMessage;
+import aitta.server.store.listing.ListingRound.RangeOwners;
 import java.time.Duration;
-import java.util.concurrent.CompletionStage;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -33,20 +37,11 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
 
   private record Replied(PeerMessage.PeerResponse reply) implements Command {}
 
-  private enum Begin implements Command {
-    INSTANCE
-  }
-
-  private enum Restart implements Command {
-    INSTANCE
-  }
-
-  private enum Slow implements Command {
-    INSTANCE
-  }
-
-  private enum Late implements Command {
-    INSTANCE
+  private enum Signal implements Command {
+    BEGIN,
+    RESTART,
+    SLOW,
+    LATE
   }
 
   /**
@@ -63,9 +58,9 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
 
   private final SharedContext shared;
   private final ListRequest request;
-  private final boolean ledOnly;
-  private final Supplier<ListingRound> rounds;
-  private final Function<Request, CompletionStage<Outcome>> submit;
+  private final Listings.Setup setup;
+  private final Spread spread;
+  private final boolean ledOnly; // whether only the leader of a range may list it
   private final ActorRef<ListOutcome> replyTo;
   private final TimerScheduler<Command> timers;
   private final long deadlineNanos;
@@ -76,28 +71,25 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
   private PageCoordinator(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
-      SharedContext shared,
-      ListRequest request,
-      boolean ledOnly,
-      Supplier<ListingRound> rounds,
-      Function<Request, CompletionStage<Outcome>> submit,
-      ActorRef<ListOutcome> replyTo) {
+      Listings.Setup setup,
+      Listings.Submit page,
+      Spread spread) {
     super(context);
-    this.shared = shared;
-    this.request = request;
-    this.ledOnly = ledOnly;
-    this.rounds = rounds;
-    this.round = rounds.get();
-    this.submit = submit;
-    this.replyTo = replyTo;
+    this.setup = setup;
+    this.shared = setup.shared();
+    this.request = page.request();
+    this.spread = spread;
+    this.ledOnly = spread != Spread.APART;
+    this.round = newRound();
+    this.replyTo = page.replyTo();
     this.timers = timers;
     this.open = new OpenRequests<>(shared.peers());
     this.deadlineNanos = shared.clock().nanos() + request.timeout().toNanos();
     // Start with a message, because an actor that fails in its constructor receives no PostStop
     // signal.
-    context.getSelf().tell(Begin.INSTANCE);
-    timers.startSingleTimer(Late.INSTANCE, request.timeout());
-    timers.startTimerWithFixedDelay(Slow.INSTANCE, hedgeDelay(request.timeout()));
+    context.getSelf().tell(Signal.BEGIN);
+    timers.startSingleTimer(Signal.LATE, request.timeout());
+    timers.startTimerWithFixedDelay(Signal.SLOW, hedgeDelay(request.timeout()));
   }
 
   private static Duration hedgeDelay(Duration timeout) {
@@ -105,36 +97,22 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
     return hedgeDelay.toMillis() < 1 ? Duration.ofMillis(1) : hedgeDelay;
   }
 
-  /**
-   * Creates the actor's behavior.
-   *
-   * @param ledOnly whether only the leader of a range may list it, as in a strong bucket
-   * @param rounds creates a round with the current owners
-   * @param submit executes the read of one key
-   */
-  static Behavior<Command> create(
-      SharedContext shared,
-      ListRequest request,
-      boolean ledOnly,
-      Supplier<ListingRound> rounds,
-      Function<Request, CompletionStage<Outcome>> submit,
-      ActorRef<ListOutcome> replyTo) {
+  /** Creates the actor's behavior for a bucket whose keys are distributed by {@code spread}. */
+  static Behavior<Command> create(Listings.Setup setup, Listings.Submit page, Spread spread) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers ->
-                    new PageCoordinator(
-                        context, timers, shared, request, ledOnly, rounds, submit, replyTo)));
+                timers -> new PageCoordinator(context, timers, setup, page, spread)));
   }
 
   @Override
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessage(Replied.class, this::onReplied)
-        .onMessage(Begin.class, message -> follow())
-        .onMessage(Restart.class, message -> onRestart())
-        .onMessage(Slow.class, message -> onSlow())
-        .onMessage(Late.class, message -> end(round.outcomeAtDeadline()))
+        .onMessageEquals(Signal.BEGIN, this::follow)
+        .onMessageEquals(Signal.RESTART, this::onRestart)
+        .onMessageEquals(Signal.SLOW, this::onSlow)
+        .onMessageEquals(Signal.LATE, () -> end(round.outcomeAtDeadline()))
         .onSignal(PostStop.class, signal -> onStop())
         .build();
   }
@@ -157,7 +135,7 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
     // In a strong bucket, hedge only once. Only the leader can list a range, so a hedged request to
     // a follower fails and restarts the page.
     if (ledOnly) {
-      timers.cancel(Slow.INSTANCE);
+      timers.cancel(Signal.SLOW);
     }
     return round.hedge() ? follow() : this;
   }
@@ -177,13 +155,58 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
    */
   private Behavior<Command> pause() {
     open.closeAll();
-    timers.startSingleTimer(Restart.INSTANCE, RESTART_DELAY);
+    timers.startSingleTimer(Signal.RESTART, RESTART_DELAY);
     return this;
   }
 
   private Behavior<Command> onRestart() {
-    round = rounds.get();
+    round = newRound();
     return follow();
+  }
+
+  private ListingRound newRound() {
+    return new ListingRound(
+        new ListingRound.Plan(request.from(), request.limit(), request.maxBytes()),
+        ledOnly ? leadersFirst(Objects.requireNonNull(request.bucket())) : owners(request.r()),
+        request::keyOf);
+  }
+
+  /**
+   * Returns the owners of each range for a strong bucket, with the last known leader first. One
+   * response is required for each range that can hold keys of the bucket, and no response for any
+   * other range.
+   */
+  private List<RangeOwners> leadersFirst(String bucket) {
+    List<Route> all = setup.routes().get();
+    Set<Integer> its = Set.copyOf(spread.rangesOf(bucket, all.size()));
+    return all.stream()
+        .map(
+            route ->
+                RangeOwners.of(
+                    route,
+                    Comparator.comparing(
+                        owner -> !owner.equals(setup.leaders().apply(route.range()))),
+                    its.contains(route.range()) ? 1 : 0))
+        .toList();
+  }
+
+  /**
+   * Returns the owners of each range for an eventual bucket, least stale first. Ties go to this
+   * node, and then to its region.
+   */
+  private List<RangeOwners> owners(ConsistencyLevel r) {
+    Map<NodeId, Long> lacks = setup.lacking().get();
+    Comparator<NodeId> order =
+        Comparator.comparing((NodeId owner) -> lacks.getOrDefault(owner, 0L))
+            .thenComparing(owner -> !owner.equals(shared.self()));
+    return setup.routes().get().stream()
+        .map(
+            route ->
+                RangeOwners.of(
+                    route,
+                    order.thenComparing(route.remote()::contains),
+                    r.of(route.owners().size())))
+        .toList();
   }
 
   private void ask(ListingRound.RowRequest ask) {
@@ -213,7 +236,7 @@ final class PageCoordinator extends AbstractBehavior<PageCoordinator.Command> {
     timers.cancelAll();
     hasResponded = true;
     if (outcome instanceof ListOutcome.Page page && !round.disputed().isEmpty()) {
-      new DisputedKeys(request, submit, this::left, shared.clock().millis())
+      new DisputedKeys(request, setup.submit(), this::left, shared.clock().millis())
           .resolve(page, round.disputed())
           .thenAccept(replyTo::tell);
     } else {

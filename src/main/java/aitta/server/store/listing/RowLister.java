@@ -109,10 +109,8 @@ public final class RowLister extends AbstractBehavior<RowLister.Command> {
 
   private Behavior<Command> onJob(Job job) {
     if (jobs >= WORKERS + MAX_WAITING) {
-      job.read()
-          .replyTo()
-          .tell(
-              refused(job, Reason.OVERLOADED, "too many listing requests are queued on this node"));
+      String why = "too many listing requests are queued on this node";
+      job.read().replyTo().tell(refused(job, Reason.OVERLOADED, why));
     } else {
       jobs++;
       workers.tell(job);

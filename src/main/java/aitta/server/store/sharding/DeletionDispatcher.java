@@ -14,6 +14,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides where each deletion by prefix that this node accepts will run. The dispatcher offers the
@@ -143,47 +144,41 @@ public final class DeletionDispatcher extends AbstractBehavior<DeletionDispatche
 
   private Behavior<Command> onEntityResponse(BulkDeletion.Response response) {
     if (response instanceof BulkDeletion.Ready ready) {
-      takeOffer(ready.id())
-          .ifPresent(
-              start -> {
-                ready.entity().tell(BulkDeletion.Run.INSTANCE);
-                started(start.job().sharded(), start);
-              });
+      Start start = takeOffer(ready.id());
+      if (start != null) {
+        ready.entity().tell(BulkDeletion.Run.INSTANCE);
+        started(start.job().sharded(), start);
+      }
     }
     return response instanceof BulkDeletion.Progress progress ? onReport(progress.report()) : this;
   }
 
   private Behavior<Command> onEntityTimedOut(String entityId) {
-    takeOffer(entityId)
-        .ifPresent(
-            start -> {
-              DeletionJob job = start.job();
-              getContext()
-                  .getLog()
-                  .info(
-                      "deletion {} runs on this node because its entity cannot be reached",
-                      job.id());
-              getContext()
-                  .watchWith(
-                      getContext().spawnAnonymous(DeletionRunner.create(job, store, runnerReports)),
-                      new RunnerStopped(job.id()));
-              started(job, start);
-            });
+    Start start = takeOffer(entityId);
+    if (start != null) {
+      DeletionJob job = start.job();
+      getContext()
+          .getLog()
+          .info("deletion {} runs on this node because its entity cannot be reached", job.id());
+      var runner = getContext().spawnAnonymous(DeletionRunner.create(job, store, runnerReports));
+      getContext().watchWith(runner, new RunnerStopped(job.id()));
+      started(job, start);
+    }
     return this;
   }
 
   /**
    * Removes and returns the pending start request of a job. If its deadline has passed, the request
-   * is refused instead and the result is empty. Later calls for the same job return an empty
-   * result, so a job starts at most once.
+   * is refused instead and the result is null. Later calls for the same job return null, so a job
+   * starts at most once.
    */
-  private Optional<Start> takeOffer(String entityId) {
+  private @Nullable Start takeOffer(String entityId) {
     Start start = offered.remove(entityId);
     if (start != null && store.nanos().getAsLong() - start.deadlineNanos() > 0) {
       start.replyTo().tell(Refused.TOO_LATE);
-      return Optional.empty();
+      return null;
     }
-    return Optional.ofNullable(start);
+    return start;
   }
 
   private void started(DeletionJob job, Start start) {
@@ -217,13 +212,9 @@ public final class DeletionDispatcher extends AbstractBehavior<DeletionDispatche
   }
 
   private Behavior<Command> onFind(Find find) {
-    find.replyTo()
-        .tell(
-            Optional.ofNullable(jobs.get(find.id()))
-                .map(
-                    job ->
-                        new Found(
-                            job.report(), DeletionJob.isFinished(job.report()) || isRunning(job))));
+    Received job = jobs.get(find.id());
+    boolean isCurrent = job != null && (DeletionJob.isFinished(job.report()) || isRunning(job));
+    find.replyTo().tell(Optional.ofNullable(job).map(one -> new Found(one.report(), isCurrent)));
     return this;
   }
 

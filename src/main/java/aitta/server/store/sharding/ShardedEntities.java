@@ -5,6 +5,8 @@ import aitta.core.ring.Owners;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.support.concurrent.Supervision;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -74,10 +76,7 @@ public final class ShardedEntities {
     sharding = extension;
 
     keepStewardsAlive();
-    Duration interval =
-        intervals.comparison().compareTo(MAX_KEEP_ALIVE_INTERVAL) < 0
-            ? intervals.comparison()
-            : MAX_KEEP_ALIVE_INTERVAL;
+    Duration interval = Collections.min(List.of(intervals.comparison(), MAX_KEEP_ALIVE_INTERVAL));
     Supervision.every(system, interval, this::keepStewardsAlive);
   }
 

@@ -20,7 +20,6 @@ import aitta.server.strong.replica.RaftReplica.TermAndVoteRecorded;
 import aitta.server.strong.table.RaftFormat;
 import aitta.server.support.serialization.ManifestSerializer;
 import aitta.server.support.serialization.RopeSerializer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -151,11 +150,6 @@ public final class RaftEventSerializer extends ManifestSerializer implements Rop
   }
 
   private static <T> List<T> readList(Input in, Function<Input, T> read) {
-    int count = in.getCount(1);
-    List<T> items = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      items.add(read.apply(in));
-    }
-    return items;
+    return in.getList(1, () -> read.apply(in));
   }
 }

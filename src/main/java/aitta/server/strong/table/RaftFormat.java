@@ -12,7 +12,6 @@ import aitta.core.raft.Message;
 import aitta.core.raft.Message.Holdings;
 import aitta.core.raft.Position;
 import aitta.core.raft.Promise;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -212,11 +211,7 @@ public final class RaftFormat {
 
   private static Message.Append readAppend(Input in) {
     Position before = readPosition(in);
-    int count = in.getCount(3);
-    List<Entry> entries = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      entries.add(readEntry(in));
-    }
+    List<Entry> entries = in.getList(3, () -> readEntry(in));
     return new Message.Append(before, entries, in.getVarint(), in.getVarint());
   }
 }

@@ -139,11 +139,7 @@ public record SnapshotChunk(Position at, List<Row> rows, byte[] next) {
     Input in = new Input(bytes);
     Position at = RaftFormat.readPosition(new Input(in.getBytes()));
     byte[] next = in.getBytes();
-    int count = in.getCount(2);
-    List<Row> rows = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      rows.add(new Row(in.getBytes(), in.getBytes()));
-    }
+    List<Row> rows = in.getList(2, () -> new Row(in.getBytes(), in.getBytes()));
     return new SnapshotChunk(at, rows, next);
   }
 }

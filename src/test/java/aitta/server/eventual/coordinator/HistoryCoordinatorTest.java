@@ -88,7 +88,7 @@ class HistoryCoordinatorTest {
     assertThat(valuesOf(written))
         .containsExactlyElementsOf(value == null ? List.of() : List.of(value));
     cluster.owners.forEach(owner -> assertThat(storedAt(owner.value())).isEqualTo(written));
-    assertThat(cluster.node("d").shared.statistics().fallbacks()).isZero();
+    assertThat(cluster.node("d").shared.statistics().fallbacks().sum()).isZero();
   }
 
   @Test
@@ -159,7 +159,7 @@ class HistoryCoordinatorTest {
     digests.forEach(d.coordinators::tell);
 
     assertThat(cluster.get(outcome)).isInstanceOf(Outcome.WriteDone.class);
-    assertThat(d.shared.statistics().forwards()).isOne();
+    assertThat(d.shared.statistics().forwards().sum()).isOne();
     cluster.network.lose();
   }
 }

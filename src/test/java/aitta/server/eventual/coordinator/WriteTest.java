@@ -439,7 +439,7 @@ class WriteTest {
     cluster.pass(Duration.ofMillis(100));
     cluster.network.release();
     done(cluster.get(outcome));
-    assertThat(d.shared.statistics().forwards()).isEqualTo(2);
+    assertThat(d.shared.statistics().forwards().sum()).isEqualTo(2);
   }
 
   @Test

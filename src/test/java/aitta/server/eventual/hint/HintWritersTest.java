@@ -26,9 +26,8 @@ class HintWritersTest {
   @Test
   void fallbackNodeKeepsItsVersionVectorIdForAKeyWhileItHoldsTheKeysHints() {
     Siblings one = assign(FIRST, 1, Siblings.EMPTY);
-    assertThat(hints.writers().of(KEY, one, SECOND)).isEqualTo(FIRST);
-    assertThat(hints.writers().of(Key.of("bucket", "other"), Siblings.EMPTY, SECOND))
-        .isEqualTo(SECOND);
+    assertThat(hints.writerOf(KEY, one, SECOND)).isEqualTo(FIRST);
+    assertThat(hints.writerOf(Key.of("bucket", "other"), Siblings.EMPTY, SECOND)).isEqualTo(SECOND);
   }
 
   @Test
@@ -37,7 +36,7 @@ class HintWritersTest {
     store(FOR_A, one, 10);
     store(FOR_B, one, 10);
     deliver(FOR_A, one);
-    assertThat(hints.writers().of(KEY, one, SECOND)).isEqualTo(SECOND);
+    assertThat(hints.writerOf(KEY, one, SECOND)).isEqualTo(SECOND);
   }
 
   /**
@@ -48,13 +47,13 @@ class HintWritersTest {
   void fallbackNodeUsesANewVersionVectorIdIfItsHintsLackItsEarlierWrites() {
     Siblings one = assign(FIRST, 1, Siblings.EMPTY);
     assign(FIRST, 2, one);
-    assertThat(hints.writers().of(KEY, Siblings.EMPTY, SECOND)).isEqualTo(SECOND);
-    assertThat(hints.writers().of(KEY, one, SECOND)).isEqualTo(SECOND);
+    assertThat(hints.writerOf(KEY, Siblings.EMPTY, SECOND)).isEqualTo(SECOND);
+    assertThat(hints.writerOf(KEY, one, SECOND)).isEqualTo(SECOND);
   }
 
   private Siblings assign(long writer, long counter, Siblings current) {
-    assertThat(hints.writers().of(KEY, current, writer)).isEqualTo(writer);
-    hints.writers().assigned(KEY, new Dot(writer, counter));
+    assertThat(hints.writerOf(KEY, current, writer)).isEqualTo(writer);
+    hints.assigned(KEY, new Dot(writer, counter));
     return Writes.plus(current, writer, counter, "value " + counter);
   }
 

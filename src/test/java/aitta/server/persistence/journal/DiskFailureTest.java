@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.apache.pekko.Done;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,7 +75,7 @@ class DiskFailureTest {
       journal.awaitSpare();
       int all = disk.permits.drainPermits();
       int forces = disk.forces.get();
-      CompletableFuture<Void> lost = journal.writeLater(OpenJournal.events("a", 2, 2, "lost"));
+      CompletableFuture<Done> lost = journal.writeLater(OpenJournal.events("a", 2, 2, "lost"));
       await().until(disk.permits::hasQueuedThreads);
       byte[] withLost = Files.readAllBytes(new JournalFiles(dir).segment(1));
       assertThat(new String(withLost, StandardCharsets.ISO_8859_1)).contains("lost");
@@ -103,13 +104,13 @@ class DiskFailureTest {
     try (OpenJournal journal = OpenJournal.in(dir, disk)) {
       journal.write("a", 1, "one");
       int all = disk.permits.drainPermits();
-      CompletableFuture<Void> first = journal.writeLater(OpenJournal.events("a", 2, 2, "x"));
+      CompletableFuture<Done> first = journal.writeLater(OpenJournal.events("a", 2, 2, "x"));
       await().until(() -> journal.store.statistics().queued() == 0);
-      CompletableFuture<Void> second = journal.writeLater(OpenJournal.events("b", 1, 1, "x"));
-      CompletableFuture<Void> third = journal.writeLater(OpenJournal.events("c", 1, 1, "x"));
+      CompletableFuture<Done> second = journal.writeLater(OpenJournal.events("b", 1, 1, "x"));
+      CompletableFuture<Done> third = journal.writeLater(OpenJournal.events("c", 1, 1, "x"));
       disk.forceFailure = BROKEN;
       disk.permits.release(all);
-      for (CompletableFuture<Void> each : List.of(first, second, third)) {
+      for (CompletableFuture<Done> each : List.of(first, second, third)) {
         assertThatThrownBy(() -> OpenJournal.await(each)).hasMessageContaining("check the disk");
       }
       disk.forceFailure = null;

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.Done;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,9 +46,9 @@ class JournalStoreTest {
       journal.write("a", 1, "opens a segment");
       journal.awaitSpare();
       int all = disk.permits.drainPermits();
-      CompletableFuture<Void> first = journal.writeLater(OpenJournal.events("a", 2, 2, "x"));
+      CompletableFuture<Done> first = journal.writeLater(OpenJournal.events("a", 2, 2, "x"));
       await().until(() -> journal.store.statistics().queued() == 0);
-      List<CompletableFuture<Void>> waiting = new ArrayList<>();
+      List<CompletableFuture<Done>> waiting = new ArrayList<>();
       for (int i = 0; i < 100; i++) {
         waiting.add(journal.writeLater(OpenJournal.events("id-" + i, 1, 1, "y")));
       }
@@ -67,7 +68,7 @@ class JournalStoreTest {
     try (OpenJournal journal = OpenJournal.in(dir, disk)) {
       journal.write("a", 1, "one");
       int all = disk.permits.drainPermits();
-      CompletableFuture<Void> second = journal.writeLater(OpenJournal.events("a", 2, 2, "two"));
+      CompletableFuture<Done> second = journal.writeLater(OpenJournal.events("a", 2, 2, "two"));
       await().until(() -> journal.store.statistics().queued() == 0);
       assertThat(second).isNotDone();
       assertThat(journal.replay("a")).containsExactly("1=one");
@@ -83,8 +84,8 @@ class JournalStoreTest {
     try (OpenJournal journal = OpenJournal.in(dir, disk)) {
       journal.write("a", 1, "one");
       int all = disk.permits.drainPermits();
-      CompletableFuture<Void> second = journal.writeLater(OpenJournal.events("a", 2, 2, "two"));
-      CompletableFuture<Void> barrier = journal.barrier();
+      CompletableFuture<Done> second = journal.writeLater(OpenJournal.events("a", 2, 2, "two"));
+      CompletableFuture<Done> barrier = journal.barrier();
       await()
           .until(() -> journal.store.statistics().queued() <= 1 && disk.permits.hasQueuedThreads());
       assertThat(barrier).isNotDone();
@@ -111,7 +112,7 @@ class JournalStoreTest {
       assertThatThrownBy(() -> journal.writeLater(OpenJournal.events("c", 1, 1, large)))
           .hasMessageContaining("max-queued-size = 1000");
       journal.writeLater(OpenJournal.events("d", 1, 1, "small"));
-      CompletableFuture<Void> last = journal.writeLater(OpenJournal.events("e", 1, 1, "small"));
+      CompletableFuture<Done> last = journal.writeLater(OpenJournal.events("e", 1, 1, "small"));
       assertThatThrownBy(() -> journal.writeLater(OpenJournal.events("f", 1, 1, "small")))
           .hasMessageContaining("max-queued-writes = 3");
       disk.permits.release(all);
@@ -127,7 +128,7 @@ class JournalStoreTest {
     JournalPluginSettings settings = OpenJournal.settings(dir, 1 << 20);
     try (OpenJournal journal = new OpenJournal(settings, new FileDisk())) {
       for (int round = 1; round <= 3; round++) {
-        List<CompletableFuture<Void>> waiting = new ArrayList<>();
+        List<CompletableFuture<Done>> waiting = new ArrayList<>();
         for (int i = 0; i < ids; i++) {
           waiting.add(
               journal.writeLater(OpenJournal.events("id-" + i, round, round, i + "." + round)));
@@ -202,7 +203,7 @@ class JournalStoreTest {
   @Test
   void closeCompletesQueuedWrites() {
     OpenJournal journal = OpenJournal.in(dir);
-    List<CompletableFuture<Void>> waiting = new ArrayList<>();
+    List<CompletableFuture<Done>> waiting = new ArrayList<>();
     for (int i = 1; i <= 500; i++) {
       waiting.add(journal.writeLater(OpenJournal.events("a", i, i, "x")));
     }

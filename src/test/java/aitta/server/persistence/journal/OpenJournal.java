@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.apache.pekko.Done;
 import org.awaitility.Awaitility;
 
 /** Wraps an open {@link JournalStore} with short methods for tests. */
@@ -58,27 +59,15 @@ final class OpenJournal implements AutoCloseable {
     Awaitility.await().until(() -> store.statistics().spares() == 1);
   }
 
-  private record FutureOutcome(CompletableFuture<Void> future) implements Submission.Outcome {
-    @Override
-    public void done() {
-      future.complete(null);
-    }
-
-    @Override
-    public void failed(JournalException why) {
-      future.completeExceptionally(why);
-    }
-  }
-
   static Submission.Events events(String id, long first, long last, String text) {
     byte[] body = text.getBytes(UTF_8);
     int count = (int) (last - first + 1);
     return Submission.Events.of(id, count, first, last, Rope.of(body));
   }
 
-  CompletableFuture<Void> writeLater(Submission.Events... records) {
-    CompletableFuture<Void> future = new CompletableFuture<>();
-    store.submit(new Submission.Write(List.of(records), false, false, new FutureOutcome(future)));
+  CompletableFuture<Done> writeLater(Submission.Events... records) {
+    CompletableFuture<Done> future = new CompletableFuture<>();
+    store.submit(new Submission.Write(List.of(records), false, false, future));
     return future;
   }
 
@@ -88,26 +77,26 @@ final class OpenJournal implements AutoCloseable {
   }
 
   void delete(String id, long toSeqNr) {
-    CompletableFuture<Void> future = new CompletableFuture<>();
-    store.submit(new Submission.Delete(id, toSeqNr, new FutureOutcome(future)));
+    CompletableFuture<Done> future = new CompletableFuture<>();
+    store.submit(new Submission.Delete(id, toSeqNr, future));
     await(future);
   }
 
   void shrink() {
-    CompletableFuture<Void> future = new CompletableFuture<>();
-    store.submit(new Submission.Shrink(new FutureOutcome(future)));
+    CompletableFuture<Done> future = new CompletableFuture<>();
+    store.submit(new Submission.Shrink(future));
     await(future);
   }
 
   /** Returns a future that completes after all earlier submissions have completed. */
-  CompletableFuture<Void> barrier() {
-    CompletableFuture<Void> future = new CompletableFuture<>();
-    store.submit(new Submission.Barrier(new FutureOutcome(future)));
+  CompletableFuture<Done> barrier() {
+    CompletableFuture<Done> future = new CompletableFuture<>();
+    store.submit(new Submission.Barrier(future));
     return future;
   }
 
   /** Waits for the future. If the write failed, throws its {@link JournalException} directly. */
-  static void await(CompletableFuture<Void> future) {
+  static void await(CompletableFuture<Done> future) {
     try {
       future.orTimeout(TestLimits.WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
     } catch (CompletionException e) {

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import org.apache.pekko.Done;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,7 +87,7 @@ class RandomDamageTest {
   private void writeHistory(RandomGenerator random) {
     for (int start = 0; start < 3; start++) {
       try (OpenJournal journal = OpenJournal.in(dir)) {
-        List<CompletableFuture<Void>> together = new ArrayList<>();
+        List<CompletableFuture<Done>> together = new ArrayList<>();
         for (int i = 0; i < 120; i++) {
           String id = "id-" + random.nextInt(IDS);
           if (random.nextInt(15) == 0) {
@@ -104,7 +105,7 @@ class RandomDamageTest {
     }
   }
 
-  private CompletableFuture<Void> writeOne(OpenJournal journal, String id, RandomGenerator random) {
+  private CompletableFuture<Done> writeOne(OpenJournal journal, String id, RandomGenerator random) {
     long first = highest.getOrDefault(id, 0L) + 1 + (random.nextInt(10) == 0 ? 3 : 0);
     long last = first + random.nextInt(3);
     String text = "t".repeat(random.nextInt(2000)) + "of " + id + " number " + last;

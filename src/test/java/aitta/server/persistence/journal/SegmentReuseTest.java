@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.Done;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,7 +28,7 @@ class SegmentReuseTest {
    */
   private static long fill(OpenJournal journal, String id, long from, int segments) {
     long last = from + (long) segments * OpenJournal.SEGMENT_BYTES / 1100 - 1;
-    List<CompletableFuture<Void>> together = new ArrayList<>();
+    List<CompletableFuture<Done>> together = new ArrayList<>();
     for (long seqNr = from; seqNr <= last; seqNr++) {
       together.add(journal.writeLater(OpenJournal.events(id, seqNr, seqNr, TEXT)));
       if (together.size() == 8 || seqNr == last) {

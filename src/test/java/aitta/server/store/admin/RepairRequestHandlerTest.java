@@ -33,7 +33,7 @@ class RepairRequestHandlerTest {
     RangeMessage.Compare compare = new RangeMessage.Compare(1, 3, ReplicaStatus.NONE, 0);
     TestInbox<PeerMessage.PeerResponse> responses = TestInbox.create();
 
-    ring = DeparturePlan.removed(ring, B);
+    ring = ring.withoutMember(B);
     assertThat(handler.handle(B, compare, responses.getRef())).isFalse();
 
     ring = DeparturePlan.removedByForce(ring, B);

@@ -165,9 +165,9 @@ class FeedsTest {
       }
       assertThat(received).containsExactly("k" + i);
     }
-    assertThat(statistics.deliveredCount()).isEqualTo(20);
+    assertThat(statistics.delivered().sum()).isEqualTo(20);
     feed.close();
-    time.advanceUntil(() -> statistics.openCount() == 0);
+    time.advanceUntil(() -> statistics.open().get() == 0);
   }
 
   @Test
@@ -195,7 +195,7 @@ class FeedsTest {
     Feed feed = feed(open(FeedPosition.NOW, Duration.ofSeconds(1)));
     assertThat(next(feed).isLast()).isFalse();
     assertThat(next(feed).isLast()).isTrue();
-    time.advanceUntil(() -> statistics.openCount() == 0);
+    time.advanceUntil(() -> statistics.open().get() == 0);
   }
 
   @Test
@@ -221,7 +221,7 @@ class FeedsTest {
     refusal = PeerMessage.Reason.NOT_OWNER;
     write("k");
     assertThatThrownBy(() -> next(feed)).hasCauseInstanceOf(Feed.CutException.class);
-    assertThat(statistics.cutCount()).isEqualTo(1);
+    assertThat(statistics.cut().sum()).isEqualTo(1);
   }
 
   @Test

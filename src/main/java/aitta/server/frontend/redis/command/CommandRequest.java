@@ -2,7 +2,6 @@ package aitta.server.frontend.redis.command;
 
 import aitta.core.codec.Input;
 import aitta.core.codec.Output;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -135,19 +134,8 @@ public record CommandRequest(
     int maxValueBytes = (int) in.getVarint();
     long maxBytes = in.getVarint();
     boolean isTransaction = in.getByte() == 1;
-    List<Watched> watched = new ArrayList<>();
-    for (int i = in.getCount(2); i > 0; i--) {
-      watched.add(new Watched(in.getBytes(), in.getVarint()));
-    }
-    List<List<byte[]>> commands = new ArrayList<>();
-    for (int i = in.getCount(2); i > 0; i--) {
-      int size = in.getCount(1);
-      List<byte[]> command = new ArrayList<>(size);
-      for (int j = 0; j < size; j++) {
-        command.add(in.getBytes());
-      }
-      commands.add(command);
-    }
+    List<Watched> watched = in.getList(2, () -> new Watched(in.getBytes(), in.getVarint()));
+    List<List<byte[]>> commands = in.getList(2, () -> in.getList(1, in::getBytes));
     return new CommandRequest(
         protocol,
         ttlMillis,

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Scans a journal directory at startup to find the segments in use, the position of each record,
@@ -96,32 +95,12 @@ public final class Recovery {
    */
   private Optional<Map<Long, Integer>> segmentsListedIn(long newest) throws IOException {
     Path path = files.segment(newest);
-    try {
-      Optional<SegmentReader> found = SegmentReader.open(disk, path, newest);
-      return found.isEmpty() ? Optional.empty() : segmentsListedIn(found.get());
-    } catch (IOException e) {
-      throw withFileName(path, e);
-    }
-  }
-
-  private static Optional<Map<Long, Integer>> segmentsListedIn(SegmentReader newest)
-      throws IOException {
-    try (SegmentReader reader = newest) {
-      return reader
-          .bodyAt(SegmentHeader.FIRST_RECORD, RecordType.SEGMENTS)
-          .map(
-              body ->
-                  SegmentHead.readSegments(body).stream()
-                      .collect(
-                          Collectors.toMap(Segments.Extent::generation, Segments.Extent::end)));
-    }
-  }
-
-  private void scan(long generation, int end) throws IOException {
-    Path path = files.segment(generation);
-    findings.enter(path, generation);
-    try {
-      scan(path, generation, end);
+    try (SegmentReader reader = SegmentReader.open(disk, path, newest).orElse(null)) {
+      return reader == null
+          ? Optional.empty()
+          : reader
+              .bodyAt(SegmentHeader.FIRST_RECORD, RecordType.SEGMENTS)
+              .map(SegmentHead::readSegments);
     } catch (IOException e) {
       throw withFileName(path, e);
     }
@@ -132,7 +111,9 @@ public final class Recovery {
     return new IOException(path + ": " + e.getMessage(), e);
   }
 
-  private void scan(Path path, long generation, int end) throws IOException {
+  private void scan(long generation, int end) throws IOException {
+    Path path = files.segment(generation);
+    findings.enter(path, generation);
     try (Disk.Handle file = end == UNKNOWN_END ? disk.write(path) : disk.read(path)) {
       Optional<SegmentHeader> header = SegmentHeader.read(file, path);
       segments.add(generation);
@@ -149,6 +130,8 @@ public final class Recovery {
       }
       segments.grow(generation, found);
       segments.seal(generation);
+    } catch (IOException e) {
+      throw withFileName(path, e);
     }
   }
 }

@@ -4,9 +4,11 @@ import aitta.server.persistence.journal.segment.RecordType;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
-import java.util.Iterator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
@@ -34,13 +36,14 @@ public final class SegmentHead {
     return body.array();
   }
 
-  static List<Segments.Extent> readSegments(byte[] bytes) {
+  /** Returns the end offsets by segment number. */
+  static Map<Long, Integer> readSegments(byte[] bytes) {
     ByteBuffer body = ByteBuffer.wrap(bytes);
-    List<Segments.Extent> extents = new ArrayList<>();
+    Map<Long, Integer> ends = new HashMap<>();
     while (body.hasRemaining()) {
-      extents.add(new Segments.Extent(body.getLong(), body.getInt()));
+      ends.put(body.getLong(), body.getInt());
     }
-    return extents;
+    return ends;
   }
 
   /**
@@ -70,10 +73,9 @@ public final class SegmentHead {
   public static List<byte[]> marks(Collection<IdIndex> ids) {
     List<byte[]> bodies = new ArrayList<>();
     ByteBuffer body = ByteBuffer.allocate(CHUNK_BYTES);
-    for (Iterator<IdIndex> each = ids.iterator(); each.hasNext(); ) {
-      IdIndex id = each.next();
+    for (IdIndex id : ids) {
       if (body.remaining() < MARK_BYTES + id.idBytes().length) {
-        bodies.add(filled(body));
+        bodies.add(Arrays.copyOf(body.array(), body.position()));
         body.clear();
       }
       IdIndex.Marks marks = id.marks();
@@ -81,7 +83,7 @@ public final class SegmentHead {
       body.putLong(marks.highest()).putLong(marks.deletedTo());
     }
     if (body.position() > 0) {
-      bodies.add(filled(body));
+      bodies.add(Arrays.copyOf(body.array(), body.position()));
     }
     return bodies;
   }
@@ -95,11 +97,5 @@ public final class SegmentHead {
           new String(id, StandardCharsets.UTF_8),
           new IdIndex.Marks(body.getLong(), body.getLong()));
     }
-  }
-
-  private static byte[] filled(ByteBuffer body) {
-    byte[] bytes = new byte[body.position()];
-    body.get(0, bytes);
-    return bytes;
   }
 }

@@ -53,14 +53,9 @@ public final class Segments {
 
   /** Returns the numbers of the sealed segments whose records are all deleted. */
   public synchronized List<Long> droppable() {
-    List<Long> found = new ArrayList<>();
-    entries.forEach(
-        (generation, entry) -> {
-          if (entry.sealed && entry.liveRecords == 0) {
-            found.add(generation);
-          }
-        });
-    return found;
+    return entries.keySet().stream()
+        .filter(generation -> entry(generation).sealed && entry(generation).liveRecords == 0)
+        .toList();
   }
 
   public synchronized void drop(List<Long> generations) {

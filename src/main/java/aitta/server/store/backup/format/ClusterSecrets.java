@@ -2,7 +2,6 @@ package aitta.server.store.backup.format;
 
 import aitta.core.codec.Input;
 import aitta.core.codec.Output;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -37,10 +36,7 @@ public record ClusterSecrets(List<byte[]> secrets, byte[] settings) {
 
   public static ClusterSecrets decode(byte[] bytes) {
     Input in = ChecksummedBytes.open(bytes, FORMAT);
-    List<byte[]> secrets = new ArrayList<>();
-    for (int left = in.getCount(17); left > 0; left--) {
-      secrets.add(in.getBytes());
-    }
+    List<byte[]> secrets = in.getList(17, in::getBytes);
     return new ClusterSecrets(secrets, in.getBytes());
   }
 }
