@@ -235,14 +235,11 @@ public final class ReadRound {
    * up.
    */
   private List<NodeId> catchingUp() {
-    List<NodeId> catchingUp = new ArrayList<>();
-    slots.forEach(
-        (node, slot) -> {
-          if (plan.strict() && slot.hasReplied() && slot.catchingUp) {
-            catchingUp.add(node);
-          }
-        });
-    return catchingUp;
+    return nodes(slot -> plan.strict() && slot.hasReplied() && slot.catchingUp);
+  }
+
+  private List<NodeId> nodes(Predicate<Slot> matches) {
+    return slots.keySet().stream().filter(node -> matches.test(slots.get(node))).toList();
   }
 
   /**
@@ -344,14 +341,7 @@ public final class ReadRound {
     if (!allCaughtUp && !merged(false).includes(merged)) {
       return List.of();
     }
-    List<NodeId> stale = new ArrayList<>();
     Digest target = merged.digest();
-    for (Map.Entry<NodeId, Slot> entry : slots.entrySet()) {
-      Slot slot = entry.getValue();
-      if (slot.hasReplied() && !slot.fallback && !slot.known().includes(target)) {
-        stale.add(entry.getKey());
-      }
-    }
-    return stale;
+    return nodes(slot -> slot.hasReplied() && !slot.fallback && !slot.known().includes(target));
   }
 }

@@ -27,22 +27,15 @@ public record ConsistencyLevel(int number) {
    * @return empty for any other text
    */
   public static Optional<ConsistencyLevel> parse(String text, int replicas) {
-    switch (text) {
-      case "one":
-        return Optional.of(ONE);
-      case "quorum":
-        return Optional.of(QUORUM);
-      case "all":
-        return Optional.of(ALL);
-      default:
-        if (!text.matches("[1-9][0-9]?")) {
-          return Optional.empty();
-        }
-        int number = Integer.parseInt(text);
-        return number <= Math.min(replicas, MAX_REPLICAS)
-            ? Optional.of(new ConsistencyLevel(number))
-            : Optional.empty();
-    }
+    return switch (text) {
+      case "one" -> Optional.of(ONE);
+      case "quorum" -> Optional.of(QUORUM);
+      case "all" -> Optional.of(ALL);
+      default ->
+          text.matches("[1-9][0-9]?") && Integer.parseInt(text) <= Math.min(replicas, MAX_REPLICAS)
+              ? Optional.of(new ConsistencyLevel(Integer.parseInt(text)))
+              : Optional.empty();
+    };
   }
 
   /**

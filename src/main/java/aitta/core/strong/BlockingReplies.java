@@ -32,12 +32,17 @@ public final class BlockingReplies {
    * @param number the client's sequence number for the request
    */
   public byte @Nullable [] find(long client, long number) {
-    byte[] row = rows.get(Layout.numbered(Layout.WAITERS, client));
+    return find(rows, Layout.numbered(Layout.WAITERS, client), number);
+  }
+
+  /** Returns the reply in the given row, or null unless it has this sequence number. */
+  static byte @Nullable [] find(Transaction rows, byte[] name, long number) {
+    byte[] row = rows.get(name);
     if (row == null) {
       return null;
     }
     Input in = new Input(row);
-    in.getVarint();
+    in.getVarint(); // Skip the expiry time.
     return in.getVarint() == number ? in.getBytes() : null;
   }
 
@@ -57,10 +62,13 @@ public final class BlockingReplies {
 
   /** Stores a reply, which replaces the client's previous one. */
   public void keep(long client, long number, byte[] reply) {
-    byte[] name = Layout.numbered(Layout.WAITERS, client);
+    keep(rows, Layout.numbered(Layout.WAITERS, client), number, reply, KEPT_MILLIS);
+  }
+
+  static void keep(Transaction rows, byte[] name, long number, byte[] reply, long keptMillis) {
     byte[] before = rows.get(name);
     long endBefore = before == null ? 0 : new Input(before).getVarint();
-    long end = keepUntil(rows, name, endBefore, KEPT_MILLIS);
+    long end = keepUntil(rows, name, endBefore, keptMillis);
     Output out = new Output(reply.length + 24);
     rows.put(name, out.putVarint(end).putVarint(number).putBytes(reply).toBytes());
   }

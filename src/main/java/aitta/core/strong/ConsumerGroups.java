@@ -6,11 +6,9 @@ import aitta.core.strong.GroupRecord.Pending;
 import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Rows.Row;
 import aitta.core.strong.row.Scan;
-import aitta.core.version.Version;
 import java.nio.ByteBuffer;
-import java.util.Iterator;
-import java.util.NoSuchElementException;
 import java.util.function.Function;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /** The consumer groups of one stream, and the storage of their {@link GroupRecord rows}. */
@@ -109,7 +107,7 @@ public final class ConsumerGroups {
   }
 
   void put(GroupRecord row) {
-    write(row, store.changed(row.encode(), Version.DEFAULT_TYPE, ""));
+    write(row, store.changed(row.encode()));
   }
 
   void delete(GroupRecord row) {
@@ -154,24 +152,6 @@ public final class ConsumerGroups {
    * rows that follow before it found its end.
    */
   static <T> Iterable<T> limit(long count, Iterable<T> scan) {
-    return () ->
-        new Iterator<>() {
-          private final Iterator<T> rows = scan.iterator();
-          private long left = count;
-
-          @Override
-          public boolean hasNext() {
-            return left > 0 && rows.hasNext();
-          }
-
-          @Override
-          public T next() {
-            if (!hasNext()) {
-              throw new NoSuchElementException();
-            }
-            left--;
-            return rows.next();
-          }
-        };
+    return () -> StreamSupport.stream(scan.spliterator(), false).limit(count).iterator();
   }
 }

@@ -140,8 +140,7 @@ public class Fields {
     long count = owner.count() + (after == null ? 0 : 1) - (before == null ? 0 : 1);
     index(generation, name, before, after, count);
     long bytes = owner.bytes() + size(name, after) - size(name, before);
-    StoredValue last =
-        after != null ? after.withoutContent() : store.changed(NOTHING, Version.DEFAULT_TYPE, "");
+    StoredValue last = after != null ? after.withoutContent() : store.changed(NOTHING);
     store.replace(
         object,
         new StoredObject(key, kind, last, owner.expiresAtMillis(), generation, count, bytes));

@@ -404,6 +404,10 @@ public final class ObjectStore {
         bytes, contentType, contentEncoding, change, rows.lastDot(), time().wallMillis());
   }
 
+  StoredValue changed(byte[] bytes) {
+    return changed(bytes, Version.DEFAULT_TYPE, "");
+  }
+
   /**
    * Gives the value or field that was just written the dot and modification time that it had in a
    * backup. When a field is restored, its enclosing map, set or list keeps its new dot, because a

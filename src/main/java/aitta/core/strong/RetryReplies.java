@@ -91,22 +91,8 @@ public final class RetryReplies {
   }
 
   private byte[] findLong(DedupId dedupId) {
-    byte[] row = rows.get(ownRowOf(dedupId));
-    if (row == null) {
-      return FORGOTTEN;
-    }
-    Input in = new Input(row);
-    in.getVarint(); // Skip the expiry time.
-    return in.getVarint() == dedupId.sequence() ? in.getBytes() : FORGOTTEN;
-  }
-
-  private void keepLong(DedupId dedupId, byte[] reply) {
-    byte[] name = ownRowOf(dedupId);
-    byte[] row = rows.get(name);
-    long endBefore = row == null ? 0 : new Input(row).getVarint();
-    long end = BlockingReplies.keepUntil(rows, name, endBefore, KEPT_MILLIS);
-    Output out = new Output(reply.length + 24);
-    rows.put(name, out.putVarint(end).putVarint(dedupId.sequence()).putBytes(reply).toBytes());
+    byte[] reply = BlockingReplies.find(rows, ownRowOf(dedupId), dedupId.sequence());
+    return reply == null ? FORGOTTEN : reply;
   }
 
   /**
@@ -151,7 +137,7 @@ public final class RetryReplies {
     }
     rows.put(name, out.toBytes());
     if (newReply.length > MAX_SHARED_BYTES && newReply.length <= MAX_STORED_BYTES) {
-      keepLong(dedupId, newReply);
+      BlockingReplies.keep(rows, ownRowOf(dedupId), dedupId.sequence(), newReply, KEPT_MILLIS);
     } else if (wasLong) {
       dropLong(dedupId);
     }

@@ -3,7 +3,6 @@ package aitta.core.strong;
 import aitta.core.model.Key;
 import aitta.core.strong.Fields.Field;
 import aitta.core.strong.row.Layout;
-import aitta.core.version.Version;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -81,7 +80,7 @@ public final class StoredList {
   }
 
   private void add(@Nullable StoredObject object, long first, long position, byte[] element) {
-    StoredValue added = store.changed(element, Version.DEFAULT_TYPE, "");
+    StoredValue added = store.changed(element);
     StoredObject owner =
         object != null
             ? object
@@ -103,7 +102,7 @@ public final class StoredList {
   }
 
   private void put(StoredObject object, long index, byte[] element) {
-    StoredValue value = store.changed(element, Version.DEFAULT_TYPE, "");
+    StoredValue value = store.changed(element);
     store.rows().put(row(object, index), value.encode());
   }
 
@@ -273,16 +272,8 @@ public final class StoredList {
 
   private void change(
       @Nullable StoredObject before, StoredObject owner, long first, long count, long more) {
-    store.replace(
-        before,
-        new StoredObject(
-            key,
-            ObjectType.LIST,
-            store.changed(encoded(first), Version.DEFAULT_TYPE, ""),
-            owner.expiresAtMillis(),
-            owner.generation(),
-            count,
-            owner.bytes() + more));
+    StoredValue head = store.changed(encoded(first));
+    store.replace(before, owner.changed(head, count - owner.count(), more));
   }
 
   private static long first(StoredObject list) {

@@ -43,6 +43,12 @@ public record StoredObject(
     return expiresAtMillis != 0 && expiresAtMillis <= millis;
   }
 
+  /** Returns this collection after a change of its fields, which have grown by these amounts. */
+  StoredObject changed(StoredValue last, long moreFields, long moreBytes) {
+    return new StoredObject(
+        key, kind, last, expiresAtMillis, generation, count + moreFields, bytes + moreBytes);
+  }
+
   byte[] encode() {
     Output out = new Output(value.bytes().length + 80 + 3 * value.contentType().length());
     out.putByte(kind.code()).putVarint(expiresAtMillis);

@@ -9,7 +9,6 @@ import aitta.core.strong.Fields.Field;
 import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Rows.Row;
 import aitta.core.strong.row.Scan;
-import aitta.core.version.Version;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -103,7 +102,7 @@ public final class StreamEntries {
 
   private void put(Entry entry, StreamHead head) {
     StoredObject object = object();
-    StoredValue value = store.changed(Entry.encode(entry.fields()), Version.DEFAULT_TYPE, "");
+    StoredValue value = store.changed(Entry.encode(entry.fields()));
     StoredObject owner = object == null ? newStream(value) : object;
     store.rows().put(row(owner, entry.id()), value.encode());
     change(object, owner, head, 1, entry.bytes());
@@ -118,8 +117,7 @@ public final class StreamEntries {
    */
   public void set(StreamId last, StreamId deleted, long added) {
     StoredObject object = object();
-    StoredObject owner =
-        object == null ? newStream(store.changed(new byte[0], Version.DEFAULT_TYPE, "")) : object;
+    StoredObject owner = object == null ? newStream(store.changed(new byte[0])) : object;
     change(object, owner, new StreamHead(head().first(), last, deleted, added), 0, 0);
   }
 
@@ -302,14 +300,8 @@ public final class StreamEntries {
 
   private StoredObject changed(
       StoredObject owner, StreamHead head, Totals groups, long entries, long bytes) {
-    return new StoredObject(
-        key,
-        ObjectType.STREAM,
-        store.changed(Layout.joined(head.encode(), groups.encode()), Version.DEFAULT_TYPE, ""),
-        owner.expiresAtMillis(),
-        owner.generation(),
-        owner.count() + entries,
-        owner.bytes() + bytes);
+    byte[] value = Layout.joined(head.encode(), groups.encode());
+    return owner.changed(store.changed(value), entries, bytes);
   }
 
   private static byte[] row(StoredObject stream, StreamId id) {

@@ -70,6 +70,11 @@ public sealed interface ClientView {
         : Nothing.INSTANCE;
   }
 
+  /** Returns the versions that the client sees, which are none if the key reads as absent. */
+  default List<Version> versions() {
+    return this instanceof One one ? List.of(one.version()) : List.of();
+  }
+
   /** Returns the entity tag without quotes, or null if the key reads as absent. */
   default @Nullable String currentEtag() {
     if (this instanceof One one) {

@@ -18,6 +18,7 @@ import aitta.server.eventual.replica.RecoveryProtocol;
 import aitta.server.eventual.replica.RecoveryProtocol.Verdict;
 import aitta.server.eventual.replica.ReplicaGuardian;
 import aitta.server.eventual.replica.ReplicaStatistics;
+import aitta.server.eventual.replica.ReplicaStatistics.ReplicaSummary;
 import aitta.server.eventual.replica.TombstoneProtocol;
 import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.persistence.state.table.Holes;
@@ -111,7 +112,7 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
 
   /** Returns the refusal of a request that arrives while {@link #storage} is stalled. */
   public static PeerMessage.Refused stalled(PeerMessage.PeerRequest request) {
-    return new PeerMessage.Refused(request.id(), PeerMessage.Reason.OVERLOADED, STALLED);
+    return request.refusal(PeerMessage.Reason.OVERLOADED, STALLED);
   }
 
   private boolean tell(int range, ReplicaGuardian.Command command) {
@@ -129,7 +130,7 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
             && ofReplica.epoch() < replicaSet.epoch();
     return isOld
         ? new OwnerMessage.NewerReplicaSet(request.id(), replicaSet)
-        : new PeerMessage.Refused(request.id(), PeerMessage.Reason.NOT_OWNER, noReplicaOf(range));
+        : request.refusal(PeerMessage.Reason.NOT_OWNER, noReplicaOf(range));
   }
 
   private String noReplicaOf(int range) {
@@ -140,16 +141,11 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
 
   @Override
   public ReplicaStatus ownReplica(int range) {
-    return statistics
-        .of(range)
-        .filter(
-            replica ->
-                replica.recovery()
-                    // A restarted replica reports no sequence number until the other owners have
-                    // confirmed that it lost no writes. Otherwise, its new writes could hide the
-                    // loss.
-                    != RecoveryState.UNVERIFIED)
-        .map(ReplicaStatistics.ReplicaSummary::status)
+    // A restarted replica reports no sequence number until the other owners have confirmed that it
+    // lost no writes. Otherwise, its new writes could hide the loss.
+    return of(range)
+        .filter(replica -> replica.recovery() != RecoveryState.UNVERIFIED)
+        .map(ReplicaSummary::status)
         .orElse(ReplicaStatus.NONE);
   }
 
@@ -164,10 +160,7 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
 
   @Override
   public boolean isCaughtUp(int range) {
-    return statistics
-        .of(range)
-        .filter(replica -> replica.recovery() == RecoveryState.CAUGHT_UP)
-        .isPresent();
+    return statistics.of(range).filter(ReplicaSummary::isCaughtUp).isPresent();
   }
 
   @Override
@@ -197,7 +190,7 @@ public final class ReplicaRouter implements VersionAssigner, LocalReplicas {
   }
 
   @Override
-  public Optional<ReplicaStatistics.ReplicaSummary> of(int range) {
+  public Optional<ReplicaSummary> of(int range) {
     return statistics.of(range);
   }
 

@@ -230,12 +230,12 @@ final class NodeScrapeBuilder extends ScrapeBuilder {
         "Hints delivered to their target",
         "target",
         hints.deliveredCounts());
-    counter("aitta_hint_kept", "Hints stored for unreachable owners", hints.storedCount());
-    counter("aitta_hint_refused", "Hints refused because there is no room", hints.refusedCount());
+    counter("aitta_hint_kept", "Hints stored for unreachable owners", hints.stored().sum());
+    counter("aitta_hint_refused", "Hints refused because there is no room", hints.refused().sum());
     counter(
         "aitta_hint_left_to_repair",
         "Hints dropped because they were too old; anti-entropy repairs their keys",
-        hints.expiredCount());
+        hints.expired().sum());
     gauge(
         "aitta_hint_damaged_places", "Corrupt regions in the stored hints", hints.damagedPlaces());
     gauge("aitta_hint_bytes", "Size of all hints, bytes", hints.bytes());

@@ -76,44 +76,36 @@ public final class PeerRequests implements LocalHandlers {
         || parts.owners.test(request, replyTo)) {
       return;
     }
+    var forReplica =
+        new ReplicaGuardian.HandleReplicaRequest(from, request, deadlineNanos, replyTo);
     if (request instanceof EventualMessage.ReplicaRequest ofReplica) {
       int range = ofReplica.key().range(parts.ranges);
       if (!from.equals(parts.replicas.self())) {
         parts.onRemoteRequest.run();
       }
-      parts.replicas.ask(
-          range, new ReplicaGuardian.HandleReplicaRequest(from, request, deadlineNanos, replyTo));
+      parts.replicas.ask(range, forReplica);
     } else if (request instanceof EventualMessage.Forward forward) {
       parts.coordinators.accept(new CoordinatorActor.Accept(forward, deadlineNanos, replyTo));
     } else if (parts.replicas.storage().isStalled() && shed(request, replyTo)) {
       return;
     } else if (parts.logs.answer(from, request, deadlineNanos, replyTo)) {
       return;
-    } else if (request instanceof RangeMessage.FindHints about) {
-      parts.hints.tell(new HintedHandoff.HandleHintRequest(about, deadlineNanos, replyTo));
-    } else if (request instanceof EventualMessage.HintRequest ofHints) {
-      parts.hints.tell(new HintedHandoff.HandleHintRequest(ofHints, deadlineNanos, replyTo));
+    } else if (request instanceof RangeMessage.FindHints
+        || request instanceof EventualMessage.HintRequest) {
+      parts.hints.tell(new HintedHandoff.HandleHintRequest(request, deadlineNanos, replyTo));
     } else if (request instanceof RangeMessage.ApproveCollection approve
         && parts.isNeededByBackup.test(approve)) {
       replyTo.tell(
-          new PeerMessage.Refused(
-              request.id(),
+          request.refusal(
               PeerMessage.Reason.NOT_CAUGHT_UP,
               "a backup still needs the tombstones of this range"));
     } else if (request instanceof OwnerMessage.OwnershipRequest ofOwners) {
-      int range = ofOwners.range();
-      parts.replicas.ask(
-          range, new ReplicaGuardian.HandleReplicaRequest(from, request, deadlineNanos, replyTo));
+      parts.replicas.ask(ofOwners.range(), forReplica);
     } else if (isRangeTransfer(request) && !from.equals(parts.replicas.self())) {
-      parts.served.respond(
-          () ->
-              parts.replicas.ask(
-                  ((RangeMessage.RangeMaintenanceRequest) request).range(),
-                  new ReplicaGuardian.HandleReplicaRequest(from, request, deadlineNanos, replyTo)));
+      int range = ((RangeMessage.RangeMaintenanceRequest) request).range();
+      parts.served.respond(() -> parts.replicas.ask(range, forReplica));
     } else if (request instanceof RangeMessage.RangeMaintenanceRequest ofRange) {
-      int range = ofRange.range();
-      parts.replicas.ask(
-          range, new ReplicaGuardian.HandleReplicaRequest(from, request, deadlineNanos, replyTo));
+      parts.replicas.ask(ofRange.range(), forReplica);
     } else {
       Objects.requireNonNull(others).answer(from, request, deadlineNanos, replyTo);
     }

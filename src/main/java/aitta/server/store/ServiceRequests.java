@@ -39,7 +39,7 @@ public record ServiceRequests(
       listings.answer(list, deadlineNanos, replyTo);
     } else if (request instanceof ChannelMessage.PubSubRequest) {
       channels.answer(from, request, deadlineNanos, replyTo);
-    } else if (request instanceof FeedMessage.FeedWatchRequest ofFeeds) {
+    } else if (request instanceof FeedMessage.Watch ofFeeds) {
       feeds.answer(from, ofFeeds, replyTo);
     } else if (request instanceof ControlMessage.ControlRequest ask) {
       control.answer(ask, replyTo);

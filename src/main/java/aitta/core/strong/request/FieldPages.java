@@ -5,9 +5,9 @@ import aitta.core.model.Key;
 import aitta.core.request.FieldOrder;
 import aitta.core.request.FieldRange;
 import aitta.core.request.StoredFieldPage;
-import aitta.core.strong.Fields;
 import aitta.core.strong.Fields.Field;
 import aitta.core.strong.ObjectStore;
+import aitta.core.strong.ObjectType;
 import aitta.core.strong.StoredObject;
 import aitta.core.strong.StoredSortedSet;
 import aitta.core.strong.Versions;
@@ -84,13 +84,10 @@ final class FieldPages {
             default -> objects.fields(object.key(), object.kind()).range(name, null, false);
           };
     }
-    if (!Objects.requireNonNull(object.kind().fieldKind()).isField()) {
+    if (object.kind() != ObjectType.SORTED_SET) {
       return List.of();
     }
-    Fields fields = objects.fields(object.key(), object.kind());
-    if (!(fields instanceof StoredSortedSet sortedSet)) {
-      return List.of();
-    }
+    StoredSortedSet sortedSet = objects.sortedSet(object.key());
     return range.order() == FieldOrder.LOWEST
         ? sortedSet.byScore(withFullName(sortedSet, from, true), null, false)
         : sortedSet.byScore(

@@ -37,8 +37,7 @@ public record BulkShedder(HeapPressure heap, BiConsumer<NodeId, PeerMessage.Peer
     if (isWrite) {
       respond.accept(
           envelope.from(),
-          new PeerMessage.Refused(
-              message.id(), PeerMessage.Reason.OVERLOADED, "the Java heap is nearly full"));
+          message.refusal(PeerMessage.Reason.OVERLOADED, "the Java heap is nearly full"));
     }
     return true;
   }

@@ -22,8 +22,7 @@ public final class PeerInbox implements Consumer<Envelope> {
           PeerMessage request = envelope.message();
           if (request.id() != 0 && servesClient(request)) {
             PeerMessage refusal =
-                new PeerMessage.Refused(
-                    request.id(), PeerMessage.Reason.STARTING, "node " + self + " is starting");
+                request.refusal(PeerMessage.Reason.STARTING, "node " + self + " is starting");
             // A start time of 0 keeps this message out of the delay estimate for later ones.
             transport.send(envelope.from(), new Envelope(self, 0, 0, 0, refusal));
           }

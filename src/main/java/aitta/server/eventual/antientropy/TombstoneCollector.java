@@ -12,7 +12,6 @@ import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
 import aitta.server.eventual.replica.ReplicaStatistics.ReplicaSummary;
 import aitta.server.eventual.replica.TombstoneProtocol;
-import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.support.config.TombstoneSettings;
 import java.time.Duration;
 import java.util.Collection;
@@ -237,7 +236,7 @@ public final class TombstoneCollector extends AbstractBehavior<TombstoneCollecto
   }
 
   private @Nullable ReplicaSummary caughtUpReplica(int range) {
-    return replicas.of(range).filter(c -> c.recovery() == RecoveryState.CAUGHT_UP).orElse(null);
+    return replicas.of(range).filter(ReplicaSummary::isCaughtUp).orElse(null);
   }
 
   private Behavior<Command> onDead(Dead message) {

@@ -95,9 +95,7 @@ public final class CoordinatorActor extends RequestActor {
   }
 
   private Behavior<Command> refuse(Accept message, PeerMessage.Reason reason) {
-    message
-        .replyTo()
-        .tell(new PeerMessage.Refused(message.forward().id(), reason, "node " + shared.self()));
+    message.replyTo().tell(message.forward().refusal(reason, "node " + shared.self()));
     return this;
   }
 }

@@ -40,20 +40,28 @@ public final class HintStatistics {
     return hasReplayed;
   }
 
-  void stored() {
-    stored.increment();
+  /** Counts the writes stored for unreachable owners. */
+  public LongAdder stored() {
+    return stored;
   }
 
-  void refused() {
-    refused.increment();
+  /**
+   * Counts the hints that were refused, for example because the hint store or the disk was full.
+   */
+  public LongAdder refused() {
+    return refused;
   }
 
   public void delivered(NodeId target) {
     delivered.computeIfAbsent(target, node -> new LongAdder()).increment();
   }
 
-  void expired() {
-    expired.increment();
+  /**
+   * Counts the hints that were dropped because they exceeded the maximum age and enough owners had
+   * their versions.
+   */
+  public LongAdder expired() {
+    return expired;
   }
 
   void update(Map<NodeId, Long> countsNow, long bytesNow) {
@@ -73,19 +81,6 @@ public final class HintStatistics {
     return counts;
   }
 
-  /** Returns the number of writes stored for unreachable owners. */
-  public long storedCount() {
-    return stored.sum();
-  }
-
-  /**
-   * Returns the number of hints that were refused, for example because the hint store or the disk
-   * was full.
-   */
-  public long refusedCount() {
-    return refused.sum();
-  }
-
   public Map<NodeId, Long> deliveredCounts() {
     Map<NodeId, Long> counts = new TreeMap<>();
     delivered.forEach((target, count) -> counts.put(target, count.sum()));
@@ -95,14 +90,6 @@ public final class HintStatistics {
   /** Returns the total size of the stored hints, in bytes. */
   public long bytes() {
     return bytes;
-  }
-
-  /**
-   * Returns the number of hints that were dropped because they exceeded the maximum age and enough
-   * owners had their versions.
-   */
-  public long expiredCount() {
-    return expired.sum();
   }
 
   /** Returns the number of unreadable rows and blocks found in the hint table. */

@@ -402,8 +402,8 @@ public final class HintStore
    */
   static void refuseAndCount(
       Write write, Reason reason, long heldBytes, HintStatistics statistics, Logger log) {
-    statistics.refused();
-    long count = statistics.refusedCount();
+    statistics.refused().increment();
+    long count = statistics.refused().sum();
     if (Long.bitCount(count) == 1) {
       log.warn(
           "Refused {} hints so far (latest reason: {}; {} bytes of hints stored). Check free disk space and bring unreachable nodes back.",
@@ -464,7 +464,7 @@ public final class HintStore
       Siblings siblings,
       EventualMessage.HintStored response,
       Consumer<PeerResponse> send) {
-    setup.statistics().stored();
+    setup.statistics().stored().increment();
     long now = setup.clock().millis();
     for (NodeId target : response.targets()) {
       HintId id = new HintId(target, key);
@@ -487,7 +487,7 @@ public final class HintStore
       boolean isDeleted =
           pending.delete(command.id(), newest(command.id()), command.acknowledged());
       if (isDeleted && command.isExpired()) {
-        setup.statistics().expired();
+        setup.statistics().expired().increment();
       }
     } catch (StorageException | MalformedException e) {
       logDiskError("Cannot delete hint " + command.id(), e);

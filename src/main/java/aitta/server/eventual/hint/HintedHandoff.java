@@ -198,10 +198,10 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
 
   private PeerResponse read(PeerMessage.PeerRequest request, long deadlineNanos) {
     if (!isServing()) {
-      return new PeerMessage.Refused(request.id(), Reason.STARTING, "hints");
+      return request.refusal(Reason.STARTING, "hints");
     }
     if (deadlineNanos - setup.clock().nanos() < 0) {
-      return new PeerMessage.Refused(request.id(), Reason.LATE, "hints");
+      return request.refusal(Reason.LATE, "hints");
     }
     try {
       if (request instanceof EventualMessage.FetchHint fetch) {
@@ -213,8 +213,7 @@ public final class HintedHandoff extends AbstractBehavior<HintedHandoff.Command>
       return heldHints((RangeMessage.FindHints) request);
     } catch (StorageException | MalformedException e) {
       logDiskError("Cannot look up hints", e);
-      return new PeerMessage.Refused(
-          request.id(), LocalDisk.reasonOf(e), String.valueOf(e.getMessage()));
+      return request.refusal(LocalDisk.reasonOf(e), String.valueOf(e.getMessage()));
     }
   }
 

@@ -6,7 +6,6 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.eventual.antientropy.ComparedEpochs;
 import aitta.server.eventual.replica.ReplicaGuardian;
 import aitta.server.eventual.replica.ReplicaStatistics;
-import aitta.server.eventual.replica.table.RecoveryState;
 import java.util.Map;
 import java.util.function.IntPredicate;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -50,8 +49,7 @@ public record OwnershipRequestHandler(
     ReplicaStatistics.ReplicaSummary replica = statistics.of(ask.range()).orElse(null);
     if (replica == null) {
       boolean starting = replicas.containsKey(ask.range());
-      return new PeerMessage.Refused(
-          ask.id(),
+      return ask.refusal(
           starting ? PeerMessage.Reason.STARTING : PeerMessage.Reason.NOT_OWNER,
           "range " + ask.range());
     }
@@ -59,7 +57,7 @@ public record OwnershipRequestHandler(
         ask.id(),
         replica.replicaSet(),
         replica.sealed(),
-        replica.recovery() == RecoveryState.CAUGHT_UP && isLogSettled.test(ask.range()),
+        replica.isCaughtUp() && isLogSettled.test(ask.range()),
         replica.statistics().keys(),
         replica.statistics().bytes(),
         epochs.with(ask.range(), replica.replicaSet().epoch()));

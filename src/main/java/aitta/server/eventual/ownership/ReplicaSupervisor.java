@@ -258,8 +258,7 @@ public final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.
         .tell(
             filled || !setup.diskFull().getAsBoolean()
                 ? new OwnerMessage.FillStatus(fill.id(), filled)
-                : new PeerMessage.Refused(
-                    fill.id(), PeerMessage.Reason.DISK, "range " + fill.range()));
+                : fill.refusal(PeerMessage.Reason.DISK, "range " + fill.range()));
     publish();
     return this;
   }

@@ -8,7 +8,6 @@ import aitta.core.request.ListEntry;
 import aitta.core.request.ListRequest.Show;
 import aitta.core.version.ClientView;
 import aitta.core.version.Siblings;
-import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.cluster.peer.message.RangeMessage;
@@ -149,8 +148,7 @@ final class ChangeFeed {
     // The rollback check comes first, because any other refusal makes the feed fail over to another
     // owner, which would hide the rollback.
     if (fetch.after().isFrom(setup.self()) && isRolledBack(fetch.after())) {
-      return new PeerMessage.Refused(
-          fetch.id(),
+      return fetch.refusal(
           Reason.ROLLED_BACK,
           "range " + range + " was rolled back to a state older than the cursor");
     }
@@ -193,8 +191,7 @@ final class ChangeFeed {
   private PeerResponse page(RangeMessage.FetchChanges fetch) {
     FeedPosition from = positions.resumePosition(fetch.bucket(), fetch.after(), next);
     if (from == null) {
-      return new PeerMessage.Refused(
-          fetch.id(),
+      return fetch.refusal(
           Reason.FORGOTTEN,
           "the cursor has expired: range "
               + range
@@ -236,11 +233,6 @@ final class ChangeFeed {
     String name = new String(RowNames.of(key), StandardCharsets.ISO_8859_1);
     Show show = fetch.values() ? Show.VALUES : Show.META;
     ClientView view = ClientView.of(siblings, fetch.latest(), setup.clock().millis());
-    if (view instanceof ClientView.One one) {
-      return ListEntry.of(name, List.of(one.version()), show);
-    } else if (view instanceof ClientView.Several several) {
-      return ListEntry.of(name, several.versions(), show);
-    }
-    return new ListEntry(name, List.of(), List.of());
+    return ListEntry.of(name, view.versions(), show);
   }
 }

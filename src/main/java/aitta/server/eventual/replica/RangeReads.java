@@ -86,8 +86,7 @@ public record RangeReads(TableId table, RowStore store, MerkleTree tree) {
     } else if (request instanceof RangeMessage.FetchSiblings fetch) {
       return siblings(fetch);
     }
-    return new PeerMessage.Refused(
-        request.id(),
+    return request.refusal(
         PeerMessage.Reason.NOT_OWNER,
         "a replica cannot serve a request of type " + request.getClass().getSimpleName());
   }
@@ -96,8 +95,7 @@ public record RangeReads(TableId table, RowStore store, MerkleTree tree) {
 
     int branches = tree.leafCount() / MerkleTree.FAN_OUT;
     if (IntStream.of(fetch.branches()).anyMatch(branch -> branch >= branches)) {
-      return new PeerMessage.Refused(
-          fetch.id(),
+      return fetch.refusal(
           PeerMessage.Reason.NOT_OWNER,
           "branch index out of range: this replica's Merkle tree has " + branches + " branches");
     }
@@ -112,8 +110,7 @@ public record RangeReads(TableId table, RowStore store, MerkleTree tree) {
   private PeerMessage.PeerResponse listKeys(RangeMessage.ListKeys request) {
     int leaves = tree.leafCount();
     if (IntStream.of(request.leaves()).anyMatch(leaf -> leaf >= leaves)) {
-      return new PeerMessage.Refused(
-          request.id(),
+      return request.refusal(
           PeerMessage.Reason.NOT_OWNER,
           "leaf index out of range: this replica's Merkle tree has " + leaves + " leaves");
     }

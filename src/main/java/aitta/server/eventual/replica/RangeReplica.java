@@ -415,7 +415,9 @@ public final class RangeReplica
     void refuse(Reason reason, String detail);
 
     /** Returns whether the sender has stopped waiting, by this node's monotonic clock. */
-    boolean isLate(long nowNanos);
+    default boolean isLate(long nowNanos) {
+      return false;
+    }
 
     /** Returns the approximate size of the data that the command adds, or 0 if it adds none. */
     default long addedBytes() {
@@ -441,7 +443,7 @@ public final class RangeReplica
 
     @Override
     default void refuse(Reason reason, String detail) {
-      replyTo().tell(new PeerMessage.Refused(request().id(), reason, detail));
+      replyTo().tell(request().refusal(reason, detail));
     }
 
     @Override
@@ -653,18 +655,8 @@ public final class RangeReplica
             })
         .onEvent(
             CollectionsSkipped.class, (state, event) -> state.withCollectionsUpTo(event.number()))
-        .onEvent(
-            ReplicaSetPromised.class,
-            (state, event) -> {
-              table.storeAcceptor(event.acceptor());
-              return state;
-            })
-        .onEvent(
-            ReplicaSetAccepted.class,
-            (state, event) -> {
-              table.storeAcceptor(event.acceptor());
-              return state;
-            })
+        .onEvent(ReplicaSetPromised.class, (state, event) -> voted(state, event.acceptor()))
+        .onEvent(ReplicaSetAccepted.class, (state, event) -> voted(state, event.acceptor()))
         .onEvent(
             RecoveryStateChanged.class,
             (state, event) -> {
@@ -682,6 +674,11 @@ public final class RangeReplica
               return grown(state, RangeStatistics.NONE, List.of());
             })
         .build();
+  }
+
+  private State voted(State state, Acceptor acceptor) {
+    table.storeAcceptor(acceptor);
+    return state;
   }
 
   // State

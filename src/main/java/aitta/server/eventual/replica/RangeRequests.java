@@ -181,8 +181,7 @@ final class RangeRequests {
       acknowledgeWhenDurable(store.id(), replyTo);
     } else {
       replyTo.tell(
-          new PeerMessage.Refused(
-              store.id(),
+          store.refusal(
               Reason.TOO_LARGE,
               "the merged siblings of " + tooLarge + " would exceed the size limit"));
     }

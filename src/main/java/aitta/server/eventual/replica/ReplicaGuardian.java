@@ -11,7 +11,6 @@ import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.PeerMessage.PeerResponse;
 import aitta.server.cluster.peer.message.PeerMessage.Reason;
 import aitta.server.cluster.peer.message.RangeMessage;
-import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.eventual.replica.table.RowCache;
 import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.eventual.replica.table.StoredSiblings;
@@ -220,10 +219,10 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   private PeerResponse read(EventualMessage.ReplicaRequest request, long deadlineNanos) {
     ReplicaStatistics.ReplicaSummary summary = published();
     if (summary == null || !isServing()) {
-      return new PeerMessage.Refused(request.id(), Reason.STARTING, "range " + range);
+      return request.refusal(Reason.STARTING, "range " + range);
     }
     if (deadlineNanos - setup.clock().nanos() < 0) {
-      return new PeerMessage.Refused(request.id(), Reason.LATE, "range " + range);
+      return request.refusal(Reason.LATE, "range " + range);
     }
     PeerResponse refusal =
         ReplicaEpoch.refusal(
@@ -237,13 +236,11 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
       if (mayLack
           && request instanceof EventualMessage.Fetch
           && committed(request.key()).isEmpty()) {
-        return new PeerMessage.Refused(
-            request.id(),
-            Reason.DAMAGED,
-            "disk corruption may have destroyed this copy of " + request.key());
+        return request.refusal(
+            Reason.DAMAGED, "disk corruption may have destroyed this copy of " + request.key());
       }
       boolean isCaughtUp =
-          summary.recovery() == RecoveryState.CAUGHT_UP
+          summary.isCaughtUp()
               || !lost.isEmpty() && !mayLack && summary.replicaSet().equals(gatheredFrom);
       return request instanceof EventualMessage.Fetch fetch
           ? fetch(fetch, isCaughtUp)
@@ -251,10 +248,9 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
               .toResponse(committed(request.key()), isCaughtUp);
     } catch (StorageException | MalformedException e) {
       onReadFailure(e);
-      return new PeerMessage.Refused(
-          request.id(), LocalDisk.reasonOf(e), String.valueOf(e.getMessage()));
+      return request.refusal(LocalDisk.reasonOf(e), String.valueOf(e.getMessage()));
     } catch (RuntimeException | Error e) {
-      return new PeerMessage.Refused(request.id(), Reason.INTERNAL_ERROR, RequestGuard.report(e));
+      return request.refusal(Reason.INTERNAL_ERROR, RequestGuard.report(e));
     }
   }
 
@@ -273,10 +269,8 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
 
   private PeerResponse fetch(EventualMessage.Fetch fetch, boolean isCaughtUp) {
     if (largeRows.isTooLargeFor(fetch)) {
-      return new PeerMessage.Refused(
-          fetch.id(),
-          Reason.TOO_LARGE,
-          "the siblings of " + fetch.key() + " exceed the request's size limit");
+      return fetch.refusal(
+          Reason.TOO_LARGE, "the siblings of " + fetch.key() + " exceed the request's size limit");
     }
     Siblings siblings = committed(fetch.key());
     largeRows.recordSize(fetch.key(), siblings);

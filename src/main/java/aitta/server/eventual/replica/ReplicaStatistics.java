@@ -51,6 +51,10 @@ public final class ReplicaStatistics {
     public long incarnation() {
       return status.incarnation();
     }
+
+    public boolean isCaughtUp() {
+      return recovery == RecoveryState.CAUGHT_UP;
+    }
   }
 
   private final Map<Integer, ReplicaSummary> ready = new ConcurrentHashMap<>();
@@ -104,20 +108,14 @@ public final class ReplicaStatistics {
 
   /** Returns the number of caught-up replicas. */
   public int caughtUpRanges() {
-    return (int)
-        ready.values().stream()
-            .filter(replica -> replica.recovery() == RecoveryState.CAUGHT_UP)
-            .count();
+    return (int) ready.values().stream().filter(ReplicaSummary::isCaughtUp).count();
   }
 
   /** Returns the number of caught-up replicas whose current replica set includes {@code owner}. */
   public int caughtUpRangesOf(NodeId owner) {
     return (int)
         ready.values().stream()
-            .filter(
-                replica ->
-                    replica.recovery() == RecoveryState.CAUGHT_UP
-                        && replica.replicaSet().isOwner(owner))
+            .filter(replica -> replica.isCaughtUp() && replica.replicaSet().isOwner(owner))
             .count();
   }
 
@@ -142,11 +140,8 @@ public final class ReplicaStatistics {
 
   /** Describes the keys that disk corruption has destroyed and no other owner has supplied yet. */
   public List<String> unreadable(int range) {
-    return of(range).stream()
-        .flatMap(
-            one ->
-                new Holes(one.status().lost())
-                    .within(RowNames.FIRST_KEY, Holes.END).spans().stream())
+    Holes lost = of(range).map(one -> new Holes(one.status().lost())).orElse(Holes.NONE);
+    return lost.within(RowNames.FIRST_KEY, Holes.END).spans().stream()
         .map(RowNames::describe)
         .toList();
   }

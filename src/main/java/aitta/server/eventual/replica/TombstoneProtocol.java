@@ -26,11 +26,6 @@ public interface TombstoneProtocol {
     public void refuse(Reason reason, String detail) {
       replyTo.tell(new DeadKeys(range, List.of(), null));
     }
-
-    @Override
-    public boolean isLate(long nowNanos) {
-      return false;
-    }
   }
 
   /**
@@ -50,11 +45,6 @@ public interface TombstoneProtocol {
     @Override
     public void refuse(Reason reason, String detail) {
       replyTo.tell(new ExpiredDiscarded(range, false));
-    }
-
-    @Override
-    public boolean isLate(long nowNanos) {
-      return false;
     }
   }
 

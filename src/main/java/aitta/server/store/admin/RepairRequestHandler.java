@@ -12,7 +12,7 @@ import aitta.server.eventual.antientropy.SharedTransfers;
 import aitta.server.eventual.antientropy.TombstoneCollector;
 import aitta.server.eventual.antientropy.VerificationResponse;
 import aitta.server.eventual.replica.PeerPositions;
-import aitta.server.eventual.replica.table.RecoveryState;
+import aitta.server.eventual.replica.ReplicaStatistics.ReplicaSummary;
 import aitta.server.strong.replica.RaftRouter;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.slf4j.Logger;
@@ -55,12 +55,12 @@ public record RepairRequestHandler(
         && owners.ring().isRemoved(from)
         && !owners.of(compare.range()).contains(from)) {
       // An exchange could make that node drop its replica, as handed off or as outdated.
-      replyTo.tell(new PeerMessage.Refused(compare.id(), Reason.UNAWARE, from + " was removed"));
+      replyTo.tell(compare.refusal(Reason.UNAWARE, from + " was removed"));
     } else if (request instanceof RangeMessage.Compare compare
         && !from.equals(owners.self())
         && transfers.isRedundant(compare)) {
       String detail = "this node is fetching range " + compare.range() + " itself";
-      replyTo.tell(new PeerMessage.Refused(compare.id(), Reason.STARTING, detail));
+      replyTo.tell(compare.refusal(Reason.STARTING, detail));
     } else if (request instanceof RangeMessage.StartCollection start) {
       collector.tell(new TombstoneCollector.Collect(start.range()));
     } else if (request instanceof RangeMessage.FetchCaughtUp fetch) {
@@ -85,7 +85,7 @@ public record RepairRequestHandler(
   }
 
   private boolean isCaughtUp(int range) {
-    return replicas.of(range).filter(one -> one.recovery() == RecoveryState.CAUGHT_UP).isPresent();
+    return replicas.of(range).filter(ReplicaSummary::isCaughtUp).isPresent();
   }
 
   private PeerMessage.PeerResponse acceptLoss(RangeMessage.AcceptLoss accept) {
@@ -93,7 +93,7 @@ public record RepairRequestHandler(
     logs.acceptLoss(range);
     if (replicas.of(range).isEmpty()) {
       String detail = "this node has no replica of range " + range + " yet";
-      return new PeerMessage.Refused(accept.id(), Reason.NOT_OWNER, detail);
+      return accept.refusal(Reason.NOT_OWNER, detail);
     }
     if (!isCaughtUp(range)) {
       LOG.warn(

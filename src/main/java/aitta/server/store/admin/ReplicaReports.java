@@ -10,7 +10,6 @@ import aitta.server.cluster.membership.view.Readiness;
 import aitta.server.eventual.ReplicaRouter;
 import aitta.server.eventual.hint.HintStatistics;
 import aitta.server.eventual.replica.ReplicaStatistics.ReplicaSummary;
-import aitta.server.eventual.replica.table.RecoveryState;
 import aitta.server.strong.replica.RaftRouter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -141,7 +140,7 @@ public final class ReplicaReports {
     Map<Integer, Integer> epochs = new HashMap<>();
     for (int range = 0; range < owners.ranges(); range++) {
       ReplicaSummary replica = local.replicas().of(range).orElse(null);
-      if (replica != null && replica.recovery() == RecoveryState.CAUGHT_UP) {
+      if (replica != null && replica.isCaughtUp()) {
         // A sealed replica has already voted for the next epoch.
         epochs.put(range, replica.replicaSet().epoch() + (replica.sealed() ? 1 : 0));
       }

@@ -130,10 +130,8 @@ public final class FeedService {
 
   /** Handles a node's long-poll request for notifications of local changes. */
   public void answer(
-      NodeId from,
-      FeedMessage.FeedWatchRequest request,
-      ActorRef<PeerMessage.PeerResponse> replyTo) {
-    watchers.answer(from, (FeedMessage.Watch) request, replyTo);
+      NodeId from, FeedMessage.Watch request, ActorRef<PeerMessage.PeerResponse> replyTo) {
+    watchers.answer(from, request, replyTo);
   }
 
   public FeedStatistics statistics() {

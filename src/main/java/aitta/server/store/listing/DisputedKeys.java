@@ -7,6 +7,7 @@ import aitta.core.request.ListRequest;
 import aitta.core.request.Outcome;
 import aitta.core.request.Request;
 import aitta.core.version.ClientView;
+import aitta.core.version.Version;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -85,11 +86,9 @@ record DisputedKeys(
         entries.add(listed);
         continue;
       }
-      ClientView view = ClientView.of(read.siblings(), request.latest(), nowMillis);
-      if (view instanceof ClientView.One one) {
-        entries.add(ListEntry.of(listed.name(), List.of(one.version()), request.show()));
-      } else if (view instanceof ClientView.Several several) {
-        entries.add(ListEntry.of(listed.name(), several.versions(), request.show()));
+      List<Version> shown = ClientView.of(read.siblings(), request.latest(), nowMillis).versions();
+      if (!shown.isEmpty()) {
+        entries.add(ListEntry.of(listed.name(), shown, request.show()));
       }
     }
     return new ListOutcome.Page(entries, page.next());

@@ -110,7 +110,7 @@ public final class RowLister extends AbstractBehavior<RowLister.Command> {
   private Behavior<Command> onJob(Job job) {
     if (jobs >= WORKERS + MAX_WAITING) {
       String why = "too many listing requests are queued on this node";
-      job.read().replyTo().tell(refused(job, Reason.OVERLOADED, why));
+      job.read().replyTo().tell(job.read().request().refusal(Reason.OVERLOADED, why));
     } else {
       jobs++;
       workers.tell(job);
@@ -139,24 +139,20 @@ public final class RowLister extends AbstractBehavior<RowLister.Command> {
 
   /** Runs on a worker's thread, so it may use only the immutable fields of this actor. */
   private PeerMessage.PeerResponse list(Job job) {
-    if (job.read().deadlineNanos() - clock.nanos() < 0) {
-      return refused(job, Reason.LATE, "the listing request expired before it could run");
-    }
     ListRows request = job.read().request();
+    if (job.read().deadlineNanos() - clock.nanos() < 0) {
+      return request.refusal(Reason.LATE, "the listing request expired before it could run");
+    }
     try {
       return RowMerge.list(
               eventual, strong.rowsAt(job.logMillis()), request.of(job.ranges()), MAX_ROWS)
           .without(without(request.ranges(), job.ranges()), job.unused());
     } catch (StorageException e) {
-      return refused(job, Reason.DISK, String.valueOf(e.getMessage()));
+      return request.refusal(Reason.DISK, String.valueOf(e.getMessage()));
     }
   }
 
   private static List<Integer> without(List<Integer> ranges, List<Integer> others) {
     return ranges.stream().filter(range -> !others.contains(range)).toList();
-  }
-
-  private static PeerMessage.Refused refused(Job job, Reason reason, String detail) {
-    return new PeerMessage.Refused(job.read().request().id(), reason, detail);
   }
 }

@@ -61,7 +61,7 @@ class OldHintsTest {
     awaitDeliveryIntervals(hints);
     assertThat(hints.fetch(LONELY, TARGET)).isEqualTo(SET);
     assertThat(hints.fetch(HELD, TARGET)).isEqualTo(Siblings.EMPTY);
-    assertThat(hints.statistics.expiredCount()).isEqualTo(1);
+    assertThat(hints.statistics.expired().sum()).isEqualTo(1);
     targets.hold(OTHER, LONELY, SET); // Simulate a repair by anti-entropy.
     hints.awaitCounts(Map.of());
   }
@@ -81,7 +81,7 @@ class OldHintsTest {
     holdAtBoth(LONELY);
     HintsUnderTest.get(hints.store(HELD, young, TARGET));
     HintsUnderTest.get(hints.store(LONELY, SET, TARGET));
-    await().until(() -> hints.statistics.expiredCount() > 0);
+    await().until(() -> hints.statistics.expired().sum() > 0);
     awaitDeliveryIntervals(hints);
     assertThat(hints.fetch(HELD, TARGET)).isEqualTo(young);
   }
@@ -171,7 +171,7 @@ class OldHintsTest {
     HintsUnderTest.get(hints.store(HELD, Writes.set(1, 1, "x".repeat(1000)), TARGET));
     HintsUnderTest.get(hints.store(LONELY, SET, TARGET));
     HintsUnderTest.get(hints.assign(Writes.put(LONELY, "more"), TARGET).assigned());
-    assertThat(hints.statistics.refusedCount()).isEqualTo(2);
+    assertThat(hints.statistics.refused().sum()).isEqualTo(2);
     assertThat(hints.statistics.bytes()).isGreaterThan(1000);
   }
 }

@@ -5,12 +5,6 @@ public final class FeedMessage {
   private FeedMessage() {}
 
   /**
-   * A change feed request that is addressed to a node as a whole, rather than to the replica of one
-   * range.
-   */
-  public sealed interface FeedWatchRequest extends PeerMessage.PeerRequest {}
-
-  /**
    * A long poll for changes in the receiver's replicas. It replaces the sender's previous poll. The
    * receiver responds with {@link WatchResponse} as soon as something changes, and at least every
    * two seconds.
@@ -18,7 +12,7 @@ public final class FeedMessage {
    * @param heard the sequence number of the last response that the sender received, or 0
    * @param slots a bit set of the hash slots of the buckets that the sender's clients follow
    */
-  public record Watch(long id, long heard, long[] slots) implements FeedWatchRequest {}
+  public record Watch(long id, long heard, long[] slots) implements PeerMessage.PeerRequest {}
 
   /**
    * Reports the ranges that have changed since the previous response to {@link Watch}.

@@ -11,6 +11,11 @@ import aitta.core.version.ClientContext;
 public sealed interface PeerMessage {
   long id();
 
+  /** Returns a refusal with the id of this message. */
+  default Refused refusal(Reason reason, String detail) {
+    return new Refused(id(), reason, detail);
+  }
+
   /** A request from one node to another. */
   sealed interface PeerRequest extends PeerMessage
       permits EventualMessage.ReplicaRequest,
@@ -28,7 +33,7 @@ public sealed interface PeerMessage {
           OwnerMessage.OwnershipRequest,
           ListingMessage.ListRows,
           ChannelMessage.PubSubRequest,
-          FeedMessage.FeedWatchRequest,
+          FeedMessage.Watch,
           RelayMessage,
           ControlMessage.ControlRequest {}
 

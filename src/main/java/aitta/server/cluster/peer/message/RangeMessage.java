@@ -47,7 +47,9 @@ public final class RangeMessage {
    * A request that concerns one range, or all ranges of the receiving node if {@link #range} is -1.
    */
   public sealed interface RangeMaintenanceRequest extends PeerMessage.PeerRequest {
-    int range();
+    default int range() {
+      return -1;
+    }
   }
 
   /**
@@ -263,11 +265,6 @@ public final class RangeMessage {
     public Confirm {
       incarnations = List.copyOf(incarnations);
     }
-
-    @Override
-    public int range() {
-      return -1;
-    }
   }
 
   /**
@@ -307,12 +304,7 @@ public final class RangeMessage {
   public record Started(long id) implements PeerMessage.PeerResponse {}
 
   /** Requests the results of the latest anti-entropy runs. */
-  public record RepairProgress(long id) implements RangeMaintenanceRequest {
-    @Override
-    public int range() {
-      return -1;
-    }
-  }
+  public record RepairProgress(long id) implements RangeMaintenanceRequest {}
 
   /**
    * The result of the latest anti-entropy run for a range.
@@ -332,12 +324,7 @@ public final class RangeMessage {
   /**
    * Asks the receiver which of its replicas have caught up. Only release 1.1.0 sends this request.
    */
-  public record FetchCaughtUp(long id) implements RangeMaintenanceRequest {
-    @Override
-    public int range() {
-      return -1;
-    }
-  }
+  public record FetchCaughtUp(long id) implements RangeMaintenanceRequest {}
 
   /**
    * The response to {@link FetchCaughtUp}.

@@ -7,6 +7,7 @@ import aitta.core.request.ListRequest.Show;
 import aitta.core.version.ClientView;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
+import aitta.core.version.Version;
 import aitta.server.cluster.engine.ListingScan;
 import aitta.server.cluster.engine.ListingSource;
 import aitta.server.cluster.peer.message.ListingMessage.ListRows;
@@ -112,12 +113,9 @@ public record EventualListing(
       if (request.show() == Show.BUCKETS) {
         return siblings.hasLive(nowMillis) ? new ListEntry(name, List.of(), List.of()) : null;
       }
-      ClientView view = ClientView.of(siblings, request.latest(), nowMillis);
-      if (view instanceof ClientView.One one && !conflictsOnly) {
-        return ListEntry.of(name, List.of(one.version()), request.show());
-      }
-      return view instanceof ClientView.Several several
-          ? ListEntry.of(name, several.versions(), request.show())
+      List<Version> shown = ClientView.of(siblings, request.latest(), nowMillis).versions();
+      return shown.size() > (conflictsOnly ? 1 : 0)
+          ? ListEntry.of(name, shown, request.show())
           : null;
     }
 

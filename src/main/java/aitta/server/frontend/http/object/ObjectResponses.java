@@ -85,10 +85,7 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
   }
 
   private static @Nullable Version find(ClientView view, String etag) {
-    List<Version> versions =
-        view instanceof ClientView.One one
-            ? List.of(one.version())
-            : ((ClientView.Several) view).versions();
+    List<Version> versions = view.versions();
     return versions.stream().filter(version -> version.etag().equals(etag)).findAny().orElse(null);
   }
 
