@@ -27,25 +27,16 @@ public final class RowKeys {
    * this key.
    */
   static byte[] section(TableId table, byte section) {
-    byte[] key = new byte[PREFIX_BYTES];
-    put(table, section, key);
-    return key;
+    return withTable(table, PREFIX_BYTES).put(section).array();
   }
 
   public static byte[] of(TableId table, byte section, byte[] row) {
-    byte[] key = new byte[PREFIX_BYTES + row.length];
-    put(table, section, key);
-    System.arraycopy(row, 0, key, PREFIX_BYTES, row.length);
-    return key;
+    return withTable(table, PREFIX_BYTES + row.length).put(section).put(row).array();
   }
 
   /** Returns the inclusive lower bound of the table's keys. */
   public static byte[] start(TableId table) {
-    return ByteBuffer.allocate(TABLE_BYTES)
-        .put(table.kind())
-        .putInt(table.range())
-        .putInt(table.taken())
-        .array();
+    return withTable(table, TABLE_BYTES).array();
   }
 
   /**
@@ -78,18 +69,11 @@ public final class RowKeys {
     return key.length == PREFIX_BYTES && key[TABLE_BYTES] == MARK;
   }
 
-  private static void put(TableId table, byte section, byte[] target) {
-    target[0] = table.kind();
-    putInt(table.range(), target, 1);
-    putInt(table.taken(), target, 5);
-    target[TABLE_BYTES] = section;
-  }
-
-  private static void putInt(int value, byte[] target, int at) {
-    target[at] = (byte) (value >>> 24);
-    target[at + 1] = (byte) (value >>> 16);
-    target[at + 2] = (byte) (value >>> 8);
-    target[at + 3] = (byte) value;
+  private static ByteBuffer withTable(TableId table, int keyBytes) {
+    return ByteBuffer.allocate(keyBytes)
+        .put(table.kind())
+        .putInt(table.range())
+        .putInt(table.taken());
   }
 
   /** Returns the row key of a RocksDB key. Keys outside the table's rows map to their bounds. */
