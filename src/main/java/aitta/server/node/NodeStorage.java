@@ -280,12 +280,14 @@ final class NodeStorage implements EngineDisk {
     try {
       Optional<KeptLostLogs> recorded = directory.lostLogs();
       Set<Integer> lost = new HashSet<>();
+      // With periodic durability, a power failure alone can leave the journal behind the tables.
+      boolean isExpected = isSuspect() && settings.storage().durability() == Durability.PERIODIC;
+      boolean isDamaged = directory.isIncomplete() && !isExpected;
       if (isSuspect() || !directory.isTrusted() && recorded.isEmpty()) {
         Set<Integer> stored = Set.copyOf(tables.ranges(TableId.RAFT_LOG));
         lost.addAll(
             EngineDisk.votingRanges(
-                owners,
-                range -> directory.isNew() || directory.isIncomplete() || stored.contains(range)));
+                owners, range -> directory.isNew() || isDamaged || stored.contains(range)));
       }
       // Each data loss gets a random id. A counter could repeat an id, because in a copied
       // directory the tables may be newer than the file that would store the counter.
@@ -297,9 +299,7 @@ final class NodeStorage implements EngineDisk {
         directory.keepLostLogs(lost, loss);
       }
       Loss evidence =
-          directory.isIncomplete()
-              ? Loss.DAMAGED
-              : directory.isCopied() ? Loss.COPIED : Loss.SUSPECTED;
+          isDamaged ? Loss.DAMAGED : directory.isCopied() ? Loss.COPIED : Loss.SUSPECTED;
       return new LostRaftLogs(lost, loss, evidence, this::keepLostLogs);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -191,6 +191,24 @@ class StartupReplayTest {
     assertThat(node.context().directory().id()).isEqualTo(before);
   }
 
+  @Test
+  void strongBucketsResumeIfAPowerFailureLeavesAPeriodicJournalBehindTheTables()
+      throws IOException {
+    node.with("AITTA_DURABILITY", "periodic");
+    awaitReady(node.start());
+    useLog("first");
+    String before = node.context().directory().id();
+    Path directory = node.context().directory().path();
+    stop();
+    RunMark.begin(directory, /* holdsData= */ true, /* boot= */ "", /* periodic= */ true);
+    deleteNewestSegment();
+
+    awaitReady(node.start());
+    assertThat(node.context().directory().id()).isNotEqualTo(before);
+    useLog("first");
+    useLog("second");
+  }
+
   /** Leaves the directory marked as in use, so that the journal may hold unapplied events. */
   private void stopAsIfCrashed() throws IOException {
     Path directory = node.context().directory().path();
