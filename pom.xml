@@ -40,6 +40,8 @@
     <picocli.version>4.7.7</picocli.version>
     <!-- Reads and writes tar archives for import and export. -->
     <commons-compress.version>1.28.0</commons-compress.version>
+    <!-- Deletes directory trees and wraps streams. -->
+    <commons-io.version>2.20.0</commons-io.version>
     <!-- Parses CSV files for import. -->
     <commons-csv.version>1.14.1</commons-csv.version>
     <!-- Reads PEM files, and creates the certificates that nodes derive from the cluster secret. -->
@@ -241,6 +243,11 @@
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-compress</artifactId>
       <version>${commons-compress.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
+      <version>${commons-io.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.commons</groupId>
