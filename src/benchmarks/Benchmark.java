@@ -39,7 +39,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
@@ -77,7 +76,13 @@ class Benchmark {
     }
     for (Store store : stores) {
       for (Workload workload : workloads.stream().filter(store::runs).toList()) {
-        measure("warm-up", store, workload, store.warmUpSeconds(warmUp));
+        if (store.filled.add(workload.key(0))) {
+          report("fill", store, workload, store.fill(workload));
+        }
+        // A sequential client sends too few requests to warm up a JVM.
+        if (warmUp > 0 && workload.connections > 1) {
+          report("warm-up", store, workload, store.measure(workload, store.warmUpSeconds(warmUp)));
+        }
       }
     }
     Map<Workload, Map<Store, List<Result>>> results = new LinkedHashMap<>();
@@ -87,7 +92,7 @@ class Benchmark {
           results
               .computeIfAbsent(workload, absent -> new LinkedHashMap<>())
               .computeIfAbsent(store, absent -> new ArrayList<>())
-              .add(measure("round " + round, store, workload, seconds));
+              .add(report("round " + round, store, workload, store.measure(workload, seconds)));
         }
       }
     }
@@ -98,12 +103,11 @@ class Benchmark {
     printTable(stores.get(0), results);
   }
 
-  static Result measure(String phase, Store store, Workload workload, int seconds) throws Exception {
-    Result result = store.measure(workload, seconds);
+  static Result report(String phase, Store store, Workload workload, Result result) {
     System.err.printf(
-        "%-8s %-12s %-10s %6.0f us %7.0f/s  p99 %6.1f ms  p99.9 %6.1f ms  %d failed%n",
-        phase, workload.label(), store.name, result.cpuMicros(), result.perSecond(), result.p99Millis(),
-        result.p999Millis(), result.failed());
+        "%-8s %-17s %-10s %6.0f us %6.0f KiB %7.0f/s  p50 %6.1f ms  p99 %6.1f ms  p99.9 %6.1f ms  %d failed%n",
+        phase, workload.label(), store.name, result.cpuMicros(), result.diskKib(), result.perSecond(),
+        result.p50Millis(), result.p99Millis(), result.p999Millis(), result.failed());
     return result;
   }
 
@@ -111,7 +115,7 @@ class Benchmark {
   static void printTable(Store first, Map<Workload, Map<Store, List<Result>>> results) {
     System.out.printf(
         "| Workload | Store | CPU time per operation (µs) | Ratio of %s to it, by round | Operations per second "
-            + "| p99 (ms) | p99.9 (ms) | Failed |%n|---|---|---|---|---|---|---|---|%n",
+            + "| Disk writes per operation (KiB) | p50 (ms) | p99 (ms) | p99.9 (ms) | Failed |%n|---|---|---|---|---|---|---|---|---|---|%n",
         first.name);
     for (Workload workload : results.keySet()) {
       List<Result> own = results.get(workload).get(first);
@@ -121,9 +125,10 @@ class Benchmark {
                 .mapToObj(i -> String.format(Locale.ROOT, "%.2f", own.get(i).cpuMicros() / all.get(i).cpuMicros()))
                 .collect(Collectors.joining(", "));
         System.out.printf(
-            Locale.ROOT, "| `%s` | %s | %,.0f | %s | %,.0f | %.0f | %.0f | %d |%n",
+            Locale.ROOT, "| `%s` | %s | %,.0f | %s | %,.0f | %,.0f | %.1f | %.1f | %.0f | %d |%n",
             workload.label(), store.name, median(all, Result::cpuMicros), ratios, median(all, Result::perSecond),
-            median(all, Result::p99Millis), median(all, Result::p999Millis), all.stream().mapToLong(Result::failed).sum());
+            median(all, Result::diskKib), median(all, Result::p50Millis), median(all, Result::p99Millis),
+            median(all, Result::p999Millis), all.stream().mapToLong(Result::failed).sum());
       });
     }
   }
@@ -138,6 +143,7 @@ class Benchmark {
 enum Access {
   EVENTUAL,
   STRONG,
+  TOGETHER,
   REDIS
 }
 
@@ -149,6 +155,12 @@ enum Workload {
   PACED(Access.EVENTUAL, 50, 1, 64, 1000),
   STRONG_READ(Access.STRONG, 100, 1, 64, 0),
   STRONG_WRITE(Access.STRONG, 0, 1, 64, 0),
+  TOGETHER_READ(Access.TOGETHER, 100, 1, 64, 0),
+  TOGETHER_WRITE(Access.TOGETHER, 0, 1, 64, 0),
+  LONE_READ(Access.EVENTUAL, 100, 1, 1, 0),
+  LONE_WRITE(Access.EVENTUAL, 0, 1, 1, 0),
+  LONE_STRONG_READ(Access.STRONG, 100, 1, 1, 0),
+  LONE_STRONG_WRITE(Access.STRONG, 0, 1, 1, 0),
   REDIS_READ(Access.REDIS, 100, 1, 64, 0),
   REDIS_WRITE(Access.REDIS, 0, 1, 64, 0),
   READ_64K(Access.EVENTUAL, 100, 64, 16, 0),
@@ -194,8 +206,10 @@ enum Workload {
  * The result of one measurement.
  *
  * @param cpuMicros CPU time per successful operation, summed over all servers
+ * @param diskKib the data written to files per successful operation, summed over all servers
  */
-record Result(double cpuMicros, double perSecond, double p99Millis, double p999Millis, long failed) {}
+record Result(
+    double cpuMicros, double diskKib, double perSecond, double p50Millis, double p99Millis, double p999Millis, long failed) {}
 
 /** A blocking client that one thread uses. Both operations throw an exception unless they succeed. */
 interface Connection extends AutoCloseable {
@@ -215,7 +229,8 @@ abstract class Store {
 
   final String name;
   final List<Process> nodes = new ArrayList<>();
-  private final Set<String> filled = new HashSet<>();
+  final Set<String> filled = new HashSet<>(); // The first key of each set of keys that has been written.
+  private final Map<Workload, Integer> runs = new LinkedHashMap<>();
 
   Store(String name) {
     this.name = name;
@@ -252,72 +267,87 @@ abstract class Store {
     return requested;
   }
 
-  /** Runs the workload. The CPU time includes the flushes and compactions that continue after the last request. */
+  /** Runs the workload, whose keys must have been filled. */
   Result measure(Workload workload, int seconds) throws Exception {
-    if (filled.add(workload.key(0))) {
-      fill(workload);
-      awaitIdle();
-    }
-    ConcurrentHistogram latencies = new ConcurrentHistogram(3);
-    LongAdder failed = new LongAdder();
+    Measurement measurement = new Measurement();
     AtomicLong sent = new AtomicLong();
-    long ticks = cpuTicks();
     long start = System.nanoTime();
     long end = start + TimeUnit.SECONDS.toNanos(seconds);
     onEachConnection(workload, (connection, number) -> {
+      ThreadLocalRandom random = ThreadLocalRandom.current();
       byte[] value = new byte[workload.valueBytes];
       while (System.nanoTime() - end < 0) {
         // In a paced workload, latency counts from the scheduled time, which avoids coordinated omission.
         long due = workload.perSecond == 0 ? System.nanoTime() : start + sent.getAndIncrement() * 1_000_000_000 / workload.perSecond;
         LockSupport.parkNanos(due - System.nanoTime());
-        if (succeeds(connection, workload, value)) {
-          latencies.recordValue(Math.max(0, System.nanoTime() - due));
-        } else {
-          failed.increment();
-          connection.close();
-          Thread.sleep(10);
-        }
+        String key = workload.key(random.nextInt(workload.keys));
+        measurement.attempt(connection, key, random.nextInt(100) < workload.readPercent, value, due);
       }
     });
-    double elapsed = (System.nanoTime() - start) / 1e9;
-    long operations = latencies.getTotalCount();
-    return new Result(
-        (awaitIdle() - ticks) * 10_000.0 / operations, operations / elapsed,
-        latencies.getValueAtPercentile(99) / 1e6, latencies.getValueAtPercentile(99.9) / 1e6, failed.sum());
+    return measurement.finish();
   }
 
-  private static boolean succeeds(Connection connection, Workload workload, byte[] value) {
-    ThreadLocalRandom random = ThreadLocalRandom.current();
-    String key = workload.key(random.nextInt(workload.keys));
-    try {
-      if (random.nextInt(100) < workload.readPercent) {
-        return connection.read(key) == workload.valueBytes;
-      }
-      connection.write(key, randomize(value));
-      return true;
-    } catch (Exception e) {
-      return false;
-    }
-  }
-
-  /** Writes every key once. A store that has just started may refuse some writes, so each has 100 attempts. */
-  private void fill(Workload workload) throws Exception {
+  /** Writes every key once. A failed write is counted, and repeated up to 1,000 times. */
+  Result fill(Workload workload) throws Exception {
+    Measurement measurement = new Measurement();
     onEachConnection(workload, (connection, number) -> {
       byte[] value = new byte[workload.valueBytes];
-      for (int key = number, attempt = 1; key < workload.keys; ) {
-        try {
-          connection.write(workload.key(key), randomize(value));
-          key += workload.connections;
-          attempt = 1;
-        } catch (Exception e) {
-          if (attempt++ == 100) {
-            throw new IllegalStateException(name + " does not accept writes; see " + Benchmark.WORK.resolve(name), e);
+      for (int key = number; key < workload.keys; key += workload.connections) {
+        for (int attempt = 1; !measurement.attempt(connection, workload.key(key), false, value, System.nanoTime()); attempt++) {
+          if (attempt == 1000) {
+            throw new IllegalStateException(name + " does not accept writes; see " + Benchmark.WORK.resolve(name));
           }
-          connection.close();
-          Thread.sleep(100);
         }
       }
     });
+    return measurement.finish();
+  }
+
+  /** Counts the operations of all connections, and the resources that the nodes use from its creation. */
+  private class Measurement {
+    private final ConcurrentHistogram latencies = new ConcurrentHistogram(3);
+    private final AtomicLong failed = new AtomicLong();
+    private final long ticks;
+    private final long diskBytes;
+    private final long start = System.nanoTime();
+
+    Measurement() throws IOException {
+      ticks = cpuTicks();
+      diskBytes = diskBytes();
+    }
+
+    /** Runs an operation that was due at {@code dueNanos}, and returns whether it succeeded. */
+    boolean attempt(Connection connection, String key, boolean isRead, byte[] value, long dueNanos) throws Exception {
+      try {
+        if (!isRead) {
+          connection.write(key, randomize(value));
+        } else if (connection.read(key) != value.length) {
+          throw new IOException("the value of " + key + " is missing or has the wrong size");
+        }
+        latencies.recordValue(Math.max(0, System.nanoTime() - dueNanos));
+        return true;
+      } catch (Exception e) {
+        if (failed.getAndIncrement() == 0) {
+          System.err.println("The first failure of " + name + " in this measurement: " + e);
+        }
+        connection.close();
+        Thread.sleep(10);
+        return false;
+      }
+    }
+
+    /** Returns the result, which includes the flushes and compactions that continue after the last request. */
+    Result finish() throws Exception {
+      double elapsed = (System.nanoTime() - start) / 1e9;
+      long operations = latencies.getTotalCount();
+      return new Result(
+          (awaitIdle() - ticks) * 10_000.0 / operations, (diskBytes() - diskBytes) / 1024.0 / operations,
+          operations / elapsed, millisAt(50), millisAt(99), millisAt(99.9), failed.get());
+    }
+
+    private double millisAt(double percentile) {
+      return latencies.getValueAtPercentile(percentile) / 1e6;
+    }
   }
 
   private static byte[] randomize(byte[] value) {
@@ -334,10 +364,11 @@ abstract class Store {
 
   private void onEachConnection(Workload workload, Task task) throws Exception {
     List<Callable<Void>> calls = new ArrayList<>();
+    int first = runs.merge(workload, 1, Integer::sum); // A lone client uses another node in each round.
     for (int i = 0; i < workload.connections; i++) {
       int number = i;
       calls.add(() -> {
-        try (Connection connection = connect(workload.access, number)) {
+        try (Connection connection = connect(workload.access, first + number)) {
           task.run(connection, number);
           return null;
         }
@@ -369,6 +400,17 @@ abstract class Store {
       String stat = Files.readString(Path.of("/proc", "" + node.pid(), "stat"));
       String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
       sum += Long.parseLong(fields[11]) + Long.parseLong(fields[12]);
+    }
+    return sum;
+  }
+
+  /** Returns the bytes that all nodes have written to files. */
+  long diskBytes() throws IOException {
+    long sum = 0;
+    for (Process node : nodes) {
+      for (String line : Files.readAllLines(Path.of("/proc", "" + node.pid(), "io"))) {
+        sum += line.startsWith("write_bytes: ") ? Long.parseLong(line.split(" ")[1]) : 0;
+      }
     }
     return sum;
   }
@@ -575,6 +617,7 @@ class Aitta extends Store {
     }
     configure(Access.EVENTUAL, "{\"conflicts\":\"latest\"}");
     configure(Access.STRONG, "{\"consistency\":\"strong\"}");
+    configure(Access.TOGETHER, "{\"consistency\":\"strong\",\"together\":true}");
   }
 
   private void awaitReady(int port) throws Exception {
@@ -635,9 +678,9 @@ class Etcd extends Store {
               "--quota-backend-bytes", "8000000000", "--auto-compaction-mode", "periodic", "--auto-compaction-retention", "1m"),
           Map.of());
     }
-    for (int n = 1; n <= Benchmark.NODES; n++) {
-      awaitPort("127.0.0.1", 23790 - 10 * n);
-      for (int i = 0; i < 2; i++) {
+    for (int i = 0; i < 2; i++) {
+      for (int n = 1; n <= Benchmark.NODES; n++) {
+        awaitPort("127.0.0.1", 23790 - 10 * n);
         clients.add(
             Client.builder()
                 .endpoints("http://127.0.0.1:" + (23790 - 10 * n))
