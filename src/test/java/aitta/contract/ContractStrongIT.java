@@ -59,6 +59,9 @@ class ContractStrongIT {
                 .path("consistency")
                 .asText())
         .isEqualTo("strong");
+    assertThat(client.get("/v1/cluster/leaders").expect(200).json().get("ranges"))
+        .as("every range has a Raft log before the bucket's first request")
+        .hasSize(16);
   }
 
   @Test

@@ -1,8 +1,11 @@
 package aitta.core.model;
 
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Determines how the keys of a bucket are distributed over the ring. Keys in the same range can be
@@ -69,6 +72,14 @@ public enum Spread {
   /** Returns the index of a key's range on a ring of {@code ranges} ranges. */
   public int rangeOf(Key key, int ranges) {
     return KeyRange.indexOf(tokenOf(key), ranges);
+  }
+
+  /** Returns an arbitrary key of the bucket for each of its ranges, as a sequential stream. */
+  public Stream<Key> keyInEachRange(String bucket, int ranges) {
+    Set<Integer> left = new HashSet<>(rangesOf(bucket, ranges));
+    return IntStream.iterate(0, name -> !left.isEmpty(), name -> name + 1)
+        .mapToObj(name -> Key.of(bucket, Integer.toHexString(name)))
+        .filter(key -> left.remove(rangeOf(key, ranges)));
   }
 
   private static Token inSlot(int slot, Key key) {

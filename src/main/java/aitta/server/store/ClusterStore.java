@@ -35,6 +35,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
  * The {@link Store} of a running node. It is created at startup, so that the front ends can report
@@ -56,6 +57,9 @@ public final class ClusterStore implements Store {
    * The codecs that sign context tokens and feed cursors, cached until the ring's secrets change.
    */
   private record Codecs(List<byte[]> secrets, ContextTokens tokens, FeedCursors cursors) {}
+
+  /** Shorter than the 10 s for which a client waits for a change of properties. */
+  private static final Duration ELECT_WITHIN = Duration.ofSeconds(9);
 
   private final NodeContext node;
   private final Supplier<@Nullable Services> services;
@@ -181,9 +185,21 @@ public final class ClusterStore implements Store {
   public CompletionStage<NodeReply<BucketProperties>> changeProperties(
       String bucket, BucketUpdate change) {
     ConsistencyChange consistency = services.get().consistency();
+    long start = System.nanoTime();
     return consistency.isRequiredFor(bucket, change)
-        ? consistency.run(bucket, change)
+        ? consistency.run(bucket, change).thenCompose(reply -> withLeaders(bucket, reply, start))
         : node.buckets().change(bucket, change).thenApply(NodeReply.Given::new);
+  }
+
+  /** Elects the leaders of a new strong bucket, so that its first requests do not wait for that. */
+  private <T> CompletionStage<T> withLeaders(String bucket, T reply, long startNanos) {
+    Duration limit = node.settings().request().timeFactor().dilate(ELECT_WITHIN);
+    Duration left = limit.minusNanos(System.nanoTime() - startNanos);
+    if (reply instanceof NodeReply.Given && properties(bucket).strong() && left.toMillis() > 0) {
+      Stream<Key> keys = properties(bucket).spread().keyInEachRange(bucket, ranges());
+      return services.get().engines().electLeaders(keys, left).thenApply(done -> reply);
+    }
+    return CompletableFuture.completedStage(reply);
   }
 
   @Override

@@ -3,6 +3,7 @@ package aitta.server.store;
 import aitta.core.model.Key;
 import aitta.core.request.Outcome;
 import aitta.core.request.Request;
+import aitta.core.request.ConsistencyLevel;
 import aitta.server.cluster.request.CoordinatorStatistics;
 import aitta.server.cluster.request.RequestActor;
 import aitta.server.cluster.request.RequestPool;
@@ -23,8 +24,8 @@ import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Scheduler;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.stream.javadsl.Source;
 
 /**
  * Routes each single-key request to the engine of its bucket: to a {@link CoordinatorActor} for an
@@ -49,9 +50,10 @@ public final class Engines {
       int poolSize) {}
 
   private static final Duration SETTLE_TIMEOUT = Duration.ofMinutes(10);
+  private static final int MAX_ELECTIONS = 32;
 
   private final Predicate<String> isStrong;
-  private final Scheduler scheduler;
+  private final ActorSystem<?> system;
   private final Duration blockingTimeout;
   private final CoordinatorContext eventual;
   private final LeaderCache leaders;
@@ -67,7 +69,7 @@ public final class Engines {
       CoordinatorContext eventual,
       LeaderCache leaders) {
     this.isStrong = setup.isStrong();
-    this.scheduler = system.scheduler();
+    this.system = system;
     // A blocking Redis command may have no timeout, so its ask timeout is close to the longest
     // delay that the scheduler accepts (8 months by default).
     this.blockingTimeout =
@@ -135,17 +137,30 @@ public final class Engines {
                     new BlockingCommandTracker.Submit(
                         (Request.RunCommands) request, scope.trace(), replyTo),
                 blockingTimeout,
-                scheduler)
+                system.scheduler())
             : AskPattern.ask(
                 actorFor(request.key()),
                 replyTo -> submission(request, scope, replyTo),
                 request.timeout().plus(RequestActor.LOST_AFTER),
-                scheduler);
+                system.scheduler());
     // The stage returned by ask runs dependent stages on the common pool. A direct executor avoids
     // that thread switch.
     return asked.handleAsync(
         (outcome, failure) -> failure == null ? outcome : RequestActor.aborted(eventual.self()),
         Runnable::run);
+  }
+
+  /**
+   * Reads the keys, which makes their ranges elect a leader if they have none. The stage completes
+   * after the last read, after the first one that fails, or at the timeout.
+   */
+  CompletionStage<Done> electLeaders(Stream<Key> keys, Duration timeout) {
+    return Source.fromIterator(keys::iterator)
+        .map(key -> new Request.Read(key, ConsistencyLevel.QUORUM, true, timeout))
+        .mapAsyncUnordered(MAX_ELECTIONS, read -> submit(read, RequestScope.NONE))
+        .takeWhile(Outcome.ReadDone.class::isInstance)
+        .takeWithin(timeout)
+        .run(system);
   }
 
   /** Fixes the deadline now, so that a wait in an actor's mailbox cannot postpone it. */
@@ -181,7 +196,7 @@ public final class Engines {
             .map(
                 actor ->
                     AskPattern.<RequestActor.Command, Done>ask(
-                            actor, RequestActor.Settle::new, SETTLE_TIMEOUT, scheduler)
+                            actor, RequestActor.Settle::new, SETTLE_TIMEOUT, system.scheduler())
                         .toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new));
   }

@@ -15,6 +15,13 @@ class SpreadTest {
       List<Integer> all = spread.rangesOf("b", ranges);
       TreeSet<Integer> sorted = new TreeSet<>(all);
       assertThat(all).as("ascending").isEqualTo(List.copyOf(sorted));
+      assertThat(
+              spread
+                  .keyInEachRange("b", ranges)
+                  .map(key -> spread.rangeOf(key, ranges))
+                  .sorted()
+                  .toList())
+          .isEqualTo(all);
       for (int i = 0; i < 3000; i++) {
         int range = spread.rangeOf(Key.of("b", "k" + i), ranges);
         assertThat(sorted.contains(range)).as("%s has range %d", spread, range).isTrue();
