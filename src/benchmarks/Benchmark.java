@@ -615,9 +615,6 @@ class Aitta extends Store {
       awaitPort("127.0.0.1", httpPort + n);
       awaitReady(httpPort + n);
     }
-    configure(Access.EVENTUAL, "{\"conflicts\":\"latest\"}");
-    configure(Access.STRONG, "{\"consistency\":\"strong\"}");
-    configure(Access.TOGETHER, "{\"consistency\":\"strong\",\"together\":true}");
   }
 
   private void awaitReady(int port) throws Exception {
@@ -632,6 +629,17 @@ class Aitta extends Store {
         Thread.sleep(100);
       }
     }
+  }
+
+  @Override
+  Result fill(Workload workload) throws Exception {
+    switch (workload.access) {
+      case EVENTUAL -> configure(Access.EVENTUAL, "{\"conflicts\":\"latest\"}");
+      case STRONG -> configure(Access.STRONG, "{\"consistency\":\"strong\"}");
+      case TOGETHER -> configure(Access.TOGETHER, "{\"consistency\":\"strong\",\"together\":true}");
+      case REDIS -> {}
+    }
+    return super.fill(workload);
   }
 
   private void configure(Access access, String properties) throws IOException {

@@ -54,9 +54,6 @@ for _ in $(seq 120); do
 done
 curl -sSf --retry 5 -X PUT -H 'Content-Type: application/json' -d '{"consistency":"strong"}' \
   "$(url 1)/v1/buckets/strong" -o $work/bucket
-# These writes make every range elect a leader.
-curl -s --no-progress-meter --parallel --parallel-immediate --parallel-max 64 -X PUT -d value \
-  "$(url 1)/v1/buckets/strong/keys/[1-$((8 * ${RANGES:-16}))]" > $work/first-responses
 measure warm-up "$seconds" "strong eventual" "1 2 3"
 measure healthy "$seconds" "strong eventual" "1 2 3"
 
