@@ -1,9 +1,9 @@
 package aitta.server.store;
 
 import aitta.core.model.Key;
+import aitta.core.request.ConsistencyLevel;
 import aitta.core.request.Outcome;
 import aitta.core.request.Request;
-import aitta.core.request.ConsistencyLevel;
 import aitta.server.cluster.request.CoordinatorStatistics;
 import aitta.server.cluster.request.RequestActor;
 import aitta.server.cluster.request.RequestPool;
