@@ -206,7 +206,7 @@ public final class ReplicaTable {
     boolean caches = uncommitted.size() <= MAX_CACHED_PER_EVENT;
     List<Key> keys = new ArrayList<>(uncommitted.size());
     for (KeyChange change : uncommitted) {
-      cache.put(change.key(), caches ? change.after() : StoredSiblings.NONE);
+      cache.written(change.key(), caches ? change.after() : StoredSiblings.NONE);
       remembered.remove(change.key());
       keys.add(change.key());
     }

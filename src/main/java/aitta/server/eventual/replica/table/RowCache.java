@@ -115,13 +115,23 @@ public final class RowCache {
       put(key, StoredSiblings.NONE);
     }
 
-    /**
-     * Caches the siblings of a key. Must be called for every committed write, or the cache becomes
-     * stale.
-     */
+    /** Caches the siblings that a read has loaded. */
     public void put(Key key, StoredSiblings stored) {
-      EntryKey id = new EntryKey(start, key);
-      if (!stored.siblings().isEmpty() && bytes(id, stored.siblings()) <= maxBytes / 16) {
+      put(new EntryKey(start, key), stored, true);
+    }
+
+    /**
+     * Must be called for every committed write, or the cache becomes stale. Large values are not
+     * kept, because they would fill the old generation and cause full garbage collections.
+     */
+    void written(Key key, StoredSiblings stored) {
+      put(new EntryKey(start, key), stored, !KeyMetadata.hasLargeValues(stored.siblings()));
+    }
+
+    private void put(EntryKey id, StoredSiblings stored, boolean withValues) {
+      if (withValues
+          && !stored.siblings().isEmpty()
+          && bytes(id, stored.siblings()) <= maxBytes / 16) {
         entries.put(id, stored);
       } else {
         entries.invalidate(id);

@@ -114,6 +114,18 @@ class RowCacheTest {
   }
 
   @Test
+  void largeValueIsCachedByAReadAndEvictedByAWrite() {
+    RowCache.OfReplica copy = cache.ofReplica(RANGE);
+    copy.put(KEY, set(5000));
+    assertThat(copy.get(KEY)).isNotNull();
+    copy.written(KEY, set(6000));
+    assertThat(copy.get(KEY)).isNull();
+    assertThat(copy.metadata(KEY).valueBytes()).isEqualTo(6000);
+    copy.written(KEY, set(10));
+    assertThat(copy.get(KEY).siblings().valueBytes()).isEqualTo(10);
+  }
+
+  @Test
   void cacheSizeIsBounded() {
     RowCache.OfReplica copy = cache.ofReplica(RANGE);
     for (int i = 0; i < 5000; i++) {
