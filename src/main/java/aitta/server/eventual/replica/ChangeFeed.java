@@ -14,6 +14,7 @@ import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.peer.message.RangeMessage.Changed;
 import aitta.server.eventual.replica.table.ReplicaTable;
 import aitta.server.eventual.replica.table.RowNames;
+import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.RowScan;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -71,7 +72,9 @@ final class ChangeFeed {
     this.range = table.id().range();
     this.start = setup.starts().next(range);
     this.next = table.seqNr() == 0 ? 0 : FeedPosition.firstNumberAfter(table.seqNr());
-    this.positions = table.places().started(start, next);
+    // A table that cannot tell what it has lost may have renumbered its changes.
+    boolean isRenumbered = table.lostRows().equals(Holes.ALL);
+    this.positions = (isRenumbered ? KnownFeedPositions.NONE : table.places()).started(start, next);
     if (table.lost() != null && collections > 0) {
       missedDeletes(); // The table may have lost tombstones that were collected afterwards.
     } else if (origin == null) {

@@ -510,7 +510,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   private Behavior<Command> repairAndStart() {
     phase = Phase.REPAIRING;
     try {
-      if (repair == null && unusable == null && !TableRepair.isNeeded(inUse(), setup.store())) {
+      if (repair == null && unusable == null && !TableRepair.isNeeded(tables, setup)) {
         startReplica();
         return Behaviors.same();
       }
@@ -519,6 +519,7 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
             unusable instanceof RangeReplica.Damaged reported
                 ? reported
                 : new RangeReplica.Damaged(Holes.failure(inUse()), 0);
+        repair = new TableRepair(tables, damage.lastMissingEvent(), setup);
         getContext()
             .getLog()
             .error(
@@ -528,7 +529,6 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
                 range,
                 damage.cause().getMessage());
         setup.published().statistics().setRepairing(range, true);
-        repair = new TableRepair(inUse(), damage.lastMissingEvent(), setup);
       }
       if (repair.step()) {
         repair = null;

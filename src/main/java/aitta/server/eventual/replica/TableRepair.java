@@ -3,6 +3,7 @@ package aitta.server.eventual.replica;
 import aitta.core.codec.MalformedException;
 import aitta.core.feed.FeedPosition;
 import aitta.core.model.Key;
+import aitta.core.version.Siblings;
 import aitta.server.eventual.replica.RangeReplica.State;
 import aitta.server.eventual.replica.table.KeyChecksum;
 import aitta.server.eventual.replica.table.KeyIndex;
@@ -17,7 +18,9 @@ import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
+import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
+import aitta.server.persistence.state.table.TableMark;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,6 +42,7 @@ final class TableRepair {
 
   private enum Pass {
     NAME_LOST_KEYS,
+    COPY_KEYS,
     DELETE_INDEXES,
     INDEX_KEYS,
     DONE
@@ -51,6 +55,7 @@ final class TableRepair {
   private final Holes holes;
   private final long seqNr;
   private final List<LostKeys.Named> named = new ArrayList<>();
+  private final List<TableId> uncopied;
   private final boolean isIndexIntact;
 
   private State state = State.EMPTY;
@@ -60,27 +65,56 @@ final class TableRepair {
   private byte @Nullable [] resumeAt;
   private long keysRead;
 
-  /** Returns whether a table has holes, or its last repair was interrupted. */
-  static boolean isNeeded(TableId id, RowStore store) {
+  /** Returns whether the last of the tables has holes, or its repair was interrupted. */
+  static boolean isNeeded(List<TableId> tables, ReplicaSetup setup) {
+    TableId id = tables.get(tables.size() - 1);
+    RowStore store = setup.store();
     try {
       LostKeys lost = LostKeys.ofRow(store.get(id, RowNames.LOST_KEYS));
-      return !store.holes(id).isEmpty() || lost != null && !lost.isIndexed();
+      return !store.holes(id).isEmpty()
+          || (lost == null ? !uncopied(tables, setup).isEmpty() : !lost.isIndexed());
     } catch (MalformedException e) {
       return true;
     }
   }
 
   /**
-   * Prepares a repair.
+   * Returns the damaged tables that release 1.1.0 was still copying into the last table of a sole
+   * owner. A table that has missed a tombstone collection could resurrect keys, and is left out.
+   */
+  private static List<TableId> uncopied(List<TableId> tables, ReplicaSetup setup) {
+    TableId id = tables.get(tables.size() - 1);
+    return tables.subList(0, tables.size() - 1).stream()
+        .filter(old -> setup.ownership().replicaSets().apply(id.range()).n() == 1)
+        .filter(old -> !stateOf(id, setup).isEmpty())
+        .filter(old -> stateOf(old, setup).collections() >= stateOf(id, setup).collections())
+        .toList();
+  }
+
+  private static State stateOf(TableId id, ReplicaSetup setup) {
+    try {
+      return RangeReplicaSerializer.decodeState(
+          setup.store().mark(id).orElse(TableMark.NONE).note());
+    } catch (MalformedException e) {
+      return State.EMPTY;
+    }
+  }
+
+  /**
+   * Prepares the repair of the last of a range's tables.
    *
    * @param lastMissingEvent the end of a gap in the journal that the next replay must skip, or 0
    */
-  TableRepair(TableId id, long lastMissingEvent, ReplicaSetup setup) {
-    this.id = id;
+  TableRepair(List<TableId> tables, long lastMissingEvent, ReplicaSetup setup) {
+    id = tables.get(tables.size() - 1);
+    uncopied = new ArrayList<>(uncopied(tables, setup));
     store = setup.store();
     rows = new EventSourcedTable<>(id, store, RangeReplicaSerializer::encodeState);
     table = new ReplicaTable(rows, setup.ranges(), new RowCache(0).ofReplica(id.range()));
     holes = store.holes(id);
+    if (store.isIsolating(id)) {
+      throw new StorageException("the files of " + id + " are still being verified", null);
+    }
     seqNr = Math.max(rows.mark().seqNr(), lastMissingEvent);
     boolean isHeadIntact = !store.hasLostHead(id);
     try {
@@ -89,7 +123,7 @@ final class TableRepair {
       isHeadIntact = false;
     }
     isHeadIntact &= table.deleteMalformedHeadRows();
-    if (!isHeadIntact || lastMissingEvent > 0) {
+    if (!isHeadIntact || lastMissingEvent > 0 || !uncopied.isEmpty()) {
       rows.stage(LostKeys.ANY.toRow());
       rows.repair(seqNr, state);
     }
@@ -109,6 +143,7 @@ final class TableRepair {
   boolean step() {
     switch (pass) {
       case NAME_LOST_KEYS -> nameLostKeys();
+      case COPY_KEYS -> copyKeys();
       case DELETE_INDEXES -> deleteIndexes();
       default -> indexKeys();
     }
@@ -126,7 +161,7 @@ final class TableRepair {
               named.add(new LostKeys.Named(Holes.Span.of(row), KeyIndex.listedHash(hash)));
             }
           };
-      if (canName && visitBatch(index, RowNames.endOf(index), nameIfLost)) {
+      if (canName && visitBatch(id, index, RowNames.endOf(index), nameIfLost)) {
         return;
       }
     }
@@ -138,7 +173,24 @@ final class TableRepair {
     rows.repair(seqNr, state);
     holes.spans().forEach(span -> store.fill(id, span, List.of()));
     resumeAt = null;
-    pass = Pass.DELETE_INDEXES;
+    pass = uncopied.isEmpty() ? Pass.DELETE_INDEXES : Pass.COPY_KEYS;
+  }
+
+  private void copyKeys() {
+    if (!visitBatch(uncopied.get(0), RowNames.FIRST_KEY, null, this::copyKey)) {
+      uncopied.remove(0);
+      pass = uncopied.isEmpty() ? Pass.DELETE_INDEXES : pass;
+    }
+    rows.repair(seqNr, state);
+  }
+
+  private void copyKey(byte[] row, byte[] value) {
+    try {
+      Siblings both = StoredSiblings.decode(value).siblings().join(table.read(RowNames.keyOf(row)));
+      rows.stage(RowChange.put(row, new StoredSiblings(both, 0).encode()));
+    } catch (MalformedException e) {
+      // Every key of the table already counts as lost.
+    }
   }
 
   private void deleteIndexes() {
@@ -148,7 +200,7 @@ final class TableRepair {
             rows.stage(RowChange.delete(row));
           }
         };
-    if (!visitBatch(new byte[0], RowNames.FIRST_KEY, delete)) {
+    if (!visitBatch(id, new byte[0], RowNames.FIRST_KEY, delete)) {
       pass = Pass.INDEX_KEYS;
     }
     rows.repair(seqNr, state);
@@ -156,7 +208,7 @@ final class TableRepair {
 
   private void indexKeys() {
     Map<Key, StoredSiblings> batch = new LinkedHashMap<>();
-    if (visitBatch(RowNames.FIRST_KEY, null, (row, value) -> readKey(row, value, batch))) {
+    if (visitBatch(id, RowNames.FIRST_KEY, null, (row, value) -> readKey(row, value, batch))) {
       statistics = statistics.plus(table.index(batch));
     } else {
       KeyChecksum remaining = table.checksum(state.checksum(), List.of());
@@ -172,7 +224,9 @@ final class TableRepair {
       StoredSiblings stored = StoredSiblings.decode(value);
       keysRead++;
       // A table that has lost its mark may hold change numbers that later events will use again.
-      if (stored.change() == 0 || stored.change() >= FeedPosition.firstNumberAfter(seqNr)) {
+      if (seqNr == 0
+          || stored.change() == 0
+          || stored.change() >= FeedPosition.firstNumberAfter(seqNr)) {
         stored = new StoredSiblings(stored.siblings(), keysRead);
         rows.stage(RowChange.put(row, stored.encode()));
       }
@@ -185,8 +239,11 @@ final class TableRepair {
   }
 
   /** Visits the next rows of the current pass. Returns false if none was left. */
-  private boolean visitBatch(byte[] from, byte @Nullable [] to, BiConsumer<byte[], byte[]> visit) {
-    try (RowScan scan = store.scan(id, resumeAt == null ? from : resumeAt, to)) {
+  private boolean visitBatch(
+      TableId source, byte[] from, byte @Nullable [] to, BiConsumer<byte[], byte[]> visit) {
+    byte[] start = resumeAt == null ? from : resumeAt;
+    try (RowScan scan =
+        source.equals(id) ? store.scan(id, start, to) : store.scanReadable(source, start, to)) {
       resumeAt = null;
       long bytes = 0;
       for (int count = 0; count < BATCH_ROWS && bytes < BATCH_BYTES && scan.next(); count++) {

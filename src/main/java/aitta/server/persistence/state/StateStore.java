@@ -500,6 +500,11 @@ public final class StateStore implements RowStore, AutoCloseable {
     suspect(suspects);
   }
 
+  @Override
+  public boolean isIsolating(TableId table) {
+    return damage().isEmpty() && errors.suspects().contains(table);
+  }
+
   /** Returns the tables that {@link #isolateDamage} has yet to verify. */
   public Set<TableId> suspects() {
     return Set.copyOf(errors.suspects());

@@ -19,6 +19,7 @@ public final class CountedRows implements RowStore {
   private final AtomicInteger gets = new AtomicInteger();
   final AtomicInteger refusedWrites = new AtomicInteger();
   public final AtomicInteger repairsUntilFailure = new AtomicInteger();
+  public volatile boolean hasMetIsolation;
   volatile boolean isFull;
 
   /**
@@ -96,6 +97,13 @@ public final class CountedRows implements RowStore {
   @Override
   public Optional<TableMark> mark(TableId table) {
     return inner.mark(table);
+  }
+
+  @Override
+  public boolean isIsolating(TableId table) {
+    boolean isIsolating = inner.isIsolating(table);
+    hasMetIsolation |= isIsolating;
+    return isIsolating;
   }
 
   @Override

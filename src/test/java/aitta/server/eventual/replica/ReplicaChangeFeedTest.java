@@ -21,6 +21,7 @@ import aitta.server.eventual.replica.table.ChangeEntries;
 import aitta.server.eventual.replica.table.RowNames;
 import aitta.server.persistence.state.StoreDamage;
 import aitta.server.persistence.state.table.Holes;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -232,6 +233,26 @@ class ReplicaChangeFeedTest extends ReplicaFixture {
     compare(40);
     requireRefused(ask(before, "", 9), Reason.FORGOTTEN);
     assertThat(names(changes(changes(FeedPosition.BEGINNING).at()))).isEmpty();
+  }
+
+  @Test
+  void cursorMissesNoChangeEachTimeTheTableLosesItsHead() throws IOException {
+    put(RYE, "1");
+    for (String name : List.of("oats", "barley")) {
+      FeedPosition cursor = changes(FeedPosition.BEGINNING).at();
+      put(Key.of("barn", name), "only in the table");
+      put(RYE, name);
+      system.close();
+      corruptEventsWith("only in the table");
+      StoreDamage.destroyMark(dir.resolve("state"), TABLE);
+      system = openSystem();
+      replica = ReplicaUnderTest.lost(system);
+      replica.applyVerdict(RecoveryProtocol.Verdict.CAUGHT_UP);
+      replica.awaitCaughtUp();
+      compare(40);
+
+      assertThat(names(changes(cursor))).contains(name, "rye");
+    }
   }
 
   @Test

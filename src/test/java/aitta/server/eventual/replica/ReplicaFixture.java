@@ -3,7 +3,12 @@ package aitta.server.eventual.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.server.cluster.peer.message.PeerMessage;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,6 +76,17 @@ public abstract class ReplicaFixture {
   public final void loseDisk() {
     reopenEmpty();
     replica = ReplicaUnderTest.lost(system);
+  }
+
+  /** Corrupts the events of the closed journal that contain a lower-case text. */
+  public final void corruptEventsWith(String text) throws IOException {
+    try (Stream<Path> files = Files.list(dir.resolve("journal"))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        String bytes = Files.readString(file, StandardCharsets.ISO_8859_1);
+        Files.writeString(
+            file, bytes.replace(text, text.toUpperCase(Locale.ROOT)), StandardCharsets.ISO_8859_1);
+      }
+    }
   }
 
   public static void requireRefused(PeerMessage.PeerResponse reply, PeerMessage.Reason reason) {

@@ -8,6 +8,7 @@ import aitta.server.persistence.state.table.TableMark;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** Leaves a store as it is after it has isolated corruption in exactly the chosen rows. */
 public final class StoreDamage {
@@ -18,6 +19,12 @@ public final class StoreDamage {
     try (StateStore store = StateStore.open(directory, StateSettings.defaults())) {
       store.loseHead(table, List.of());
     }
+  }
+
+  /** Records a hole whose rows are still readable, as if their corrupt block were cached. */
+  public static void beginIsolation(StateStore store, TableId table, Holes.Span span) {
+    store.suspect(Set.of(table));
+    store.addHole(table, span);
   }
 
   public static void destroy(StateStore store, TableId table, Holes.Span span) {

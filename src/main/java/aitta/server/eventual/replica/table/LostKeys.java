@@ -5,6 +5,7 @@ import aitta.server.cluster.peer.ColdFormat;
 import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.RowChange;
 import java.util.List;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -82,18 +83,25 @@ public record LostKeys(
    */
   LostKeys stored(byte[] row, Siblings before, Siblings after) {
     boolean isNew = deficit.newest() != 0 && after.highestTimestamp() > deficit.newest();
-    return stored(row, KeyIndex.hash(row, before), KeyIndex.hash(row, after), isNew);
+    long hash = KeyIndex.hash(row, after);
+    return returned(
+        row, lost -> !hasResumed || lost == hash, isNew ? 0 : hash - KeyIndex.hash(row, before));
   }
 
-  LostKeys stored(byte[] row, long before, long after, boolean isNew) {
+  /** Accounts for the collection of an absent key, which may have been written after its delete. */
+  LostKeys collected(byte[] row, long tombstonesHash) {
+    return returned(row, lost -> lost == tombstonesHash, tombstonesHash);
+  }
+
+  private LostKeys returned(byte[] row, LongPredicate restoresHash, long growth) {
     Holes.Span span = Holes.Span.of(row);
     List<Named> left =
         named.stream()
-            .filter(key -> !key.row().equals(span) || hasResumed && key.hash() != after)
+            .filter(key -> !key.row().equals(span) || !restoresHash.test(key.hash()))
             .toList();
-    boolean counts = !isNew && left.size() == named.size() && unnamed.contains(row);
+    boolean counts = left.size() == named.size() && unnamed.contains(row);
     return new LostKeys(
-        left, unnamed, counts ? deficit.plus(before - after) : deficit, isIndexed, hasResumed);
+        left, unnamed, counts ? deficit.plus(-growth) : deficit, isIndexed, hasResumed);
   }
 
   public RowChange toRow() {

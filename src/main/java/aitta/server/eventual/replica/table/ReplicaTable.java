@@ -107,7 +107,7 @@ public final class ReplicaTable {
         changes.put(dead.key(), change(dead.key(), before, Siblings.EMPTY, changes.size()));
       } else if (before.siblings().isEmpty() && left != null) {
         byte[] row = RowNames.of(dead.key());
-        left = left.stored(row, 0, KeyIndex.hash(row, dead.digest()), false);
+        left = left.collected(row, KeyIndex.hash(row, dead.digest()));
       }
     }
     stageLost(left);

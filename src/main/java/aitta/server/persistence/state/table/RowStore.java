@@ -28,6 +28,14 @@ public interface RowStore extends TableRows {
     return !holes(table).isEmpty() && mark(table).equals(Optional.of(TableMark.NONE));
   }
 
+  /**
+   * Returns whether the store has yet to turn reported corruption of the table into holes. Until
+   * then, a row inside a hole may be readable from a cache, and disappear later.
+   */
+  default boolean isIsolating(TableId table) {
+    return false;
+  }
+
   /** Blocks until all row changes that were applied before this call are on disk. */
   void flush();
 

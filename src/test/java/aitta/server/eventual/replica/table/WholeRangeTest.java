@@ -37,7 +37,6 @@ import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.TableMark;
 import aitta.testing.DirectRef;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,7 +46,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -400,13 +398,7 @@ class WholeRangeTest extends ReplicaFixture {
     system.close();
     TestSystem.loseUnflushedRows(dir);
     Files.move(flushed, dir.resolve("state"));
-    try (Stream<Path> files = Files.list(dir.resolve("journal"))) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        String bytes = Files.readString(file, StandardCharsets.ISO_8859_1);
-        Files.writeString(
-            file, bytes.replace("lost event", "lost evenT"), StandardCharsets.ISO_8859_1);
-      }
-    }
+    corruptEventsWith("lost event");
     system = TestSystem.real(dir);
     replica = ReplicaUnderTest.starting(system);
     replica.awaitReady();
@@ -670,8 +662,24 @@ class WholeRangeTest extends ReplicaFixture {
   @Test
   void journalRestoresADestroyedKeyThatItHasOverwritten() throws IOException {
     get(replica.assign(Writes.put(KEY, "flushed")).stored());
+    destroyKeyBeforeReplayOf(() -> get(replica.assign(Writes.put(KEY, "journalled")).stored()));
+    assertThat(full().caughtUp()).isTrue();
+    assertThat(Writes.values(replica.fetch(KEY))).containsExactly("journalled");
+  }
+
+  @Test
+  void replayedCollectionOfAnEarlierDeleteDoesNotHideTheLossOfAKey() throws IOException {
+    get(replica.assign(Writes.delete(KEY)).stored());
+    List<DeadKey> dead = awaitDead();
+    get(replica.assign(Writes.put(KEY, "written again")).stored());
+    destroyKeyBeforeReplayOf(() -> apply(1, dead));
+
+    requireRefused(get(replica.ask(new EventualMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
+  }
+
+  private void destroyKeyBeforeReplayOf(Runnable writes) throws IOException {
     Path flushed = Files.move(system.store().checkpoint(), dir.resolve("flushed"));
-    get(replica.assign(Writes.put(KEY, "journalled")).stored());
+    writes.run();
     system.close();
     TestSystem.loseUnflushedRows(dir);
     Files.move(flushed, dir.resolve("state"));
@@ -679,8 +687,48 @@ class WholeRangeTest extends ReplicaFixture {
     StoreDamage.destroy(system.store(), TABLE, Holes.Span.of(RowNames.of(KEY)));
     replica = ReplicaUnderTest.lost(system);
     gathered();
-    assertThat(full().caughtUp()).isTrue();
-    assertThat(Writes.values(replica.fetch(KEY))).containsExactly("journalled");
+  }
+
+  @Test
+  void keyThatStaysReadableUntilItsCorruptFileIsDeletedCountsAsLost() {
+    get(replica.store(KEY, Writes.set(PEER, 1, "cached")));
+    long incarnation = replica.replica().incarnation();
+    StoreDamage.beginIsolation(system.store(), TABLE, Holes.Span.of(RowNames.of(KEY)));
+    replica.actor.tell(ReplicaGuardian.CheckHoles.INSTANCE);
+    await().until(() -> replica.rows.hasMetIsolation || system.store().holes().isEmpty());
+
+    system
+        .store()
+        .fill(
+            TABLE, Holes.Span.of(RowNames.of(OTHER)), List.of(RowChange.delete(RowNames.of(KEY))));
+    system.store().isolateDamage();
+    awaitOtherIncarnation(incarnation);
+
+    requireRefused(get(replica.ask(new EventualMessage.Fetch(6, KEY, true))), Reason.DAMAGED);
+  }
+
+  @Test
+  void soleOwnerFinishesTheCopyThatThePreviousReleaseBegan() {
+    Key destroyed = Key.of("bucket", "destroyed");
+    get(replica.store(OTHER, Writes.set(PEER, 1, "not copied yet")));
+    Siblings old = Writes.set(PEER, 2, "deleted during the copy");
+    get(replica.store(KEY, old));
+    reopen();
+    StoreDamage.destroy(system.store(), TABLE, Holes.Span.of(RowNames.of(destroyed)));
+    Siblings deleted =
+        old.write(old.context(), Version.tombstone(new Dot(PEER, 3), 3 << 16, false));
+    RowChange row = RowChange.put(RowNames.of(KEY), new StoredSiblings(deleted, 1).encode());
+    system.store().apply(TABLE.next(), 0, List.of(row), system.store().marks().get(TABLE).note());
+
+    ReplicaSet alone = new ReplicaSet(RANGE, 1, List.of(ReplicaUnderTest.SELF));
+    replica = ReplicaUnderTest.withReplicaSet(system, "directory-1", alone);
+    replica.applyVerdict(RecoveryProtocol.Verdict.CAUGHT_UP);
+
+    assertThat(Writes.values(replica.fetch(OTHER))).containsExactly("not copied yet");
+    assertThat(replica.fetch(KEY)).isEqualTo(deleted);
+    requireRefused(get(replica.ask(new EventualMessage.Fetch(6, destroyed, true))), Reason.DAMAGED);
+    replica.applyVerdict(RecoveryProtocol.Verdict.LOSS_ACCEPTED);
+    await().until(() -> replica.discarded.equals(List.of(TABLE)));
   }
 
   @Test
