@@ -16,6 +16,7 @@ import org.junit.jupiter.api.extension.DynamicTestInvocationContext;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends everything that a test class prints or logs to a file in {@code target/test-logs}, and
@@ -51,6 +52,8 @@ public final class TestLogs
     output = new PrintStream(new FileOutputStream(file.toFile()), true, UTF_8);
     System.setOut(output);
     System.setErr(output);
+    // While another thread initializes SLF4J, a test would get a substitute logger.
+    LoggerFactory.getILoggerFactory();
     if (previous != null) {
       previous.close();
     }
