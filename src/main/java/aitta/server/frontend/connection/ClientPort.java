@@ -163,11 +163,13 @@ public final class ClientPort {
       bound.complete(address);
     }
 
+    /** The actor stays, because connections that were accepted last may follow the unbinding. */
     private void drain() {
+      getContext().become(serving(this::drain).build());
       if (open.isEmpty()) {
-        getContext().stop(getSelf());
-      } else {
-        getContext().become(serving(this::drain).build());
+        isClosing = true;
+        getTimers().cancelAll();
+        drained.complete(Done.getInstance());
       }
     }
 
@@ -218,10 +220,19 @@ public final class ClientPort {
         client.close();
       }
       makeRoom();
-      protocol
-          .apply(client)
-          .join(new ConnectionGuard(client, socket))
-          .run(getContext().getSystem());
+      try {
+        protocol
+            .apply(client)
+            .join(new ConnectionGuard(client, socket))
+            .run(getContext().getSystem());
+      } catch (RuntimeException failure) {
+        getContext()
+            .getSystem()
+            .log()
+            .warning("Cannot serve the client {}: {}", client.address(), failure);
+        socket.tell(TcpMessage.close(), self);
+        client.onClosed();
+      }
     }
 
     /** Closes the connection that has been idle longest, if there are too many. */

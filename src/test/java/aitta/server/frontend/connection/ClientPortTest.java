@@ -145,6 +145,21 @@ class ClientPortTest {
   }
 
   @Test
+  void failureToSetUpAConnectionCostsNeitherThePortNorASlot() throws IOException {
+    onAccepted =
+        () -> {
+          if (accepted.size() <= 4) {
+            throw new IllegalStateException("planted");
+          }
+        };
+    bind(Flow.create());
+    for (int i = 0; i < 4; i++) {
+      assertThat(connect().getInputStream().read()).isEqualTo(-1);
+    }
+    echo(connect());
+  }
+
+  @Test
   void halfClosedClientReceivesTheWholeOutputOfAFinishedProtocol() throws IOException {
     bindWithOneLargeResponse();
     Socket client = connect();
