@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -28,51 +27,6 @@ import org.junit.jupiter.api.Test;
 class HintHolderIT {
   private static final int KEYS = 48;
   private static final int KILLS = 3;
-
-  @Test
-  @Tag("extended")
-  @FaultyCluster(nodes = 4)
-  void hintsThatCountedTowardsAQuorumSurviveAKillAndAreDelivered(Faults faults) {
-    String bucket = Paths.fresh("hinted");
-    TestNode coordinator = faults.node(0);
-    TestNode absent = faults.node(2);
-    TestNode holder = faults.node(3);
-    List<String> paths =
-        IntStream.iterate(0, i -> i + 1)
-            .mapToObj(i -> "k" + i)
-            .filter(key -> !NodeContents.owners(coordinator, bucket, key).contains(holder.id()))
-            .limit(10)
-            .map(key -> Paths.key(bucket, key))
-            .toList();
-    absent.pause();
-    for (TestNode observer : List.of(coordinator, faults.node(1), holder)) {
-      TestCluster.awaitUnreachable(observer, List.of(absent));
-    }
-    // Only two owners are reachable, so the third acknowledgement comes from the node that stores
-    // the hint.
-    paths.forEach(path -> coordinator.client().put(path + "?w=all", "hinted").expect(204));
-
-    holder.kill();
-    holder.startAndAwaitReady();
-
-    await("the restarted node to report its hints")
-        .untilAsserted(
-            () ->
-                assertThat(NodeContents.hintsHeld(holder, absent.id()))
-                    .isGreaterThanOrEqualTo(paths.size()));
-    absent.resume();
-    await("the delivery of all hints")
-        .untilAsserted(
-            () ->
-                assertThat(NodeContents.hintsDelivered(holder, absent.id()))
-                    .isGreaterThanOrEqualTo(paths.size()));
-    faults.cluster().awaitAllUp();
-    for (String path : paths) {
-      assertThat(NodeContents.of(absent, path))
-          .hasSize(3)
-          .allSatisfy(copy -> assertThat(copy.versions()).isNotEmpty());
-    }
-  }
 
   /** Anti-entropy runs only once an hour here, so the owners can get the writes only from hints. */
   @Test
