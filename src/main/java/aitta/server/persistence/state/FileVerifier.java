@@ -5,7 +5,9 @@ import aitta.server.support.io.UncachedFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -15,12 +17,16 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Verifies single SST and blob files of an open store, without any cache, and including the values
  * that have since been overwritten. All methods block.
  */
 public record FileVerifier(StateStore store) {
+  private static final Logger LOG = LoggerFactory.getLogger(FileVerifier.class);
+
   /** The magic number, version 1, column family 0, no flags, LZ4 and no expiration times. */
   private static final byte[] BLOB_HEADER =
       Arrays.copyOf(HexFormat.of().parseHex("378f240001000000000000000004"), 30);
@@ -53,6 +59,21 @@ public record FileVerifier(StateStore store) {
         .filter(live -> !new SortedFileKeys(store.directory(), live).isIntact())
         .findAny()
         .map(live -> store.tables().stream().filter(live::mayHold).collect(Collectors.toSet()));
+  }
+
+  /** A corrupt header hides all values of its blob file, although it is the same in every file. */
+  void restoreBlobHeaders() {
+    for (Path file : files()) {
+      if (file.toString().endsWith(".blob") && file.toFile().length() > BLOB_HEADER.length) {
+        try (UncachedFile disk = new UncachedFile(file)) {
+          if (!Arrays.equals(disk.read(0, BLOB_HEADER.length), BLOB_HEADER)) {
+            Files.write(file, BLOB_HEADER, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+          }
+        } catch (IOException e) {
+          LOG.warn("Cannot verify or restore the header of {}: {}", file, e.toString());
+        }
+      }
+    }
   }
 
   /**

@@ -519,9 +519,13 @@ public final class StateStore implements RowStore, AutoCloseable {
    *     error or a full disk
    */
   public void isolateDamage() {
+    if (errors.suspects().isEmpty()) {
+      return;
+    }
+    new FileVerifier(this).restoreBlobHeaders();
     DamageIsolation isolation = new DamageIsolation(this);
     StorageException failure = null;
-    if (!errors.suspects().isEmpty() && damage().isEmpty() && !isolation.areHeadFilesIntact()) {
+    if (damage().isEmpty() && !isolation.areHeadFilesIntact()) {
       requireRoom(0);
       restoreHeads(); // The intact parts of the copy may still be needed.
       flush();

@@ -412,11 +412,24 @@ class StateDamageTest {
   void blobsThatAreOnlyReadableWhileTheirFileIsOpenAreWrittenAgain() throws Exception {
     try (StateStore store = rescue()) {
       assertThat(unreadableRows(store)).isZero();
-      flip(files(directory, ".blob").get(0), 0);
+      Path blobs = files(directory, ".blob").get(0);
+      flip(blobs, Files.size(blobs) - 32); // This is the start of the footer.
       store.suspectBlobs(Set.of());
       store.isolateDamage();
     }
     assertThat(damageNoticed("after the repair")).isFalse();
+  }
+
+  @Test
+  void zeroedFirstBlockOfABlobFileCostsOnlyTheValueInIt() throws Exception {
+    FileDamage.ZEROED_BLOCK.apply(files(directory, ".blob").get(0), 0);
+
+    try (StateStore store = rescue()) {
+      assertThat(unreadableRows(store)).isEqualTo(15);
+      store.isolateDamage();
+      assertThat(unreadableRows(store)).isOne();
+      requireNoCorruptFile(store);
+    }
   }
 
   @Test
