@@ -250,10 +250,15 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
     return newest.equals(Position.START) && loss.compareTo(Loss.COPIED) > 0;
   }
 
-  /** Completes the recovery of a replica that has lost nothing. */
-  private static void resume(RaftProtocol raft) {
+  /**
+   * Completes the recovery of a replica that no peer knows to have lost anything. Promises are
+   * stored late, so it still votes only for the newest log that was reported.
+   */
+  private void resume(RaftProtocol raft) {
     HardState now = raft.state;
-    end(raft, now.recovered(now.term(), now.vote(), now.floor(), now.table()));
+    Position log = heldBy(raft, best(raft, Holdings::log)).log();
+    Position floor = log.compareTo(raft.newest()) > 0 ? log : now.floor();
+    end(raft, now.recovered(now.term(), now.vote(), floor, now.table()));
   }
 
   /**

@@ -202,6 +202,16 @@ class RecoveringTest {
     assertThat(startAt(at(6), loss, Table.WHOLE, A).isBlockedByDataLoss()).isEqualTo(isBlocked);
   }
 
+  /** C was copied last, and under load it had not yet stored what its peers had promised. */
+  @Test
+  void copiedReplicaVotesOnlyForTheNewestCopy() {
+    RaftProtocol raft = startAt(at(6), Loss.COPIED, Table.WHOLE, A, B, C);
+    receive(raft, B, new RecoveryResponse(7, at(6), Holdings.of(at(6)), false, Loss.COPIED));
+    receive(raft, C, new RecoveryResponse(7, at(9), Holdings.of(at(9)), false, Loss.COPIED));
+    assertThat(raft.state.isLost()).isFalse();
+    assertThat(raft.newest()).as("the oldest log for which A votes").isEqualTo(at(9));
+  }
+
   /** B has applied entry 6, and holds entry 20 behind a gap. */
   @ParameterizedTest
   @CsvSource({
