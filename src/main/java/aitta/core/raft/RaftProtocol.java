@@ -512,6 +512,11 @@ public final class RaftProtocol {
   }
 
   void beginTerm(long term, @Nullable NodeId vote) {
+    if (Recovering.isLossBetween(state.term(), term)) {
+      // Earlier elections failed for lack of data, not of time, so the backoff starts again.
+      trials = 0;
+      termsWithoutCommit = 0;
+    }
     state = state.vote(term, vote);
     termsWithoutCommit = Math.min(termsWithoutCommit, MAX_TIMEOUT_DOUBLINGS) + 1;
   }

@@ -236,6 +236,21 @@ class RecoveringTest {
     assertThat(raft.newest()).as("the oldest log for which A votes").isEqualTo(at(20));
   }
 
+  /** B lacks entries, so it stays blocked, and the operator repeats the command until A leads. */
+  @Test
+  void repeatedlyAcceptedLossDoesNotLengthenTheElectionTimeout() {
+    RaftProtocol raft = startAt(at(7), Loss.NONE, Table.WHOLE, B, A);
+    receive(raft, B, new RecoveryResponse(7, at(2), Holdings.of(at(2)), false, Loss.NONE));
+    long timeout = raft.wakeAt;
+    for (long losses = 1; losses <= 3; losses++) {
+      long now = raft.wakeAt;
+      raft.on(Fact.Signal.TICK, now);
+      Message accepted = new Message(2, losses << Recovering.TERM_BITS, Message.Signal.FIND_LEADER);
+      raft.on(new Fact.Received(B, accepted), now);
+      assertThat(raft.wakeAt - now).isEqualTo(timeout);
+    }
+  }
+
   private static Position at(long index) {
     return index == 0 ? Position.START : new Position(2, 1, index);
   }
