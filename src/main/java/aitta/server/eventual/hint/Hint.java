@@ -10,7 +10,8 @@ import aitta.core.version.SiblingsFormat;
  *
  * <p>Format 1 consists of the format byte, the time and the siblings.
  *
- * @param sinceMillis when the first version was stored, in ms since 1970
+ * @param sinceMillis when the hint was created or all its versions were last replaced, in ms since
+ *     1970
  * @param siblings the versions; empty only in {@link #DELETED}, which marks a deletion that is not
  *     yet durable
  */

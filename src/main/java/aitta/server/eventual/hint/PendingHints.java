@@ -82,7 +82,8 @@ final class PendingHints {
         add(id, hint, hint.sizeBound());
       }
     } else if (!current.siblings().includes(incoming)) {
-      Hint hint = new Hint(current.sinceMillis(), current.siblings().join(incoming));
+      long since = incoming.replacesAllOf(current.siblings()) ? nowMillis : current.sinceMillis();
+      Hint hint = new Hint(since, current.siblings().join(incoming));
       add(id, hint, hint.sizeBound() - current.sizeBound());
     }
   }

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import aitta.core.model.Invariant;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
+import aitta.core.version.Dot;
 import aitta.core.version.Siblings;
+import aitta.core.version.Version;
 import aitta.server.eventual.replica.Writes;
 import aitta.server.support.memory.Account;
 import java.util.Map;
@@ -25,6 +27,16 @@ class PendingHintsTest {
   @BeforeEach
   void addVersion() {
     pending.store(ID, COMMITTED, ADDED, 2);
+  }
+
+  /** A copied data directory drops hints by this time. */
+  @Test
+  void hintCountsAsNewOnceAllItsVersionsAreReplaced() {
+    assertThat(pending.get(ID).sinceMillis()).isEqualTo(1);
+    Siblings held = pending.get(ID).siblings();
+    Version delete = Version.tombstone(new Dot(3 << 20, 1), held.highestTimestamp() + 1, false);
+    pending.store(ID, pending.get(ID), held.write(held.context(), delete), 3);
+    assertThat(pending.get(ID).sinceMillis()).isEqualTo(3);
   }
 
   @Test
