@@ -91,10 +91,13 @@ class ArchiveIT {
           .contains("rocksdbjni")
           .doesNotContain("junit-jupiter");
     }
-    assertThat(unpacked.resolve("client/aitta-client-" + Build.CURRENT.version() + ".pom"))
-        .content()
-        .containsOnlyOnce("<dependency>")
-        .doesNotContain("${");
+    String pom =
+        Files.readString(
+            unpacked.resolve("client/aitta-client-" + Build.CURRENT.version() + ".pom"));
+    assertThat(pom).doesNotContain("${");
+    assertThat(Pattern.compile("<artifactId>(.*)<").matcher(pom).results())
+        .extracting(artifact -> artifact.group(1))
+        .containsExactlyInAnyOrder("aitta-client", "jackson-databind", "jspecify");
     assertThat(run("source " + NAME + "/completion/aitta.bash; complete -p aitta")).contains("-F");
   }
 
