@@ -958,7 +958,7 @@
               <sourceFileIncludes>
                 <include>aitta/client/*.java</include>
                 <include>aitta/client/error/*.java</include>
-                <include>aitta/api/*.java</include>
+                <include>aitta/api/**/*.java</include>
                 <include>aitta/core/model/*.java</include>
               </sourceFileIncludes>
               <doctitle>Aitta client ${project.version}</doctitle>

@@ -3,10 +3,10 @@ package aitta.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import aitta.api.BackupList;
 import aitta.api.BackupReport;
 import aitta.api.BackupSchedule;
-import aitta.api.Json;
+import aitta.api.text.Json;
+import aitta.api.wire.BackupList;
 import aitta.cli.CommandLineRun;
 import aitta.client.AittaClient;
 import aitta.client.BucketChange;

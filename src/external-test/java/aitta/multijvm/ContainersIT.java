@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.Installed;
 import aitta.ShellBlock;
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.cluster.AcceptanceTest;
 import aitta.cluster.ChildProcesses;
 import aitta.cluster.TestNetwork;

@@ -3,7 +3,7 @@ package aitta.multijvm;
 import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.cluster.ChildProcesses;
 import java.io.IOException;
 import java.nio.file.Files;

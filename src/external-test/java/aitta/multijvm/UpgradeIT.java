@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import aitta.Installed;
 import aitta.api.ClusterReport;
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.cluster.AcceptanceTest;
 import aitta.cluster.RingChecks;
 import aitta.cluster.TestCluster;

@@ -50,7 +50,7 @@ public record BackupReport(
    * @param saved the time (RFC 3339) up to which a continuous backup contains this node's writes;
    *     null until the node's first backup has completed, and for one-time backups
    * @param restorable the times to which this node's files of a continuous backup can be restored;
-   *     set only in a {@link BackupList}, and only if there is such a time
+   *     set only in a {@link aitta.api.wire.BackupList}, and only if there is such a time
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Node(

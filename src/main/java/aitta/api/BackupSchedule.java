@@ -1,5 +1,7 @@
 package aitta.api;
 
+import aitta.api.text.BackupName;
+import aitta.api.text.DurationText;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -1,5 +1,6 @@
 package aitta.api;
 
+import aitta.api.text.DurationText;
 import aitta.core.request.ConsistencyLevel;
 import java.time.Duration;
 import java.util.Arrays;

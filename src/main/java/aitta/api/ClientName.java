@@ -1,5 +1,6 @@
 package aitta.api;
 
+import aitta.api.text.KeyText;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,6 @@
 package aitta.api;
 
+import aitta.api.text.KeyText;
 import aitta.core.model.Key;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;

@@ -47,7 +47,7 @@ public record TopReport(
    * The traffic of one key, bucket, range or client. A key also has its bucket and range; other
    * components that do not apply are null.
    *
-   * @param key a {@link KeyText#label}
+   * @param key a {@link aitta.api.text.KeyText#label}
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Entry(

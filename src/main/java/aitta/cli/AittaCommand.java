@@ -1,7 +1,7 @@
 package aitta.cli;
 
 import aitta.api.Build;
-import aitta.api.DurationText;
+import aitta.api.text.DurationText;
 import aitta.cli.admin.BackupCommand;
 import aitta.cli.admin.ExplainCommand;
 import aitta.cli.admin.FinalizeCommand;

@@ -1,6 +1,6 @@
 package aitta.cli;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.cli.load.LoadPlan;
 import aitta.cli.load.LoadReport;
 import aitta.cli.load.LoadRun;

@@ -1,11 +1,11 @@
 package aitta.client;
 
-import aitta.api.BatchRequest;
-import aitta.api.BatchResponse;
-import aitta.api.FieldPage;
 import aitta.api.Problem;
 import aitta.api.ProblemType;
 import aitta.api.SiblingList;
+import aitta.api.wire.BatchRequest;
+import aitta.api.wire.BatchResponse;
+import aitta.api.wire.FieldPage;
 import aitta.client.error.BadAnswerException;
 import aitta.client.error.PreconditionFailedException;
 import aitta.client.error.RefusedException;

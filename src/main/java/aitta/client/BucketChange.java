@@ -1,6 +1,6 @@
 package aitta.client;
 
-import aitta.api.DurationText;
+import aitta.api.text.DurationText;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -1,11 +1,11 @@
 package aitta.client;
 
 import aitta.api.BucketDocument;
-import aitta.api.BucketPage;
 import aitta.api.BucketProperty;
 import aitta.api.BucketSizePage;
 import aitta.api.ConflictPage;
 import aitta.api.DeletionReport;
+import aitta.api.wire.BucketPage;
 import aitta.client.error.AittaException;
 import aitta.client.transport.CompletionStages;
 import aitta.client.transport.Dispatcher;

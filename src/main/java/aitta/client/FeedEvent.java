@@ -1,8 +1,8 @@
 package aitta.client;
 
 import aitta.api.FeedLine;
-import aitta.api.Json;
-import aitta.api.KeyText;
+import aitta.api.text.Json;
+import aitta.api.text.KeyText;
 import aitta.client.error.BadAnswerException;
 import aitta.core.model.Key;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package aitta.client;
 
-import aitta.api.Json;
 import aitta.api.ProblemType;
+import aitta.api.text.Json;
 import aitta.client.error.BadAnswerException;
 import aitta.client.error.NoAnswerException;
 import aitta.client.error.RefusedException;

@@ -1,7 +1,7 @@
 package aitta.client;
 
-import aitta.api.Json;
-import aitta.api.KeyText;
+import aitta.api.text.Json;
+import aitta.api.text.KeyText;
 import aitta.client.transport.Failures;
 import aitta.client.transport.HttpCall;
 import aitta.client.transport.HttpReply;

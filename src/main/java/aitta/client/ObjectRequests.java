@@ -1,6 +1,6 @@
 package aitta.client;
 
-import aitta.api.DurationText;
+import aitta.api.text.DurationText;
 import aitta.client.transport.HttpCall;
 import aitta.client.transport.HttpCall.RetrySafety;
 import aitta.client.transport.TargetBuilder;

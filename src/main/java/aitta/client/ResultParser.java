@@ -1,9 +1,9 @@
 package aitta.client;
 
-import aitta.api.FieldPage;
-import aitta.api.Json;
-import aitta.api.KeyText;
 import aitta.api.SiblingList;
+import aitta.api.text.Json;
+import aitta.api.text.KeyText;
+import aitta.api.wire.FieldPage;
 import aitta.client.error.BadAnswerException;
 import aitta.client.transport.Dispatcher;
 import aitta.client.transport.Failures;

@@ -2,6 +2,7 @@ package aitta.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.api.text.Json;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.InputStream;

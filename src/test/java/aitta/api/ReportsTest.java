@@ -2,6 +2,7 @@ package aitta.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.api.text.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;

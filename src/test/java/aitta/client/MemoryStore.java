@@ -1,8 +1,8 @@
 package aitta.client;
 
-import aitta.api.DurationText;
-import aitta.api.Json;
-import aitta.api.KeyText;
+import aitta.api.text.DurationText;
+import aitta.api.text.Json;
+import aitta.api.text.KeyText;
 import aitta.client.ScriptedNode.RecordedRequest;
 import aitta.client.ScriptedNode.ScriptedResponse;
 import com.fasterxml.jackson.databind.node.ObjectNode;

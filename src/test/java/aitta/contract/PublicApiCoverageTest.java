@@ -3,8 +3,8 @@ package aitta.contract;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.api.Json;
 import aitta.api.ProblemType;
+import aitta.api.text.Json;
 import aitta.cli.AittaCommand;
 import aitta.cli.output.Console;
 import aitta.client.AittaClient;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import aitta.api.ClusterReport;
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.cli.CommandLineRun;
 import aitta.cluster.AcceptanceTest;
 import aitta.cluster.Paths;

@@ -1,6 +1,6 @@
 package aitta.fuzz;
 
-import aitta.api.KeyText;
+import aitta.api.text.KeyText;
 import aitta.core.strong.StreamId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import aitta.api.BucketProperty;
-import aitta.api.Json;
-import aitta.api.KeyText;
+import aitta.api.text.Json;
+import aitta.api.text.KeyText;
 import aitta.cli.CommandLineRun;
 import aitta.fuzz.RandomObjects.Written;
 import aitta.server.frontend.redis.RespClient;

@@ -2,7 +2,7 @@ package aitta.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.cli.CommandLineRun;
 import aitta.cluster.AcceptanceTest;
 import aitta.cluster.InSeparateProcesses;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.cli.CommandLineRun;
 import aitta.client.AittaClient;
 import aitta.client.Value;

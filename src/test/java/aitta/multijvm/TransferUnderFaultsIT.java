@@ -3,7 +3,7 @@ package aitta.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.cluster.AcceptanceTest;
 import aitta.cluster.Faults;
 import aitta.cluster.FaultyCluster;

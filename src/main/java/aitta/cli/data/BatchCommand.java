@@ -2,10 +2,10 @@ package aitta.cli.data;
 
 import static aitta.cli.output.Report.row;
 
-import aitta.api.BatchRequest;
-import aitta.api.DurationText;
-import aitta.api.Json;
-import aitta.api.KeyText;
+import aitta.api.text.DurationText;
+import aitta.api.text.Json;
+import aitta.api.text.KeyText;
+import aitta.api.wire.BatchRequest;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.option.ReadFlags;
 import aitta.cli.option.VersionReports;

@@ -2,7 +2,7 @@ package aitta.cli.data;
 
 import static aitta.cli.output.Report.row;
 
-import aitta.api.KeyText;
+import aitta.api.text.KeyText;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.option.ProgressOptions;
 import aitta.cli.output.ProgressBar;

@@ -2,7 +2,7 @@ package aitta.cli.data;
 
 import static aitta.cli.output.Report.row;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.cli.option.ExitCodes;
 import aitta.cli.output.OutputFormat;
 import aitta.cli.output.Printer;

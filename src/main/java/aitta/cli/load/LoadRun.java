@@ -1,7 +1,7 @@
 package aitta.cli.load;
 
 import aitta.api.BucketDocument;
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.cli.load.LoadDriver.PhaseBounds;
 import aitta.cli.load.OperationSource.LoadOperation;
 import com.fasterxml.jackson.databind.JsonNode;

@@ -1,6 +1,6 @@
 package aitta.cli.local;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.client.TrustedServers;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;

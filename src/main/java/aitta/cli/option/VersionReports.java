@@ -2,7 +2,7 @@ package aitta.cli.option;
 
 import static aitta.cli.output.Report.row;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.cli.output.Report;
 import aitta.client.Field;
 import aitta.client.ReadResult;

@@ -1,6 +1,6 @@
 package aitta.cli.output;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import java.io.PrintStream;
 import java.util.List;

@@ -1,6 +1,6 @@
 package aitta.cli.subcommand;
 
-import aitta.api.KeyText;
+import aitta.api.text.KeyText;
 import aitta.core.model.Key;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;

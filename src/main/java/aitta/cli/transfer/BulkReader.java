@@ -1,7 +1,7 @@
 package aitta.cli.transfer;
 
-import aitta.api.KeyText;
 import aitta.api.ProblemType;
+import aitta.api.text.KeyText;
 import aitta.client.AsyncAittaClient;
 import aitta.client.BatchOperation;
 import aitta.client.BatchResult;

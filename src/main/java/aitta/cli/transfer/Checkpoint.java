@@ -1,6 +1,6 @@
 package aitta.cli.transfer;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import java.io.IOException;
 import java.nio.file.Files;

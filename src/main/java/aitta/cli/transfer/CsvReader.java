@@ -1,6 +1,6 @@
 package aitta.cli.transfer;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.client.Value;
 import aitta.core.model.PartKind;
 import java.io.BufferedReader;

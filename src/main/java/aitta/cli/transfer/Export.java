@@ -1,7 +1,7 @@
 package aitta.cli.transfer;
 
 import aitta.api.BucketSizePage.BucketSize;
-import aitta.api.KeyText;
+import aitta.api.text.KeyText;
 import aitta.cli.output.ProgressBar;
 import aitta.client.AittaClient;
 import aitta.client.error.AittaException;

@@ -1,6 +1,6 @@
 package aitta.cli.transfer;
 
-import aitta.api.KeyText;
+import aitta.api.text.KeyText;
 import aitta.client.AittaClient;
 import aitta.client.Field;
 import aitta.client.FieldOptions;

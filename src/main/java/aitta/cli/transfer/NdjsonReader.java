@@ -1,9 +1,9 @@
 package aitta.cli.transfer;
 
 import aitta.api.BucketProperty;
-import aitta.api.DurationText;
-import aitta.api.Json;
-import aitta.api.KeyText;
+import aitta.api.text.DurationText;
+import aitta.api.text.Json;
+import aitta.api.text.KeyText;
 import aitta.client.Value;
 import aitta.core.model.PartKind;
 import com.fasterxml.jackson.core.JsonFactory;

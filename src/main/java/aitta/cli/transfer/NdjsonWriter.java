@@ -1,7 +1,7 @@
 package aitta.cli.transfer;
 
-import aitta.api.Json;
-import aitta.api.KeyText;
+import aitta.api.text.Json;
+import aitta.api.text.KeyText;
 import aitta.core.model.PartKind;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;

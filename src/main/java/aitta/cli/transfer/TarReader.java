@@ -1,6 +1,6 @@
 package aitta.cli.transfer;
 
-import aitta.api.KeyText;
+import aitta.api.text.KeyText;
 import aitta.client.Value;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;

@@ -1,6 +1,6 @@
 package aitta.cli.transfer;
 
-import aitta.api.KeyText;
+import aitta.api.text.KeyText;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package aitta.client.transport;
 
-import aitta.api.Json;
 import aitta.api.Problem;
 import aitta.api.ProblemType;
+import aitta.api.text.Json;
 import aitta.client.error.AittaException;
 import aitta.client.error.BadAnswerException;
 import aitta.client.error.CursorExpiredException;

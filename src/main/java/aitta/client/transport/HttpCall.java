@@ -1,6 +1,6 @@
 package aitta.client.transport;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.core.model.Key;
 import java.time.Duration;
 import java.util.LinkedHashMap;

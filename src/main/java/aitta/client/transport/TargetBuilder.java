@@ -1,6 +1,6 @@
 package aitta.client.transport;
 
-import aitta.api.KeyText;
+import aitta.api.text.KeyText;
 import aitta.core.model.Key;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package aitta.client.transport;
 
 import aitta.api.ClusterReport;
-import aitta.api.Json;
 import aitta.api.RingReport;
+import aitta.api.text.Json;
 import aitta.client.error.BadAnswerException;
 import java.io.IOException;
 import java.net.URI;

@@ -3,8 +3,8 @@ package aitta.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.api.ClusterReport;
-import aitta.api.Json;
 import aitta.api.RepairReport;
+import aitta.api.text.Json;
 import aitta.cli.CommandLineRun;
 import aitta.cli.output.Console;
 import aitta.client.AittaClient;

@@ -3,8 +3,8 @@ package aitta.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.api.HeldUpBy;
-import aitta.api.Json;
 import aitta.api.ReplicationReport;
+import aitta.api.text.Json;
 import aitta.cli.CommandLineRun;
 import aitta.client.MemoryCluster;
 import aitta.client.ScriptedNode.ScriptedResponse;

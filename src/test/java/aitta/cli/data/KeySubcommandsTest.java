@@ -2,7 +2,7 @@ package aitta.cli.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.cli.CommandLineRun;
 import aitta.cli.output.Console;
 import aitta.cli.output.Console.CheckedOutput;

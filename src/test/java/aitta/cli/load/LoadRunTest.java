@@ -3,7 +3,7 @@ package aitta.cli.load;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.cli.CommandLineRun;
 import aitta.testing.TestLimits;
 import com.fasterxml.jackson.databind.JsonNode;

@@ -3,7 +3,7 @@ package aitta.cli.transfer;
 import static aitta.server.eventual.replica.ReplicaUnderTest.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.cli.CommandLineRun;
 import aitta.client.Value;
 import aitta.core.model.Key;

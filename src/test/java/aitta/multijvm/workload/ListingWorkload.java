@@ -2,7 +2,7 @@ package aitta.multijvm.workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.cli.CommandLineRun;
 import aitta.cluster.Faults;
 import aitta.cluster.Paths;

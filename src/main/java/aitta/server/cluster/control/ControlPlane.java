@@ -1,7 +1,7 @@
 package aitta.server.cluster.control;
 
-import aitta.api.Json;
 import aitta.api.MissingNode;
+import aitta.api.text.Json;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.ControlMessage;

@@ -1,6 +1,6 @@
 package aitta.server.cluster.control;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.ControlMessage.ControlRequest;

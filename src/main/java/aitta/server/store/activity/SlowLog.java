@@ -1,8 +1,8 @@
 package aitta.server.store.activity;
 
 import aitta.api.ClientName;
-import aitta.api.KeyText;
 import aitta.api.SlowReport;
+import aitta.api.text.KeyText;
 import aitta.core.model.Key;
 import aitta.server.cluster.request.RequestTrace;
 import java.time.Duration;

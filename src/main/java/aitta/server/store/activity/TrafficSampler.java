@@ -1,9 +1,9 @@
 package aitta.server.store.activity;
 
 import aitta.api.ClientName;
-import aitta.api.KeyText;
 import aitta.api.TopReport;
 import aitta.api.TopReport.Entry;
+import aitta.api.text.KeyText;
 import aitta.core.model.Key;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

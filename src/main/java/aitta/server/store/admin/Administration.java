@@ -1,6 +1,5 @@
 package aitta.server.store.admin;
 
-import aitta.api.BackupList;
 import aitta.api.BackupReport;
 import aitta.api.BackupSchedule;
 import aitta.api.ClusterReport;
@@ -15,6 +14,7 @@ import aitta.api.ScrubReport;
 import aitta.api.SlowReport;
 import aitta.api.StopReport;
 import aitta.api.TopReport;
+import aitta.api.wire.BackupList;
 import aitta.core.model.Key;
 import aitta.core.ring.ReplicationPlan;
 import aitta.server.cluster.request.NodeReply;

@@ -1,7 +1,7 @@
 package aitta.server.store.admin;
 
-import aitta.api.Json;
 import aitta.api.MetricsReport;
+import aitta.api.text.Json;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.control.ControlPlane;
 import aitta.server.cluster.request.NodeReply;

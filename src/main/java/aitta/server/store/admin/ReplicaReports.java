@@ -1,8 +1,8 @@
 package aitta.server.store.admin;
 
-import aitta.api.Json;
 import aitta.api.LeaderReport;
 import aitta.api.StopReport;
+import aitta.api.text.Json;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Owners;
 import aitta.server.cluster.control.ControlPlane;

@@ -1,11 +1,11 @@
 package aitta.server.store.backup;
 
-import aitta.api.BackupList;
-import aitta.api.BackupName;
 import aitta.api.BackupReport;
 import aitta.api.BackupReport.State;
 import aitta.api.BackupSchedule;
-import aitta.api.Json;
+import aitta.api.text.BackupName;
+import aitta.api.text.Json;
+import aitta.api.wire.BackupList;
 import aitta.core.model.ExplainedFailure;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.control.ControlRequests;

@@ -1,10 +1,10 @@
 package aitta.server.store.backup;
 
 import aitta.api.Alert;
-import aitta.api.BackupList;
 import aitta.api.BackupReport;
 import aitta.api.BackupSchedule;
-import aitta.api.DurationText;
+import aitta.api.text.DurationText;
+import aitta.api.wire.BackupList;
 import aitta.server.cluster.control.ControlPlane;
 import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.peer.message.RangeMessage;

@@ -1,7 +1,7 @@
 package aitta.server.store.scrub;
 
-import aitta.api.Json;
 import aitta.api.ScrubReport;
+import aitta.api.text.Json;
 import aitta.server.cluster.control.ControlPlane;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

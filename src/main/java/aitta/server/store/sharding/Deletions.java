@@ -1,7 +1,7 @@
 package aitta.server.store.sharding;
 
 import aitta.api.DeletionReport;
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.control.ControlRequests;
 import aitta.server.cluster.request.NodeReply;

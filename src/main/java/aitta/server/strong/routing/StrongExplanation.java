@@ -1,6 +1,6 @@
 package aitta.server.strong.routing;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Route;

@@ -1,6 +1,6 @@
 package aitta.server.support.config;
 
-import aitta.api.DurationText;
+import aitta.api.text.DurationText;
 import java.time.Duration;
 
 /**

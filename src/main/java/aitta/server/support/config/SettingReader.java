@@ -1,6 +1,6 @@
 package aitta.server.support.config;
 
-import aitta.api.DurationText;
+import aitta.api.text.DurationText;
 import aitta.core.model.NodeId;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;

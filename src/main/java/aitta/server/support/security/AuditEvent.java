@@ -1,6 +1,6 @@
 package aitta.server.support.security;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Instant;
 import java.util.List;

@@ -1,6 +1,6 @@
 package aitta.server.support.security;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;

@@ -3,7 +3,7 @@ package aitta.server.cluster.control;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.peer.message.ControlMessage;
 import aitta.server.cluster.peer.message.PeerMessage;

@@ -2,7 +2,7 @@ package aitta.server.frontend.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.server.support.security.AuditEvent;
 import aitta.server.support.security.BadCredentialsException;
 import aitta.server.support.security.Grant;

@@ -2,7 +2,6 @@ package aitta.server.frontend.http;
 
 import static aitta.server.frontend.http.FakeStore.given;
 
-import aitta.api.BackupList;
 import aitta.api.BackupReport;
 import aitta.api.BackupSchedule;
 import aitta.api.ClusterReport;
@@ -18,6 +17,7 @@ import aitta.api.ScrubReport;
 import aitta.api.SlowReport;
 import aitta.api.StopReport;
 import aitta.api.TopReport;
+import aitta.api.wire.BackupList;
 import aitta.core.model.Key;
 import aitta.core.ring.ReplicationPlan;
 import aitta.server.cluster.request.NodeReply;

@@ -3,7 +3,7 @@ package aitta.server.frontend.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.core.feed.FeedCursors;
 import aitta.core.feed.FeedCursors.FeedCursor;
 import aitta.core.feed.FeedPart;

@@ -2,8 +2,8 @@ package aitta.server.frontend.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.api.Json;
 import aitta.api.Problem;
+import aitta.api.text.Json;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -3,9 +3,9 @@ package aitta.server.frontend.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.api.ClusterReport;
-import aitta.api.Json;
 import aitta.api.LocateReport;
 import aitta.api.RingReport;
+import aitta.api.text.Json;
 import aitta.core.model.Key;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;

@@ -2,7 +2,7 @@ package aitta.server.frontend.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.core.model.Key;
 import aitta.core.request.Outcome;
 import aitta.core.request.Request;

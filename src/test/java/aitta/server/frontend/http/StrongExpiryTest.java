@@ -2,7 +2,7 @@ package aitta.server.frontend.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.core.model.Key;
 import aitta.core.strong.DecidedRows;
 import aitta.core.strong.request.ObjectRequestExecutor;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import aitta.api.ClientName;
-import aitta.api.Json;
 import aitta.api.MissingNode;
 import aitta.api.TopReport;
 import aitta.api.TopReport.Entry;
 import aitta.api.TopReport.Order;
+import aitta.api.text.Json;
 import aitta.core.model.Key;
 import aitta.server.cluster.control.NodeResponses;
 import java.util.List;

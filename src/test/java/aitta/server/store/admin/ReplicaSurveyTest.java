@@ -2,10 +2,10 @@ package aitta.server.store.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.api.Json;
 import aitta.api.LeaderReport;
 import aitta.api.MissingNode;
 import aitta.api.StopReport;
+import aitta.api.text.Json;
 import aitta.core.model.NodeId;
 import aitta.core.raft.ReplicaProgress;
 import aitta.core.ring.ReplicaSet;

@@ -3,10 +3,10 @@ package aitta.server.store.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import aitta.api.BackupList;
 import aitta.api.BackupReport;
 import aitta.api.BackupReport.State;
 import aitta.api.BackupSchedule;
+import aitta.api.wire.BackupList;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.version.Dot;

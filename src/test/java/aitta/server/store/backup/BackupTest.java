@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import aitta.api.BackupReport.State;
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.core.codec.Output;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;

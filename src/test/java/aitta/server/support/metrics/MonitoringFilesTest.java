@@ -3,7 +3,7 @@ package aitta.server.support.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.Installed;
-import aitta.api.Json;
+import aitta.api.text.Json;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,7 +2,7 @@ package aitta.server.support.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Instant;
 import java.util.List;

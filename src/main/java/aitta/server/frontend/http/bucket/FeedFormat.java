@@ -1,9 +1,9 @@
 package aitta.server.frontend.http.bucket;
 
 import aitta.api.FeedLine;
-import aitta.api.KeyPage;
 import aitta.api.ProblemType;
 import aitta.api.SiblingList;
+import aitta.api.wire.KeyPage;
 import aitta.core.model.Key;
 import aitta.core.request.ListRequest;
 import aitta.server.cluster.peer.message.RangeMessage.Changed;

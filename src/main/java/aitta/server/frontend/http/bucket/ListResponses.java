@@ -1,11 +1,11 @@
 package aitta.server.frontend.http.bucket;
 
-import aitta.api.BucketPage;
 import aitta.api.BucketSizePage;
 import aitta.api.ConflictPage;
-import aitta.api.KeyPage;
 import aitta.api.Problem;
 import aitta.api.SiblingList;
+import aitta.api.wire.BucketPage;
+import aitta.api.wire.KeyPage;
 import aitta.core.model.Key;
 import aitta.core.request.ListEntry;
 import aitta.core.request.ListOutcome;

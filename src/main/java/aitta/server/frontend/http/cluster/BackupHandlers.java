@@ -1,10 +1,10 @@
 package aitta.server.frontend.http.cluster;
 
-import aitta.api.BackupName;
 import aitta.api.BackupSchedule;
 import aitta.api.Problem;
 import aitta.api.ProblemType;
 import aitta.api.RestoreReport;
+import aitta.api.text.BackupName;
 import aitta.core.codec.MalformedException;
 import aitta.server.cluster.settings.RuntimeSetting;
 import aitta.server.frontend.http.limit.StoreCall;

@@ -1,6 +1,6 @@
 package aitta.server.frontend.http.object;
 
-import aitta.api.BatchResponse;
+import aitta.api.wire.BatchResponse;
 import aitta.core.model.Key;
 import aitta.core.model.Spread;
 import aitta.core.request.Outcome;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param part the type of container (map, set, list and so on) if the operation targets a single
  *     element; null if it targets the whole object
- * @param fields the operation's JSON fields; see {@link aitta.api.BatchRequest.Operation}
+ * @param fields the operation's JSON fields; see {@link aitta.api.wire.BatchRequest.Operation}
  */
 record BatchItem(Kind kind, @Nullable PartKind part, Map<String, String> fields) {
   BatchItem {

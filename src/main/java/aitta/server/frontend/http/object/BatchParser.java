@@ -1,6 +1,6 @@
 package aitta.server.frontend.http.object;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.core.model.PartKind;
 import aitta.server.frontend.http.request.JsonBodies;
 import aitta.server.frontend.http.response.Refusal;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * MiB of input. A malformed batch is refused as a whole. The values of each operation are validated
  * later.
  *
- * <p>The parser does not use data binding to {@link aitta.api.BatchRequest}. Binding reads all
+ * <p>The parser does not use data binding to {@link aitta.api.wire.BatchRequest}. Binding reads all
  * operations before they can be counted, and 16 MiB can hold millions of empty operations. Binding
  * would also reject the whole batch if one value is not valid base64.
  */

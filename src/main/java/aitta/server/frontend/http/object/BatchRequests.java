@@ -1,8 +1,8 @@
 package aitta.server.frontend.http.object;
 
-import aitta.api.BatchResponse;
 import aitta.api.BucketProperty;
-import aitta.api.DurationText;
+import aitta.api.text.DurationText;
+import aitta.api.wire.BatchResponse;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import aitta.core.request.Outcome;

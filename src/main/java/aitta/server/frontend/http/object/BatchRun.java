@@ -1,9 +1,9 @@
 package aitta.server.frontend.http.object;
 
-import aitta.api.BatchResponse;
-import aitta.api.FieldPage;
 import aitta.api.Problem;
 import aitta.api.SiblingList;
+import aitta.api.wire.BatchResponse;
+import aitta.api.wire.FieldPage;
 import aitta.core.model.Key;
 import aitta.core.model.Token;
 import aitta.core.request.Outcome;

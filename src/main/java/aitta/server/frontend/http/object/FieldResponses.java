@@ -1,8 +1,8 @@
 package aitta.server.frontend.http.object;
 
-import aitta.api.BatchResponse;
-import aitta.api.FieldPage;
 import aitta.api.ProblemType;
+import aitta.api.wire.BatchResponse;
+import aitta.api.wire.FieldPage;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import aitta.core.request.FieldOrder;

@@ -1,9 +1,9 @@
 package aitta.server.frontend.http.object;
 
-import aitta.api.BatchResponse;
 import aitta.api.Problem;
 import aitta.api.ProblemType;
 import aitta.api.SiblingList;
+import aitta.api.wire.BatchResponse;
 import aitta.core.model.Key;
 import aitta.core.request.Outcome;
 import aitta.core.version.ClientContext;

@@ -1,7 +1,7 @@
 package aitta.server.frontend.http.request;
 
-import aitta.api.Json;
 import aitta.api.ProblemType;
+import aitta.api.text.Json;
 import aitta.server.frontend.http.response.Refusal;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;

@@ -1,7 +1,7 @@
 package aitta.server.frontend.http.response;
 
-import aitta.api.Json;
 import aitta.api.ProblemType;
+import aitta.api.text.Json;
 import aitta.core.version.ClientView;
 import aitta.core.version.Version;
 import aitta.server.cluster.request.NodeReply;

@@ -1,6 +1,6 @@
 package aitta.server.frontend.http.syntax;
 
-import aitta.api.KeyText;
+import aitta.api.text.KeyText;
 import aitta.core.model.Key;
 import aitta.server.frontend.http.response.Refusal;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package aitta.server.frontend.http.syntax;
 
-import aitta.api.DurationText;
+import aitta.api.text.DurationText;
 import aitta.core.request.ConsistencyLevel;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.settings.HttpServerSettings;

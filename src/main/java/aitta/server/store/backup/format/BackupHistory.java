@@ -1,6 +1,6 @@
 package aitta.server.store.backup.format;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package aitta.server.store.backup.format;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.codec.Hashes;
 import aitta.core.model.KeyRange;

@@ -2,7 +2,7 @@ package aitta.server.store.backup.full;
 
 import aitta.api.BackupReport;
 import aitta.api.BackupReport.State;
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.control.ControlRequests;
 import aitta.server.store.backup.full.BackupSteps.Step;

@@ -1,8 +1,8 @@
 package aitta.server.store.backup.full;
 
-import aitta.api.BackupName;
 import aitta.api.BackupReport;
-import aitta.api.Json;
+import aitta.api.text.BackupName;
+import aitta.api.text.Json;
 import aitta.core.model.ExplainedFailure;
 import aitta.server.support.config.TimeFactor;
 import com.fasterxml.jackson.annotation.JsonInclude;

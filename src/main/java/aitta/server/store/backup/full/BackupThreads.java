@@ -1,6 +1,6 @@
 package aitta.server.store.backup.full;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.server.support.concurrent.Daemons;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -1,6 +1,6 @@
 package aitta.server.store.backup.restore;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.request.Request;

@@ -2,7 +2,7 @@ package aitta.server.frontend.http.bucket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.core.request.ConsistencyLevel;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.cluster.settings.BucketSamples;

@@ -2,7 +2,7 @@ package aitta.server.frontend.http.bucket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.api.Json;
+import aitta.api.text.Json;
 import aitta.server.frontend.http.RawConnection;
 import aitta.server.frontend.http.TestHttpServer;
 import com.fasterxml.jackson.databind.JsonNode;

@@ -2,8 +2,8 @@ package aitta.server.frontend.http.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import aitta.api.Json;
 import aitta.api.Problem;
+import aitta.api.text.Json;
 import aitta.core.model.Key;
 import aitta.core.request.Request;
 import aitta.server.frontend.http.RawConnection;

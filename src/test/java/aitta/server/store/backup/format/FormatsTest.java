@@ -3,7 +3,7 @@ package aitta.server.store.backup.format;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import aitta.api.BackupName;
+import aitta.api.text.BackupName;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.codec.MalformedException;
 import aitta.core.model.Key;

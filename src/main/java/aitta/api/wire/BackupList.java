@@ -1,5 +1,6 @@
-package aitta.api;
+package aitta.api.wire;
 
+import aitta.api.BackupReport;
 import java.util.List;
 
 /**

@@ -1,4 +1,4 @@
-package aitta.api;
+package aitta.api.text;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;

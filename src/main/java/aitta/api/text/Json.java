@@ -1,4 +1,4 @@
-package aitta.api;
+package aitta.api.text;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;

@@ -1,5 +1,6 @@
-package aitta.api;
+package aitta.api.wire;
 
+import aitta.api.SiblingList;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

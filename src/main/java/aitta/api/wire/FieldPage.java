@@ -1,4 +1,4 @@
-package aitta.api;
+package aitta.api.wire;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;

@@ -1,4 +1,4 @@
-package aitta.api;
+package aitta.api.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

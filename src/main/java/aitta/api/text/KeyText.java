@@ -1,4 +1,4 @@
-package aitta.api;
+package aitta.api.text;
 
 import aitta.core.model.Key;
 import java.io.ByteArrayOutputStream;

@@ -1,5 +1,7 @@
-package aitta.api;
+package aitta.api.wire;
 
+import aitta.api.Problem;
+import aitta.api.SiblingList;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package aitta.api;
+package aitta.api.text;
 
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
