@@ -1,5 +1,6 @@
 package aitta.server.persistence.state;
 
+import aitta.server.persistence.state.directory.ManifestCheck;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.support.io.UncachedFile;
 import java.io.IOException;

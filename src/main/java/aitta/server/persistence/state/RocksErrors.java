@@ -1,5 +1,6 @@
 package aitta.server.persistence.state;
 
+import aitta.server.persistence.state.directory.StoreDirectory;
 import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.DiskFullException;
 import aitta.server.persistence.state.table.StorageException;
@@ -22,9 +23,6 @@ final class RocksErrors {
       Pattern.compile("[0-9]{6,}\\.(?:sst|blob)|MANIFEST-[0-9]{6,}|CURRENT|OPTIONS-[0-9]{6,}");
   private static final Pattern MISSING =
       Pattern.compile("[0-9]{6,}\\.(?:sst|blob): No such file or directory");
-  private static final String REMEDY =
-      ". Restore the file if you can; otherwise move the directory away and"
-          + " restart. The node then starts empty and copies its data from the other replicas";
 
   /**
    * Status codes that RocksDB returns when a corrupt file looks like an incompatible version or
@@ -93,19 +91,9 @@ final class RocksErrors {
       return new DiskFullException(message, e);
     }
     if (isUnreadable(e) || found.contains("No such file or directory")) {
-      return damaged(dir, file(e), found, e);
+      return StoreDirectory.damaged(dir, file(e), found, e);
     }
     return new StorageException(message, e);
-  }
-
-  static CorruptionException damaged(
-      Path dir, @Nullable String file, String found, @Nullable Throwable cause) {
-    String what = file == null ? "a file" : "the file " + file;
-    return new CorruptionException(
-        "the state in " + dir + " is damaged: " + what + ": " + found + REMEDY,
-        file,
-        Set.of(),
-        cause);
   }
 
   /** Returns whether the error from opening a file means that the file is corrupt or missing. */

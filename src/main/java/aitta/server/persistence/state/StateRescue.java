@@ -1,6 +1,7 @@
 package aitta.server.persistence.state;
 
 import aitta.server.persistence.state.StateStore.Mode;
+import aitta.server.persistence.state.directory.ManifestCheck;
 import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.DiskFullException;
 import aitta.server.persistence.state.table.Holes;

@@ -1,6 +1,8 @@
 package aitta.server.persistence.state;
 
 import aitta.core.codec.MalformedException;
+import aitta.server.persistence.state.directory.StoreDirectory;
+import aitta.server.persistence.state.directory.TemporaryCheckpoints;
 import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.DiskFullException;
 import aitta.server.persistence.state.table.DiskSpace;
@@ -177,7 +179,7 @@ public final class StateStore implements RowStore, AutoCloseable {
       throw RocksErrors.ofOpen(e, directory);
     } catch (IllegalArgumentException | MalformedException e) {
       store.free();
-      throw RocksErrors.damaged(
+      throw StoreDirectory.damaged(
           directory, null, "cannot decode a table's mark: " + e.getMessage(), e);
     } catch (RuntimeException e) {
       store.free();

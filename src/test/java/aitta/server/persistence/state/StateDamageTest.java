@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
 
+import aitta.server.persistence.state.directory.TemporaryCheckpoints;
 import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.Holes;
 import aitta.server.persistence.state.table.RowChange;

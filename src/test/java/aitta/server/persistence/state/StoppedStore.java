@@ -1,5 +1,6 @@
 package aitta.server.persistence.state;
 
+import aitta.server.persistence.state.directory.ManifestCopy;
 import aitta.server.persistence.state.table.Holes;
 import aitta.server.support.io.NativeLibrary;
 import java.nio.file.Path;

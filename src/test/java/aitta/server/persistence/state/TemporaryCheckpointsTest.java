@@ -2,6 +2,7 @@ package aitta.server.persistence.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.server.persistence.state.directory.TemporaryCheckpoints;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.TableId;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import aitta.api.BackupReport;
 import aitta.api.BackupReport.State;
 import aitta.core.model.BoundedMap;
 import aitta.core.model.ExplainedFailure;
-import aitta.server.persistence.state.TemporaryCheckpoints;
+import aitta.server.persistence.state.directory.TemporaryCheckpoints;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.store.backup.continuous.BaseFile;
 import aitta.server.store.backup.continuous.StoredShare;

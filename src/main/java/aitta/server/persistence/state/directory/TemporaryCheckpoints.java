@@ -1,4 +1,4 @@
-package aitta.server.persistence.state;
+package aitta.server.persistence.state.directory;
 
 import aitta.server.support.io.Folders;
 import java.io.IOException;
@@ -21,7 +21,7 @@ public final class TemporaryCheckpoints {
   private TemporaryCheckpoints() {}
 
   /** Returns the path for a new checkpoint of the store in the directory {@code state}. */
-  static Path newPath(Path state) {
+  public static Path newPath(Path state) {
     return state.resolve(PREFIX + System.nanoTime());
   }
 
@@ -29,7 +29,7 @@ public final class TemporaryCheckpoints {
    * Deletes the checkpoints that a crash left behind. The caller must have exclusive access to the
    * store.
    */
-  static void deleteLeftovers(Path state) {
+  public static void deleteLeftovers(Path state) {
     try (DirectoryStream<Path> folders = Files.newDirectoryStream(state, PREFIX + "*")) {
       folders.forEach(TemporaryCheckpoints::delete);
     } catch (IOException | DirectoryIteratorException e) {

@@ -1,6 +1,6 @@
-package aitta.server.persistence.state;
+package aitta.server.persistence.state.directory;
 
-import static aitta.server.persistence.state.ManifestCheck.BLOCK;
+import static aitta.server.persistence.state.directory.ManifestCheck.BLOCK;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import aitta.server.support.io.UncachedFile;

@@ -1,7 +1,9 @@
-package aitta.server.persistence.state;
+package aitta.server.persistence.state.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.server.persistence.state.StateSettings;
+import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.table.RowChange;
 import aitta.server.persistence.state.table.TableId;
 import aitta.testing.FileDamage;

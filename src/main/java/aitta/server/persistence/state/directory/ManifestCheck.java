@@ -1,4 +1,4 @@
-package aitta.server.persistence.state;
+package aitta.server.persistence.state.directory;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,7 +12,7 @@ import java.util.zip.CRC32C;
  * corrupt length as a torn write and silently opens an earlier state, with missing or older tables.
  * RocksDB detects other corruption itself, through checksums.
  */
-final class ManifestCheck {
+public final class ManifestCheck {
   static final int BLOCK = 32 * 1024;
   // A manifest record's header has a 4-byte checksum, a 2-byte length and a 1-byte type.
   private static final int HEADER = 7;
@@ -23,7 +23,7 @@ final class ManifestCheck {
    * Returns whether the manifest is complete. Also returns true if it cannot be read, because
    * RocksDB reports that failure itself.
    */
-  static boolean isComplete(Path directory) {
+  public static boolean isComplete(Path directory) {
     try {
       String name = Files.readString(directory.resolve("CURRENT")).strip();
       byte[] log = Files.readAllBytes(directory.resolve(name));
@@ -50,7 +50,7 @@ final class ManifestCheck {
   }
 
   /** Returns the CRC-32C of a span of bytes in the masked form that RocksDB stores. */
-  static int checksum(byte[] bytes, int from, int to) {
+  public static int checksum(byte[] bytes, int from, int to) {
     CRC32C crc = new CRC32C();
     crc.update(bytes, from, to - from);
     return Integer.rotateRight((int) crc.getValue(), 15) + 0xa282ead8;

@@ -1,5 +1,6 @@
-package aitta.server.persistence.state;
+package aitta.server.persistence.state.directory;
 
+import aitta.server.persistence.state.table.CorruptionException;
 import aitta.server.persistence.state.table.DiskSpace;
 import aitta.server.persistence.state.table.StorageException;
 import aitta.server.support.io.Folders;
@@ -7,27 +8,32 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Prepares the directory of a store for RocksDB. */
-final class StoreDirectory {
+public final class StoreDirectory {
+  private static final String REMEDY =
+      ". Restore the file if you can; otherwise move the directory away and"
+          + " restart. The node then starts empty and copies its data from the other replicas";
+
   private StoreDirectory() {}
 
   /**
    * Creates the directory if necessary. Rejects a directory that has data files but no CURRENT
    * file, because RocksDB would treat it as new and delete the data files.
    *
-   * @throws aitta.server.persistence.state.table.CorruptionException if there are data files but no
-   *     CURRENT file
+   * @throws CorruptionException if there are data files but no CURRENT file
    * @throws StorageException if the directory cannot be created or read
    */
-  static void prepare(Path directory) {
+  public static void prepare(Path directory) {
     try {
       Folders.create(directory);
       if (!Files.exists(directory.resolve("CURRENT"))) {
         Optional<String> table = anyTableFile(directory);
         if (table.isPresent()) {
-          throw RocksErrors.damaged(
+          throw damaged(
               directory, "CURRENT", "it is missing although " + table.get() + " exists", null);
         }
       }
@@ -36,7 +42,18 @@ final class StoreDirectory {
     }
   }
 
-  static DiskSpace space(Path directory, long reserveBytes) {
+  /** Returns the exception for a store that cannot be opened, with advice for the operator. */
+  public static CorruptionException damaged(
+      Path dir, @Nullable String file, String found, @Nullable Throwable cause) {
+    String what = file == null ? "a file" : "the file " + file;
+    return new CorruptionException(
+        "the state in " + dir + " is damaged: " + what + ": " + found + REMEDY,
+        file,
+        Set.of(),
+        cause);
+  }
+
+  public static DiskSpace space(Path directory, long reserveBytes) {
     try {
       var disk = Files.getFileStore(directory);
       return new DiskSpace(disk.getUsableSpace(), disk.getTotalSpace(), reserveBytes);
