@@ -33,7 +33,7 @@ public record Parts(
    */
   public static Parts all(Credentials credentials) {
     Protection protection =
-        new Protection(credentials.tokens(), credentials.https(), new AuditLog());
+        new Protection(credentials.tokens(), credentials.https(), new AuditLog()::log);
     AtomicReference<DataPlane> made = new AtomicReference<>();
     AtomicReference<NodeMetrics> kept = new AtomicReference<>();
     return new Parts(

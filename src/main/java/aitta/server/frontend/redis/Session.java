@@ -328,7 +328,7 @@ final class Session {
   void refused(String command, int status) {
     protection
         .audit()
-        .log(
+        .accept(
             new AuditEvent(
                 Instant.now(),
                 principal == null ? null : principal.id(),

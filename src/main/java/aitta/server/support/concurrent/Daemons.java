@@ -1,5 +1,7 @@
 package aitta.server.support.concurrent;
 
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 
 /** Creates daemon threads, which do not prevent the JVM from exiting. */
@@ -12,5 +14,10 @@ public final class Daemons {
       thread.setDaemon(true);
       return thread;
     };
+  }
+
+  /** Returns an executor with one thread, which starts with the first task. */
+  public static ScheduledExecutorService scheduler(String name) {
+    return Executors.newSingleThreadScheduledExecutor(named(name));
   }
 }

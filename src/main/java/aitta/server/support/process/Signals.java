@@ -1,5 +1,6 @@
 package aitta.server.support.process;
 
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 
 /**
@@ -33,23 +34,17 @@ public final class Signals {
     try {
       Class<?> signal = Class.forName("sun.misc.Signal");
       Class<?> handler = Class.forName("sun.misc.SignalHandler");
+      InvocationHandler runsAction =
+          (proxy, method, arguments) -> {
+            if (method.getDeclaringClass() == Object.class) {
+              return method.invoke(action, arguments);
+            }
+            action.run();
+            return null;
+          };
       Object calls =
           Proxy.newProxyInstance(
-              Signals.class.getClassLoader(),
-              new Class<?>[] {handler},
-              (proxy, method, arguments) -> {
-                switch (method.getName()) {
-                  case "handle":
-                    action.run();
-                    return null;
-                  case "equals":
-                    return proxy == arguments[0];
-                  case "hashCode":
-                    return System.identityHashCode(proxy);
-                  default:
-                    return "on SIG" + name;
-                }
-              });
+              Signals.class.getClassLoader(), new Class<?>[] {handler}, runsAction);
       signal
           .getMethod("handle", signal, handler)
           .invoke(null, signal.getConstructor(String.class).newInstance(name), calls);

@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
  * and denied requests to {@code aitta.audit.refused}. Denied requests beyond a limit per second are
  * only counted, and the count is logged.
  */
-public final class AuditLog implements AuditSink {
+public final class AuditLog {
   static final String LOGGER = "aitta.audit";
   static final String REFUSALS = LOGGER + ".refused";
   static final int MAX_REFUSALS_PER_SECOND = 500;
@@ -32,7 +32,6 @@ public final class AuditLog implements AuditSink {
     this.sinceNanos = nanos.getAsLong();
   }
 
-  @Override
   public void log(AuditEvent event) {
     if (!event.isRefusal()) {
       ACTIONS.info(event.line());

@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -31,10 +30,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class Credentials implements AutoCloseable {
   /** Credentials that disable both access control and encryption. */
-  public static final Credentials NONE = new Credentials(null, null, null, null);
+  public static final Credentials NONE = new Credentials(null, null, null);
 
   private static final Logger LOG = LoggerFactory.getLogger(Credentials.class);
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+  private static final long POLL_MILLIS = 500;
 
   /** The timeout for a peer's TLS handshake, which can take several seconds on a busy node. */
   private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
@@ -48,19 +47,17 @@ public final class Credentials implements AutoCloseable {
   private final @Nullable WatchedFiles<TlsIdentity>
       secrets; // Null if the nodes have no shared secret.
   private final @Nullable PeerEngines peers; // Null if connections between nodes are not encrypted.
-  private final @Nullable ScheduledExecutorService poller; // Null if there are no files to watch.
+  private final ScheduledExecutorService poller = Daemons.scheduler("aitta-credentials");
   private volatile @Nullable TokenTable valid;
   private Instant nextReminder = Instant.MIN; // Only the polling thread uses this field.
 
   private Credentials(
       @Nullable WatchedFiles<TokenTable> tokens,
       @Nullable WatchedFiles<TlsIdentity> identity,
-      @Nullable WatchedFiles<TlsIdentity> secrets,
-      @Nullable ScheduledExecutorService pollExecutor) {
+      @Nullable WatchedFiles<TlsIdentity> secrets) {
     this.tokens = tokens;
     this.identity = identity;
     this.secrets = secrets;
-    this.poller = pollExecutor;
     WatchedFiles<TlsIdentity> ofPeers = secrets == null ? identity : secrets;
     this.peers = ofPeers == null ? null : new PeerEngines(ofPeers::current, HANDSHAKE_TIMEOUT);
     this.valid = tokens == null ? null : tokens.current().at(Instant.now());
@@ -81,14 +78,9 @@ public final class Credentials implements AutoCloseable {
         new Credentials(
             settings.tokensFile().map(Credentials::tokens).orElse(null),
             settings.tls().map(tls -> identity(tls, use)).orElse(null),
-            settings.secretFile().map(Credentials::secrets).orElse(null),
-            Executors.newSingleThreadScheduledExecutor(Daemons.named("aitta-credentials")));
-    Objects.requireNonNull(opened.poller)
-        .scheduleWithFixedDelay(
-            opened::poll,
-            POLL_INTERVAL.toMillis(),
-            POLL_INTERVAL.toMillis(),
-            TimeUnit.MILLISECONDS);
+            settings.secretFile().map(Credentials::secrets).orElse(null));
+    opened.poller.scheduleWithFixedDelay(
+        opened::poll, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
     return opened;
   }
 
@@ -250,9 +242,7 @@ public final class Credentials implements AutoCloseable {
 
   @Override
   public void close() {
-    if (poller != null) {
-      poller.shutdownNow();
-    }
+    poller.shutdownNow();
   }
 
   /**

@@ -44,10 +44,6 @@ final class PeerConnections {
         return null;
       }
     }
-
-    void abort(String why) {
-      handle.abort(why);
-    }
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerConnections.class);
@@ -82,7 +78,7 @@ final class PeerConnections {
     }
     updateStates();
     if (pending.size() >= MAX_PENDING_HANDSHAKES) {
-      pending.removeFirst().abort("too many pending TLS handshakes; closing the oldest");
+      pending.removeFirst().handle().abort("too many pending TLS handshakes; closing the oldest");
     }
     pending.addLast(new Connection(engine, handle.get(), nowNanos));
   }
@@ -95,7 +91,7 @@ final class PeerConnections {
     updateStates();
     while (!pending.isEmpty()
         && nowNanos - pending.getFirst().sinceNanos() > handshakeTimeoutNanos) {
-      pending.removeFirst().abort("the TLS handshake timed out");
+      pending.removeFirst().handle().abort("the TLS handshake timed out");
     }
     for (Iterator<Map.Entry<Connection, TlsIdentity>> all = authenticated.entrySet().iterator();
         all.hasNext(); ) {
@@ -104,7 +100,7 @@ final class PeerConnections {
       if (one.getValue() == identity || chain != null && identity.hasAuthorityOf(chain)) {
         one.setValue(identity);
       } else {
-        one.getKey().abort("the peer's certificate is no longer trusted");
+        one.getKey().handle().abort("the peer's certificate is no longer trusted");
         all.remove();
       }
     }

@@ -1,5 +1,6 @@
 package aitta.server.support.security;
 
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param audit receives admin actions and denied requests
  */
 public record Protection(
-    @Nullable Supplier<TokenTable> tokens, @Nullable Supplier<SSLEngine> tls, AuditSink audit) {
+    @Nullable Supplier<TokenTable> tokens,
+    @Nullable Supplier<SSLEngine> tls,
+    Consumer<AuditEvent> audit) {
   /** Disables access control, encryption and auditing, so every client may do everything. */
-  public static final Protection NONE = new Protection(null, null, AuditSink.NONE);
+  public static final Protection NONE = new Protection(null, null, event -> {});
 }

@@ -1,5 +1,7 @@
 package aitta.server.support.security;
 
+import org.jspecify.annotations.Nullable;
+
 /** The permission that a request requires. */
 public sealed interface RequiredAccess {
   /** Requirements that do not involve a role. */
@@ -18,6 +20,18 @@ public sealed interface RequiredAccess {
 
   /** Requires a role on all buckets. */
   record Everywhere(Role role) implements RequiredAccess {}
+
+  /**
+   * Returns whether an authenticated client has this permission.
+   *
+   * @param bucket the decoded bucket name from the request path, or null if the path has none
+   */
+  default boolean isHeldBy(Principal principal, @Nullable String bucket) {
+    if (this instanceof OnBucket onBucket) {
+      return bucket != null && principal.may(onBucket.role(), bucket);
+    }
+    return this instanceof Plain || principal.mayEverywhere(((Everywhere) this).role());
+  }
 
   /**
    * Returns whether the request needs the admin role, and therefore must be recorded in the audit

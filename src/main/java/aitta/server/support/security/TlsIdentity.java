@@ -22,8 +22,10 @@ import javax.net.ssl.X509TrustManager;
 /**
  * This node's TLS certificate, private key and trusted CAs. Instances are immutable: a change to
  * the files creates a new instance, and open connections keep using the old one.
+ *
+ * @param expires when the chain stops being valid
  */
-final class TlsIdentity {
+record TlsIdentity(SSLContext context, List<X509Certificate> authorities, Instant expires) {
   private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
   private static final char[] NO_PASSWORD = new char[0];
 
@@ -33,16 +35,6 @@ final class TlsIdentity {
     CLIENTS,
     /** The node also presents it when it connects to a peer, so it needs {@code clientAuth} too. */
     PEERS
-  }
-
-  private final SSLContext context;
-  private final List<X509Certificate> authorities;
-  private final Instant expires;
-
-  private TlsIdentity(SSLContext context, List<X509Certificate> authorities, Instant expires) {
-    this.context = context;
-    this.authorities = List.copyOf(authorities);
-    this.expires = expires;
   }
 
   /**
@@ -77,7 +69,7 @@ final class TlsIdentity {
       context.init(keys.getKeyManagers(), trust, new SecureRandom());
       Instant expires =
           chain.stream().map(one -> one.getNotAfter().toInstant()).min(Instant::compareTo).get();
-      return new TlsIdentity(context, authorities, expires);
+      return new TlsIdentity(context, List.copyOf(authorities), expires);
     } catch (GeneralSecurityException | java.io.IOException e) {
       throw new BadCredentialsException("certificate and key can't be used: " + e.getMessage());
     }
@@ -183,10 +175,6 @@ final class TlsIdentity {
     } catch (GeneralSecurityException e) {
       return false; // Another CA has signed the certificate.
     }
-  }
-
-  Instant expires() {
-    return expires;
   }
 
   /** Returns a TLS engine for an inbound connection. */

@@ -3,7 +3,7 @@
  *
  * <p>A {@link aitta.server.support.security.TokenTable} finds the owner of a token, each route
  * declares its {@link aitta.server.support.security.RequiredAccess}, and {@link
- * aitta.server.support.security.Access} compares the two. {@link
+ * aitta.server.support.security.RequiredAccess#isHeldBy} compares the two. {@link
  * aitta.server.support.security.Credentials} reads tokens and certificates from files and reloads
  * them without a restart.
  *

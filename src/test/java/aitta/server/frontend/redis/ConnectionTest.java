@@ -3,7 +3,6 @@ package aitta.server.frontend.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.request.Outcome;
-import aitta.server.support.security.AuditSink;
 import aitta.server.support.security.Protection;
 import aitta.server.support.security.TestAuthority;
 import aitta.testing.TestLimits;
@@ -119,7 +118,7 @@ class ConnectionTest {
           engine.setUseClientMode(false);
           return engine;
         };
-    RunningRedis own = new RunningRedis(new Protection(null, engines, AuditSink.NONE));
+    RunningRedis own = new RunningRedis(new Protection(null, engines, event -> {}));
     CompletableFuture<Void> closed = new CompletableFuture<>();
     own.backend.script = request -> closed.thenApply(done -> own.store.done(request));
     try (Socket tcp = new Socket("127.0.0.1", own.port())) {

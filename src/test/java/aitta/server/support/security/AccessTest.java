@@ -16,8 +16,8 @@ class AccessTest {
     return new Principal("p", List.of(grants));
   }
 
-  private static Access onBucket(Principal principal, Role needed, String bucket) {
-    return Access.decide(principal, new RequiredAccess.OnBucket(needed), bucket);
+  private static boolean onBucket(Principal principal, Role needed, String bucket) {
+    return new RequiredAccess.OnBucket(needed).isHeldBy(principal, bucket);
   }
 
   @ParameterizedTest
@@ -25,35 +25,26 @@ class AccessTest {
   void bucketRequestIsAllowedOnlyWithASufficientRoleForThatBucket(Role needed) {
     for (Role role : Role.values()) {
       Principal principal = with(new Grant(role, "shop-"));
-      Access expected = role.compareTo(needed) >= 0 ? Access.ALLOWED : Access.FORBIDDEN;
+      boolean expected = role.compareTo(needed) >= 0;
       assertThat(onBucket(principal, needed, "shop-a")).isEqualTo(expected);
-      assertThat(onBucket(principal, needed, "other")).isEqualTo(Access.FORBIDDEN);
-      assertThat(onBucket(principal, needed, "shop")).isEqualTo(Access.FORBIDDEN);
+      assertThat(onBucket(principal, needed, "other")).isFalse();
+      assertThat(onBucket(principal, needed, "shop")).isFalse();
     }
-    assertThat(onBucket(null, needed, "shop-a")).isEqualTo(Access.UNAUTHENTICATED);
   }
 
   @Test
   void clusterAdministrationRequiresTheAdminRoleOnAllBuckets() {
     RequiredAccess need = new RequiredAccess.Everywhere(Role.ADMIN);
-    assertThat(Access.decide(ROOT, need, null)).isEqualTo(Access.ALLOWED);
+    assertThat(need.isHeldBy(ROOT, null)).isTrue();
     Principal wide = with(new Grant(Role.WRITER, ""), new Grant(Role.ADMIN, "a"));
-    assertThat(Access.decide(wide, need, "a")).isEqualTo(Access.FORBIDDEN);
-    assertThat(Access.decide(null, need, null)).isEqualTo(Access.UNAUTHENTICATED);
+    assertThat(need.isHeldBy(wide, "a")).isFalse();
     assertThat(need.isAdministration()).isTrue();
   }
 
   @Test
   void anyValidTokenIsAcceptedForEndpointsThatNeedNoBucketRole() {
     RequiredAccess need = RequiredAccess.Plain.ANY_TOKEN;
-    assertThat(Access.decide(with(new Grant(Role.READER, "x")), need, null))
-        .isEqualTo(Access.ALLOWED);
-    assertThat(Access.decide(null, need, null)).isEqualTo(Access.UNAUTHENTICATED);
-  }
-
-  @Test
-  void publicEndpointsRequireNoToken() {
-    assertThat(Access.decide(null, RequiredAccess.Plain.OPEN, null)).isEqualTo(Access.ALLOWED);
+    assertThat(need.isHeldBy(with(new Grant(Role.READER, "x")), null)).isTrue();
   }
 
   /**
@@ -81,15 +72,9 @@ class AccessTest {
         }
       }
       String message = "seed " + seed + " " + grants + " " + bucket;
-      assertThat(onBucket(principal, Role.READER, bucket) == Access.ALLOWED)
-          .as(message)
-          .isEqualTo(read);
-      assertThat(onBucket(principal, Role.WRITER, bucket) == Access.ALLOWED)
-          .as(message)
-          .isEqualTo(write);
-      assertThat(onBucket(principal, Role.ADMIN, bucket) == Access.ALLOWED)
-          .as(message)
-          .isEqualTo(configure);
+      assertThat(onBucket(principal, Role.READER, bucket)).as(message).isEqualTo(read);
+      assertThat(onBucket(principal, Role.WRITER, bucket)).as(message).isEqualTo(write);
+      assertThat(onBucket(principal, Role.ADMIN, bucket)).as(message).isEqualTo(configure);
       assertThat(principal.readable().stream().filter(bucket::startsWith).count())
           .as(message)
           .isEqualTo(read ? 1 : 0);

@@ -4,9 +4,7 @@ import aitta.api.ProblemType;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.settings.ServerNames;
 import aitta.server.frontend.http.syntax.PercentText;
-import aitta.server.support.security.Access;
 import aitta.server.support.security.AuditEvent;
-import aitta.server.support.security.AuditSink;
 import aitta.server.support.security.Principal;
 import aitta.server.support.security.Protection;
 import aitta.server.support.security.RequiredAccess;
@@ -16,6 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
@@ -34,7 +33,7 @@ public final class AccessGuard {
       RawHeader.create("WWW-Authenticate", "Bearer realm=\"aitta\", error=\"invalid_token\"");
 
   private final @Nullable Supplier<TokenTable> tokens; // null while access control is off
-  private final AuditSink audit;
+  private final Consumer<AuditEvent> audit;
   private final ServerNames names;
   private final Set<String> allowedOrigins;
   // The last Host header that passed the check. Caching it lets nearly all requests skip the check.
@@ -78,7 +77,7 @@ public final class AccessGuard {
     }
     // An illegal bucket name is reported only to clients with a valid token.
     String bucket = encodedBucket == null ? null : PercentText.bucket(encodedBucket);
-    if (Access.decide(principal, need, bucket) != Access.ALLOWED) {
+    if (!need.isHeldBy(principal, bucket)) {
       throw forbidden(principal, need, bucket);
     }
   }
@@ -166,7 +165,7 @@ public final class AccessGuard {
     if (!isRefused && (!call.isAdministration() || call.isRead())) {
       return;
     }
-    audit.log(
+    audit.accept(
         new AuditEvent(
             Instant.now(),
             call.principal() == null ? null : call.principal().id(),
