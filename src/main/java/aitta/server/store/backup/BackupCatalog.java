@@ -1,5 +1,7 @@
 package aitta.server.store.backup;
 
+import static aitta.server.store.backup.full.BackupCoordinator.withoutFiles;
+
 import aitta.api.BackupReport;
 import aitta.api.BackupReport.State;
 import aitta.api.BackupSchedule;
@@ -265,9 +267,5 @@ final class BackupCatalog {
     }
     shares.forEach(share -> nodes.put(share.report().node(), share.report()));
     return BackupCoordinator.summarize(shares.get(0).name(), List.copyOf(nodes.values()));
-  }
-
-  private static BackupReport.Node withoutFiles(String node, State state, @Nullable String detail) {
-    return new BackupReport.Node(node, state, null, 0, null, detail);
   }
 }

@@ -121,7 +121,8 @@ class BackupTest {
     Path share = Files.createDirectories(backups.resolve("monday/n1"));
     Files.writeString(share.resolve("backup.json"), "{}");
     assertThat(n1.backup.prepare("monday")).contains("already exists");
-    assertThat(n1.backup.report("monday").detail()).contains("restore it with release 1.1.0");
+    assertThat(n1.backup.status("monday").report().detail())
+        .contains("restore it with release 1.1.0");
     assertThat(share.toFile().list()).containsExactly("backup.json");
   }
 
@@ -187,8 +188,8 @@ class BackupTest {
                 siblings(ONE)));
     assertThat(backups.resolve("monday/n1").toFile().list()).containsExactly(BaseFile.name(now));
     assertNoCheckpointsLeft();
-    assertThat(n1.backup.report("monday").state()).isEqualTo(State.DONE);
-    assertThat(n1.backup.report("monday").bytes()).isEqualTo(Files.size(fileOfN1()));
+    assertThat(n1.backup.status("monday").report().state()).isEqualTo(State.DONE);
+    assertThat(n1.backup.status("monday").report().bytes()).isEqualTo(Files.size(fileOfN1()));
   }
 
   @Test
@@ -246,15 +247,15 @@ class BackupTest {
     assertThat(n1.backup.prepare("monday")).contains("already");
     assertThat(n1.backup.prepare("tuesday")).isNull();
     assertThat(n1.backup.isRunning()).isTrue();
-    assertThat(n1.backup.report("tuesday").state()).isEqualTo(State.RUNNING);
+    assertThat(n1.backup.status("tuesday").report().state()).isEqualTo(State.RUNNING);
     assertThat(n1.backup.prepare("wednesday")).contains("tuesday", "running");
     n1.backup.abort("tuesday", "no more");
     assertThat(n1.backup.isRunning()).isFalse();
-    assertThat(n1.backup.report("tuesday").state()).isEqualTo(State.FAILED);
+    assertThat(n1.backup.status("tuesday").report().state()).isEqualTo(State.FAILED);
     assertThat(backups.resolve("tuesday")).doesNotExist();
     n1.save("tuesday", "n1");
-    assertThat(n1.backup.report("tuesday").state()).isEqualTo(State.DONE);
-    assertThat(n1.backup.report("never")).isNull();
+    assertThat(n1.backup.status("tuesday").report().state()).isEqualTo(State.DONE);
+    assertThat(n1.backup.status("never")).isNull();
   }
 
   @Test
@@ -273,12 +274,12 @@ class BackupTest {
         .hasMessageContaining("not running");
     assertThat(backups.resolve("monday/n1")).isEmptyDirectory();
     assertNoCheckpointsLeft();
-    assertThat(n1.backup.report("monday").detail()).isEqualTo("no more");
+    assertThat(n1.backup.status("monday").report().detail()).isEqualTo("no more");
     n1.backup.firstCheckpoint("tuesday");
     n1.backup.secondCheckpoint("tuesday", List.of("n1"), List.of());
     n1.save("monday", "n1");
-    assertThat(n1.backup.report("tuesday").state()).isEqualTo(State.DONE);
-    assertThat(n1.backup.report("monday").state()).isEqualTo(State.DONE);
+    assertThat(n1.backup.status("tuesday").report().state()).isEqualTo(State.DONE);
+    assertThat(n1.backup.status("monday").report().state()).isEqualTo(State.DONE);
   }
 
   private void prepareUnchecked(String name, String conflict) {
@@ -305,7 +306,7 @@ class BackupTest {
       assertThat(unknown.join()).contains("is not responding");
       assertThat(prepared.join()).isEqualTo("{}");
       await("the thread of the step has started").until(node.backup::isRunning);
-      assertThat(node.backup.report("tuesday").state()).isEqualTo(State.RUNNING);
+      assertThat(node.backup.status("tuesday").report().state()).isEqualTo(State.RUNNING);
       recovery.complete(null);
       node.backup.firstCheckpoint("tuesday");
       node.backup.secondCheckpoint("tuesday", List.of("n3"), List.of());
@@ -345,8 +346,8 @@ class BackupTest {
     try (SavedNode later = new SavedNode(home.resolve("x"), slow, "n1", clock)) {
       assertThat(later.backup.prepare("monday")).contains("already exists");
 
-      assertThat(later.backup.report("monday").state()).isEqualTo(State.FAILED);
-      assertThat(later.backup.report("monday").detail()).contains("already exists");
+      assertThat(later.backup.status("monday").report().state()).isEqualTo(State.FAILED);
+      assertThat(later.backup.status("monday").report().detail()).contains("already exists");
     }
   }
 
@@ -358,7 +359,7 @@ class BackupTest {
     assertThat(n1.backup.isRunning()).isFalse();
     n1.backup.abortIfStalled();
     assertNoCheckpointsLeft();
-    assertThat(n1.backup.report("monday").detail()).contains("coordinating node");
+    assertThat(n1.backup.status("monday").report().detail()).contains("coordinating node");
     assertThatThrownBy(() -> n1.backup.firstCheckpoint("monday"))
         .hasMessageContaining("not running");
     n1.save("monday", "n1");
@@ -372,8 +373,8 @@ class BackupTest {
     byte[] bytes = Files.readAllBytes(left);
     for (int length : List.of(0, bytes.length / 2, bytes.length - 1)) {
       Files.write(left, Arrays.copyOf(bytes, length));
-      assertThat(n1.backup.report("monday").state()).isEqualTo(State.FAILED);
-      assertThat(n1.backup.report("monday").detail()).contains("stopped");
+      assertThat(n1.backup.status("monday").report().state()).isEqualTo(State.FAILED);
+      assertThat(n1.backup.status("monday").report().detail()).contains("stopped");
       try (SavedCluster cluster =
           SavedCluster.open(Directories.of(backups.resolve("monday")), null)) {
         assertThat(cluster.missing()).containsExactly("n1");
@@ -400,8 +401,8 @@ class BackupTest {
   void backupFailsIfItsFolderCannotBeWritten() throws IOException {
     n1.diskFull = true;
     assertThatThrownBy(() -> n1.backup.prepare("monday")).hasMessageContaining("full");
-    assertThat(n1.backup.report("monday").state()).isEqualTo(State.FAILED);
-    assertThat(n1.backup.report("monday").detail()).contains("full");
+    assertThat(n1.backup.status("monday").report().state()).isEqualTo(State.FAILED);
+    assertThat(n1.backup.status("monday").report().detail()).contains("full");
     Files.writeString(backups, "a file, no folder");
     n1.diskFull = false;
     assertThatThrownBy(() -> n1.backup.prepare("monday")).isInstanceOf(IOException.class);
@@ -437,7 +438,7 @@ class BackupTest {
       Files.write(table, bytes);
     }
     assertThatThrownBy(() -> n1.save("monday", "n1")).hasMessageContainingAll(".sst", "damaged");
-    assertThat(n1.backup.report("monday").state()).isEqualTo(State.FAILED);
+    assertThat(n1.backup.status("monday").report().state()).isEqualTo(State.FAILED);
   }
 
   @Test

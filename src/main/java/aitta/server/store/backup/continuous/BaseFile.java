@@ -1,19 +1,44 @@
 package aitta.server.store.backup.continuous;
 
+import aitta.core.codec.MalformedException;
 import aitta.core.version.Siblings;
+import aitta.core.version.SiblingsFormat;
 import aitta.server.cluster.engine.SavedPosition;
+import aitta.server.eventual.hint.SavedHints;
+import aitta.server.eventual.replica.RangeReplicaSerializer;
 import aitta.server.eventual.replica.table.RowNames;
+import aitta.server.eventual.replica.table.SavedReplicas;
+import aitta.server.persistence.state.CheckpointReader;
+import aitta.server.persistence.state.TableScan;
+import aitta.server.persistence.state.table.CorruptionException;
+import aitta.server.persistence.state.table.StorageException;
+import aitta.server.persistence.state.table.TableId;
+import aitta.server.persistence.state.table.TableMark;
 import aitta.server.store.backup.continuous.IncrementHeader.Contents;
 import aitta.server.store.backup.continuous.IncrementHeader.Section;
+import aitta.server.store.backup.format.BackupDamagedException;
+import aitta.server.store.backup.format.ClusterSecrets;
+import aitta.server.store.backup.format.LogEnd;
+import aitta.server.store.backup.format.Manifest;
+import aitta.server.store.backup.format.MemoryRows;
 import aitta.server.store.backup.format.SavedRange;
 import aitta.server.store.backup.format.SavedReplica;
+import aitta.server.store.backup.format.SavedRounds;
 import aitta.server.store.backup.format.SavedRows;
-import aitta.server.store.backup.format.SavedShare;
 import aitta.server.store.backup.storage.BackupStorage;
+import aitta.server.strong.table.SavedRaftLog;
 import aitta.server.strong.table.StrongRowNames;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.commons.io.function.IORunnable;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a node's share of a one-time backup, which is a single base in the format of a continuous
@@ -23,23 +48,32 @@ import java.util.List;
 public final class BaseFile {
   private static final int ROWS_PER_REPORT = 64;
 
-  /** Learns that the file is growing. */
-  public interface Progress {
-    /**
-     * Is called for each range, and after every few keys.
-     *
-     * @throws IOException to stop writing, which discards the file
-     */
-    void report() throws IOException;
+  private record RangeTable(CheckpointReader state, TableId id, TableMark mark) {
+    SavedReplica replica(TableScan scan) {
+      long collections = RangeReplicaSerializer.decodeState(mark.note()).collections();
+      SavedRounds rounds = new SavedRounds(collections);
+      rounds.add(collections, SavedReplicas.collection(row -> state.get(id, row), collections));
+      return new SavedReplica(id.toString(), true, false, collections, 0, rounds, new Rows(scan));
+    }
   }
 
-  private final SavedShare data;
+  private record Rows(TableScan scan) implements SavedRows {
+    @Override
+    public byte @Nullable [] next() {
+      return scan.next() ? scan.row() : null;
+    }
+
+    @Override
+    public Siblings siblings() {
+      return SiblingsFormat.decode(scan.value());
+    }
+  }
+
   private final IncrementWriter writer;
-  private final Progress progress;
+  private final IORunnable progress;
   private long rows;
 
-  private BaseFile(SavedShare data, IncrementWriter writer, Progress progress) {
-    this.data = data;
+  private BaseFile(IncrementWriter writer, IORunnable progress) {
     this.writer = writer;
     this.progress = progress;
   }
@@ -50,61 +84,123 @@ public final class BaseFile {
   }
 
   /**
-   * Writes the file.
+   * Writes the file from the RocksDB checkpoints of one node.
    *
-   * @param data the node's checkpoints, with a manifest that names the file
+   * @param checkpoints newest first. An older one contributes only the tables that the newer ones
+   *     lack, and its hints and Raft logs
+   * @param manifest names the file
+   * @param progress is called for each range, and after every few keys. It may throw to stop
+   *     writing, which discards the file
    * @return the length of the file
+   * @throws BackupDamagedException if a checkpoint cannot be read
    */
-  public static long write(SavedShare data, BackupStorage folder, Progress progress)
+  public static long write(
+      List<Path> checkpoints,
+      Manifest manifest,
+      ClusterSecrets secrets,
+      BackupStorage folder,
+      IORunnable progress)
       throws IOException {
-    data.verifyListOfTables();
-    IncrementHeader header =
-        new IncrementHeader(
-            data.manifest(), data.secrets(), new Contents(List.of(), true, data.logs()));
-    try (IncrementWriter writer = new IncrementWriter(folder, header)) {
-      BaseFile file = new BaseFile(data, writer, progress);
-      for (int range = 0; range < data.manifest().ranges(); range++) {
-        progress.report();
-        file.writeHints(range);
-        file.writeEventual(range);
-        file.writeStrong(range);
+    Path parent = checkpoints.get(0).getParent();
+    List<CheckpointReader> states = new ArrayList<>();
+    try {
+      checkpoints.forEach(path -> states.add(CheckpointReader.open(path)));
+      // Damage could hide a whole table. Any other damage shows when its rows are read.
+      states.forEach(CheckpointReader::verifyMarks);
+      Map<Integer, SavedRaftLog> logs = bestLogs(states);
+      List<LogEnd> ends = logs.values().stream().map(BaseFile::end).toList();
+      var header = new IncrementHeader(manifest, secrets, new Contents(List.of(), true, ends));
+      try (IncrementWriter writer = new IncrementWriter(folder, header)) {
+        new BaseFile(writer, progress).writeRanges(manifest.ranges(), states, logs);
+        return writer.finish();
       }
-      progress.report();
-      return writer.finish();
+    } catch (CorruptionException e) {
+      String file = e.file().orElse("a blob file");
+      throw new BackupDamagedException(parent + ": " + file + " is damaged: " + e.getMessage(), e);
+    } catch (MalformedException | StorageException e) {
+      throw new BackupDamagedException(parent + " cannot be read: " + e.getMessage());
+    } finally {
+      states.forEach(CheckpointReader::close);
     }
   }
 
-  private void writeHints(int range) throws IOException {
+  /** Returns the most up-to-date Raft log of each range. */
+  private static Map<Integer, SavedRaftLog> bestLogs(List<CheckpointReader> states) {
+    Map<Integer, SavedRaftLog> logs = new TreeMap<>();
+    for (CheckpointReader state : states) {
+      for (Map.Entry<TableId, TableMark> table : state.newest(TableId.RAFT_LOG).entrySet()) {
+        SavedRaftLog log = new SavedRaftLog(state, table.getKey(), table.getValue());
+        logs.merge(
+            log.range(), log, (best, next) -> end(next).isBetterThan(end(best)) ? next : best);
+      }
+    }
+    return logs;
+  }
+
+  private static LogEnd end(SavedRaftLog log) {
+    return new LogEnd(log.range(), log.isWhole(), log.last());
+  }
+
+  private void writeRanges(
+      int ranges, List<CheckpointReader> states, Map<Integer, SavedRaftLog> logs)
+      throws IOException {
+    SavedHints hints = new SavedHints(states, ranges);
+    Map<TableId, RangeTable> tables = new LinkedHashMap<>();
+    for (CheckpointReader state : states) {
+      state
+          .newest(TableId.RANGE)
+          .forEach((id, mark) -> tables.putIfAbsent(id, new RangeTable(state, id, mark)));
+    }
+    for (int range = 0; range < ranges; range++) {
+      progress.run();
+      writeHints(range, hints);
+      writeEventual(range, tables.values());
+      writeStrong(range, logs.get(range));
+    }
+    progress.run();
+  }
+
+  private void writeHints(int range, SavedHints hints) throws IOException {
     writer.begin(
         new Section(SavedPosition.part(range, false), false, 0, List.of(), Section.Kind.HINTS, 0));
-    data.hints(range, (key, siblings) -> write(RowNames.of(key), siblings));
+    hints.visit(range, (key, siblings) -> write(RowNames.of(key), siblings));
     writer.end();
   }
 
   /** Writes one replica, although the checkpoints hold two if the table was replaced meanwhile. */
-  private void writeEventual(int range) throws IOException {
-    int part = SavedPosition.part(range, false);
-    List<? extends SavedReplica> replicas = data.replicas(part);
-    if (replicas.isEmpty()) {
-      return;
+  private void writeEventual(int range, Collection<RangeTable> tables) throws IOException {
+    List<TableScan> scans = new ArrayList<>();
+    List<SavedReplica> replicas = new ArrayList<>();
+    try {
+      for (RangeTable table : tables.stream().filter(one -> one.id().range() == range).toList()) {
+        TableScan scan = table.state().scan(table.id(), RowNames.FIRST_KEY, null);
+        scans.add(scan);
+        replicas.add(table.replica(scan));
+      }
+      if (!replicas.isEmpty()) {
+        writeMerged(SavedPosition.part(range, false), new SavedRange(replicas, skipped -> {}));
+      }
+    } finally {
+      scans.forEach(TableScan::close);
     }
-    SavedRange merged = new SavedRange(replicas, skipped -> {});
+  }
+
+  private void writeMerged(int part, SavedRange merged) throws IOException {
     writer.begin(new Section(part, true, merged.collections(), merged.forgotten()));
-    try (SavedRows keys = merged.rows()) {
-      for (byte[] row = keys.next(); row != null; row = keys.next()) {
-        Siblings siblings = keys.siblings();
-        if (!siblings.versions().isEmpty()) {
-          write(row, siblings);
-        }
+    SavedRows keys = merged.rows(new MemoryRows());
+    for (byte[] row = keys.next(); row != null; row = keys.next()) {
+      Siblings siblings = keys.siblings();
+      if (!siblings.versions().isEmpty()) {
+        write(row, siblings);
       }
     }
     writer.end();
   }
 
-  private void writeStrong(int range) throws IOException {
-    if (data.hasObjects(range)) {
+  private void writeStrong(int range, @Nullable SavedRaftLog log) throws IOException {
+    if (log != null && log.isWhole()) {
       writer.begin(new Section(SavedPosition.part(range, true), true, 0, List.of()));
-      data.visitForJoin(range, (key, siblings) -> write(StrongRowNames.of(key), siblings));
+      log.visitForJoin((key, siblings) -> write(StrongRowNames.of(key), siblings));
       writer.end();
     }
   }
@@ -112,7 +208,7 @@ public final class BaseFile {
   private void write(byte[] row, Siblings siblings) throws IOException {
     writer.write(row, siblings);
     if (++rows % ROWS_PER_REPORT == 0) {
-      progress.report();
+      progress.run();
     }
   }
 }

@@ -26,7 +26,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -98,9 +97,11 @@ public final class ContinuousBackup implements AutoCloseable {
   private final Supplier<@Nullable BackupSchedule> schedules;
   private final Source source;
   private final Clock clock;
-  private final ScheduledExecutorService backupThread = thread("aitta-backup-saving");
-  private final ScheduledExecutorService compactionThread = thread("aitta-backup-compaction");
-  private final ScheduledExecutorService watchdogThread = thread("aitta-backup-watchdog");
+  private final ScheduledExecutorService backupThread = Daemons.scheduler("aitta-backup-saving");
+  private final ScheduledExecutorService compactionThread =
+      Daemons.scheduler("aitta-backup-compaction");
+  private final ScheduledExecutorService watchdogThread =
+      Daemons.scheduler("aitta-backup-watchdog");
   private final Instant started;
   private volatile @Nullable Progress progress; // Null while no continuous backup is scheduled.
 
@@ -142,10 +143,6 @@ public final class ContinuousBackup implements AutoCloseable {
     this.source = source;
     this.clock = clock;
     this.started = clock.instant();
-  }
-
-  private static ScheduledExecutorService thread(String name) {
-    return Executors.newSingleThreadScheduledExecutor(Daemons.named(name));
   }
 
   /** Starts the periodic backups and compactions, which run until {@link #close} is called. */

@@ -29,26 +29,6 @@ final class IncrementChain implements AutoCloseable {
   private final BackupStorage folder;
   private final List<IncrementReader> readers = new ArrayList<>(); // Newest file first.
 
-  /** The merged state of one replica across all files of the chain, as of the newest file. */
-  record Replica(
-      BackupStorage folder, Section section, SavedRounds rounds, SavedRows rows, boolean isComplete)
-      implements SavedReplica {
-    @Override
-    public long collections() {
-      return section.collections();
-    }
-
-    @Override
-    public long era() {
-      return section.era();
-    }
-
-    @Override
-    public String toString() {
-      return folder + ": range " + section.part() / 2;
-    }
-  }
-
   /**
    * Opens the files of a chain.
    *
@@ -100,7 +80,7 @@ final class IncrementChain implements AutoCloseable {
    *
    * @param part identifies the range and the engine; see {@link SavedPosition#part(int, boolean)}
    */
-  @Nullable Replica replica(int part) throws IOException {
+  @Nullable SavedReplica replica(int part) throws IOException {
     List<IncrementReader> found = new ArrayList<>();
     boolean isWhole = false;
     SavedRounds rounds = null;
@@ -129,13 +109,11 @@ final class IncrementChain implements AutoCloseable {
         new MergedRows(
             found.stream().map(IncrementReader::rows).toList(),
             SavedPosition.isStrong(part) ? SavedObjects::newer : MergedRows::newestFirst);
-    return new Replica(
-        folder,
-        new Section(
-            part, isWhole, collections, rounds.keysOf(collections), Section.Kind.REPLICA, era),
-        rounds,
-        isWhole && SavedPosition.isStrong(part) ? new StrongRows(rows) : rows,
-        header().places().stream().anyMatch(place -> place.part() == part && !place.isPartial()));
+    boolean isComplete =
+        header().places().stream().anyMatch(place -> place.part() == part && !place.isPartial());
+    rows = isWhole && SavedPosition.isStrong(part) ? new StrongRows(rows) : rows;
+    return new SavedReplica(
+        folder + ": range " + part / 2, isWhole, isComplete, collections, era, rounds, rows);
   }
 
   /**
@@ -224,11 +202,6 @@ final class IncrementChain implements AutoCloseable {
     @Override
     public Siblings siblings() {
       return Objects.requireNonNull(shown).siblings;
-    }
-
-    @Override
-    public void close() {
-      merged.close();
     }
   }
 }

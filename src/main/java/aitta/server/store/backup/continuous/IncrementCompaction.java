@@ -2,7 +2,9 @@ package aitta.server.store.backup.continuous;
 
 import aitta.core.version.Siblings;
 import aitta.server.cluster.engine.SavedPosition;
-import aitta.server.store.backup.continuous.IncrementChain.Replica;
+import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
+import aitta.server.store.backup.continuous.IncrementHeader.Section;
+import aitta.server.store.backup.format.SavedReplica;
 import aitta.server.store.backup.format.SavedRows;
 import java.io.IOException;
 import java.time.Duration;
@@ -100,9 +102,9 @@ record IncrementCompaction(IncrementFolder folder, int ranges, Duration keep, in
       Set<Integer> held = chain.held();
       try (IncrementWriter writer = new IncrementWriter(folder.storage(), header)) {
         for (int part = 0; part < 2 * ranges; part++) {
-          Replica replica = chain.replica(part);
+          SavedReplica replica = chain.replica(part);
           if (replica != null && (merged.from() > 0 || held.contains(part))) {
-            write(replica, writer);
+            write(part, replica, writer);
           }
         }
         writer.finish();
@@ -111,10 +113,14 @@ record IncrementCompaction(IncrementFolder folder, int ranges, Duration keep, in
     return merged;
   }
 
-  private static void write(Replica replica, IncrementWriter writer) throws IOException {
-    boolean hasNothingBefore =
-        replica.section().isWhole() && !SavedPosition.isStrong(replica.section().part());
-    writer.begin(replica.section(), replica.rounds());
+  private static void write(int part, SavedReplica replica, IncrementWriter writer)
+      throws IOException {
+    boolean hasNothingBefore = replica.isWhole() && !SavedPosition.isStrong(part);
+    long last = replica.collections();
+    List<DeadKey> forgotten = replica.rounds().keysOf(last);
+    writer.begin(
+        new Section(part, replica.isWhole(), last, forgotten, Section.Kind.REPLICA, replica.era()),
+        replica.rounds());
     SavedRows rows = replica.rows();
     for (byte[] row = rows.next(); row != null; row = rows.next()) {
       Siblings siblings = rows.siblings();

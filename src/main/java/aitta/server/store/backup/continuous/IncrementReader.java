@@ -213,9 +213,6 @@ final class IncrementReader implements AutoCloseable {
           public Siblings siblings() throws IOException {
             return Objects.requireNonNull(reading(IncrementReader.this::readSiblings));
           }
-
-          @Override
-          public void close() {} // The stream stays open for the next section.
         };
     // A stored key was written after the collection or has survived it, so it comes first.
     return new MergedRows(

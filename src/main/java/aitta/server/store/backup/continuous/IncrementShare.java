@@ -127,7 +127,7 @@ public final class IncrementShare implements AutoCloseable {
    *
    * @param part identifies the range and the engine; see {@link SavedPosition#part(int, boolean)}
    */
-  public List<? extends SavedReplica> replicas(int part) throws IOException {
+  public List<SavedReplica> replicas(int part) throws IOException {
     return isOneTime() && SavedPosition.isStrong(part)
         ? List.of()
         : Stream.ofNullable(chain.replica(part)).toList();

@@ -45,7 +45,4 @@ public final class MemoryRows implements SavedRows {
   public Siblings siblings() {
     return Objects.requireNonNull(current).getValue();
   }
-
-  @Override
-  public void close() {}
 }

@@ -72,11 +72,6 @@ public final class MergedRows implements SavedRows {
     return siblings;
   }
 
-  @Override
-  public void close() {
-    sources.forEach(SavedRows::close);
-  }
-
   /**
    * Merges two states that one replica had at different times. The later versions replace the
    * earlier state. A join would be wrong, because a replica forgets a key's history when it

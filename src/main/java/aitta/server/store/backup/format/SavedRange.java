@@ -2,7 +2,6 @@ package aitta.server.store.backup.format;
 
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -31,7 +30,7 @@ public final class SavedRange {
    * @param all all saved replicas of the range
    * @param warnings receives a message for each replica that has missed unknown rounds
    */
-  public SavedRange(List<? extends SavedReplica> all, Consumer<String> warnings) {
+  public SavedRange(List<SavedReplica> all, Consumer<String> warnings) {
     newest = all.stream().mapToLong(SavedReplica::collections).max().orElse(0);
     rounds = new SavedRounds(newest);
     all.forEach(replica -> rounds.addAll(replica.rounds()));
@@ -47,11 +46,11 @@ public final class SavedRange {
       } else if (replica.isComplete() && replica.collections() >= newestComplete - 1) {
         usable.add(replica);
         warnings.accept(
-            replica
+            replica.name()
                 + " may restore keys that were deleted after it was saved: the newer replicas are incomplete");
       } else {
         warnings.accept(
-            replica
+            replica.name()
                 + " is skipped: it missed several tombstone collections and could resurrect deleted keys");
       }
     }
@@ -67,28 +66,18 @@ public final class SavedRange {
     return rounds.keysOf(newest);
   }
 
-  /** Like {@link #rows(SavedRows)}, but without hints. */
-  public SavedRows rows() throws IOException {
-    return rows(new MemoryRows());
-  }
-
   /**
    * Returns all keys in order. Only the current key is held in memory. A key without versions has
    * been garbage-collected.
    *
    * @param hints the hints for the keys of the range, which are merged like another replica
    */
-  public SavedRows rows(SavedRows hints) throws IOException {
+  public SavedRows rows(SavedRows hints) {
     List<SavedRows> sources = new ArrayList<>(List.of(withoutCollected(hints, newest - 1)));
-    try {
-      for (SavedReplica replica : usable) {
-        sources.add(withoutCollected(replica.rows(), replica.collections()));
-      }
-      return new MergedRows(sources, SavedRange::joinVersions);
-    } catch (IOException | RuntimeException e) {
-      sources.forEach(SavedRows::close);
-      throw e;
+    for (SavedReplica replica : usable) {
+      sources.add(withoutCollected(replica.rows(), replica.collections()));
     }
+    return new MergedRows(sources, SavedRange::joinVersions);
   }
 
   private SavedRows withoutCollected(SavedRows rows, long applied) {

@@ -9,7 +9,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Iterates over the keys in a backup, in row order. Not thread-safe. */
-public interface SavedRows extends AutoCloseable {
+public interface SavedRows {
   /**
    * Advances to the next key. The first call advances to the first key.
    *
@@ -24,18 +24,15 @@ public interface SavedRows extends AutoCloseable {
    */
   Siblings siblings() throws IOException;
 
-  @Override
-  void close();
-
   /**
-   * Visits the keys that have versions, and closes the rows.
+   * Visits the keys that have versions.
    *
    * @param keyOfRow decodes the name of a row
    */
   static void visit(
       SavedRows rows, Function<byte[], Key> keyOfRow, SavedObjects.Visitor<IOException> visitor)
       throws IOException {
-    try (rows) {
+    try {
       for (byte[] row = rows.next(); row != null; row = rows.next()) {
         Siblings siblings = rows.siblings();
         if (!siblings.versions().isEmpty()) {

@@ -146,12 +146,12 @@ public record BackupCoordinator(ControlRequests nodes, BiConsumer<Duration, Runn
       }
       StepResponse answer = result.get(node);
       if (answer == null) {
-        shares.add(share(node, State.UNREACHABLE, null));
+        shares.add(withoutFiles(node.value(), State.UNREACHABLE, null));
       } else if (answer.failure() != null) {
-        shares.add(share(node, State.FAILED, answer.failure()));
+        shares.add(withoutFiles(node.value(), State.FAILED, answer.failure()));
         known = true;
       } else if (answer.report() == null) {
-        shares.add(share(node, State.MISSING, null));
+        shares.add(withoutFiles(node.value(), State.MISSING, null));
       } else {
         shares.add(answer.report());
         known = true;
@@ -172,8 +172,9 @@ public record BackupCoordinator(ControlRequests nodes, BiConsumer<Duration, Runn
     return new BackupReport(name, overall(shares), started, bytes, shares);
   }
 
-  private static BackupReport.Node share(NodeId node, State state, @Nullable String detail) {
-    return new BackupReport.Node(node.value(), state, null, 0, null, detail);
+  /** Describes a node that has no files in a backup, or whose files are unknown. */
+  public static BackupReport.Node withoutFiles(String node, State state, @Nullable String detail) {
+    return new BackupReport.Node(node, state, null, 0, null, detail);
   }
 
   private static State overall(List<BackupReport.Node> shares) {

@@ -13,7 +13,6 @@ import aitta.server.store.backup.format.BackupHistory;
 import aitta.server.store.backup.format.Manifest;
 import aitta.server.store.backup.format.NodeData;
 import aitta.server.store.backup.format.NodeIdentity;
-import aitta.server.store.backup.format.SavedShare;
 import aitta.server.store.backup.storage.BackupStorage;
 import aitta.server.support.config.TimeFactor;
 import java.io.IOException;
@@ -26,7 +25,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.commons.io.function.IORunnable;
@@ -277,15 +275,12 @@ public final class NodeBackup {
       throw new IOException(alreadyExists(mine.name));
     }
     before.discardUnfinished();
-    Path state = Objects.requireNonNull(mine.checkpoints.get(0).getParent());
-    try (SavedShare data = SavedShare.open(state, mine.checkpoints, manifest, source.secrets())) {
-      BaseFile.Progress progress =
-          () -> {
-            extend(mine);
-            checkDisk();
-          };
-      return BaseFile.write(data, mine.folder, progress);
-    }
+    IORunnable progress =
+        () -> {
+          extend(mine);
+          checkDisk();
+        };
+    return BaseFile.write(mine.checkpoints, manifest, source.secrets(), mine.folder, progress);
   }
 
   /** Deletes a backup's checkpoints, except for the newest {@code kept} ones. */
@@ -322,12 +317,6 @@ public final class NodeBackup {
   }
 
   /** Returns this node's progress in a backup, or null if this node does not know the backup. */
-  public BackupReport.@Nullable Node report(String name) throws IOException {
-    Status status = status(name);
-    return status == null ? null : status.report();
-  }
-
-  /** Like {@link #report}, but with the members of the ring at the time of the backup. */
   public @Nullable Status status(String name) throws IOException {
     abortIfStalled();
     BackupReport.Node known = known(name);

@@ -16,6 +16,7 @@ import aitta.server.store.backup.format.SavedRange;
 import aitta.server.store.backup.format.SavedReplica;
 import aitta.server.store.backup.format.SavedRows;
 import aitta.server.store.backup.format.TimeSpan;
+import aitta.server.store.backup.restore.RestoreBatch.Entry;
 import aitta.server.store.backup.storage.BackupStorage;
 import aitta.server.strong.table.StrongRowNames;
 import java.io.IOException;
@@ -30,6 +31,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.apache.commons.io.function.IOConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -277,7 +279,8 @@ public final class SavedCluster implements AutoCloseable {
    * Visits each key of a range once. A key of an eventual bucket has the merged siblings of all its
    * replicas and hints. A key of a strong bucket has its state in the newest Raft log of the range.
    */
-  public void visit(int range, Consumer<String> warnings, Visitor visitor) throws IOException {
+  public void visit(int range, Consumer<String> warnings, IOConsumer<Entry> visitor)
+      throws IOException {
     MemoryRows hints = new MemoryRows();
     for (IncrementShare share : shares) {
       share.hints(range, hints::add);
@@ -285,7 +288,7 @@ public final class SavedCluster implements AutoCloseable {
     SavedRows.visit(
         new SavedRange(replicas(SavedPosition.part(range, false)), warnings).rows(hints),
         RowNames::keyOf,
-        (key, siblings) -> visitor.visit(new RestoreBatch.Entry(key, siblings)));
+        (key, siblings) -> visitor.accept(new Entry(key, siblings)));
     List<SavedReplica> strong = replicas(SavedPosition.part(range, true));
     long era = strong.stream().mapToLong(SavedReplica::era).max().orElse(0);
     // An owner that was given up may have a longer log. Release 1.1.0 saved no era.
@@ -296,10 +299,9 @@ public final class SavedCluster implements AutoCloseable {
             .limit(1)
             .toList();
     SavedRows.visit(
-        new SavedRange(newest, warnings).rows(),
+        new SavedRange(newest, warnings).rows(new MemoryRows()),
         StrongRowNames::keyOf,
-        (key, saved) ->
-            visitor.visit(new RestoreBatch.Entry(key, SavedRows.withoutChangeId(saved))));
+        (key, saved) -> visitor.accept(new Entry(key, SavedRows.withoutChangeId(saved))));
     visitLog(range, warnings, visitor);
   }
 
@@ -311,7 +313,8 @@ public final class SavedCluster implements AutoCloseable {
     return replicas;
   }
 
-  private void visitLog(int range, Consumer<String> warnings, Visitor visitor) throws IOException {
+  private void visitLog(int range, Consumer<String> warnings, IOConsumer<Entry> visitor)
+      throws IOException {
     LogEnd best = null;
     IncrementShare in = null;
     for (IncrementShare share : shares) {
@@ -324,19 +327,13 @@ public final class SavedCluster implements AutoCloseable {
     }
     if (best != null && best.isWhole()) {
       Objects.requireNonNull(in)
-          .visitObjects(
-              range, (key, version) -> visitor.visit(new RestoreBatch.Entry(key, version)));
+          .visitObjects(range, (key, version) -> visitor.accept(new Entry(key, version)));
     } else if (best != null) {
       warnings.accept(
           "objects of strong buckets in range "
               + range
               + " are missing: every backed-up replica was still receiving them");
     }
-  }
-
-  /** Receives each key that is read from the backup. */
-  public interface Visitor {
-    void visit(RestoreBatch.Entry entry) throws IOException;
   }
 
   @Override

@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
+import org.apache.commons.io.function.IOFunction;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -47,11 +48,6 @@ final class S3Connection {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
   private static final int MAX_REASON_LENGTH = 300;
-
-  /** One or more calls of the SDK. */
-  interface Request<T> {
-    T send(S3Client s3) throws IOException;
-  }
 
   /** A store and its credentials, which replace the SDK's standard sources. */
   record Target(URI endpoint, AwsCredentialsProvider credentials) {}
@@ -108,9 +104,9 @@ final class S3Connection {
    * @throws StorageFailedException after any other failure. It has no cause, because the messages
    *     of the SDK and of the store can contain credentials
    */
-  <T> T send(String action, String subject, Request<T> request) throws IOException {
+  <T> T send(String action, String subject, IOFunction<S3Client, T> request) throws IOException {
     try {
-      return request.send(client());
+      return request.apply(client());
     } catch (NoSuchKeyException e) {
       throw new NoSuchFileException(subject);
     } catch (IOException | RuntimeException e) {

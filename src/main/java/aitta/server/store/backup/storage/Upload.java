@@ -1,17 +1,18 @@
 package aitta.server.store.backup.storage;
 
+import aitta.core.model.Md5;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.UUID;
+import org.apache.commons.compress.utils.BoundedSeekableByteChannelInputStream;
+import org.apache.commons.io.function.IOFunction;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -37,7 +38,7 @@ final class Upload extends BackupStorage.NewFile {
   private final BucketStorage folder;
   private final String name;
   private final String key;
-  private final MessageDigest md5;
+  private final MessageDigest md5 = Md5.start();
   private final FileChannel part;
   private final List<CompletedPart> parts = new ArrayList<>();
   private long partBytes;
@@ -50,11 +51,6 @@ final class Upload extends BackupStorage.NewFile {
     this.folder = folder;
     this.name = name;
     this.key = folder.key(name);
-    try {
-      md5 = MessageDigest.getInstance("MD5");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK must support MD5", e);
-    }
     part =
         FileChannel.open(
             folder.scratch().resolve("upload-" + UUID.randomUUID()),
@@ -142,7 +138,7 @@ final class Upload extends BackupStorage.NewFile {
     isCommitted = true;
   }
 
-  private <T> T send(S3Connection.Request<T> request) throws IOException {
+  private <T> T send(IOFunction<S3Client, T> request) throws IOException {
     return folder.connection().send("write", folder.describe(name), request);
   }
 
@@ -152,7 +148,10 @@ final class Upload extends BackupStorage.NewFile {
   }
 
   private RequestBody body() {
-    return RequestBody.fromContentProvider(PartReader::new, partBytes, "application/octet-stream");
+    return RequestBody.fromContentProvider(
+        () -> new BoundedSeekableByteChannelInputStream(0, partBytes, part),
+        partBytes,
+        "application/octet-stream");
   }
 
   @Override
@@ -182,28 +181,6 @@ final class Upload extends BackupStorage.NewFile {
       return true;
     } catch (IOException e) {
       return false;
-    }
-  }
-
-  /** Reads the current part from its beginning. */
-  private final class PartReader extends InputStream {
-    private long position;
-
-    @Override
-    public int read() throws IOException {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-    }
-
-    @Override
-    public int read(byte[] bytes, int offset, int max) throws IOException {
-      if (position == partBytes) {
-        return -1;
-      }
-      int wanted = (int) Math.min(max, partBytes - position);
-      int count = part.read(ByteBuffer.wrap(bytes, offset, wanted), position);
-      position += count;
-      return count;
     }
   }
 }

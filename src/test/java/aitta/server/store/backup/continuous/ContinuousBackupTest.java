@@ -115,7 +115,7 @@ class ContinuousBackupTest {
     passes(Duration.ofMinutes(1));
     assertThat(backup.age()).isNull();
     assertThat(backup.report("shop")).isNull();
-    assertThat(node.backup.report("shop").state()).isEqualTo(State.DONE);
+    assertThat(node.backup.status("shop").report().state()).isEqualTo(State.DONE);
   }
 
   @Test

@@ -16,7 +16,6 @@ import aitta.server.store.backup.format.BackupFormatException;
 import aitta.server.store.backup.format.ClusterSecrets;
 import aitta.server.store.backup.format.Manifest;
 import aitta.server.store.backup.format.NodeIdentity;
-import aitta.server.store.backup.format.SavedShare;
 import aitta.server.store.backup.restore.SavedCluster;
 import aitta.server.store.backup.storage.Directories;
 import aitta.server.store.backup.storage.DirectoryStorage;
@@ -74,9 +73,7 @@ class GoldenBackupTest {
                 BaseFile.name(Instant.EPOCH),
                 FeatureLevel.SECOND);
     ClusterSecrets secrets = new ClusterSecrets(List.of(new byte[16]), new byte[0]);
-    try (SavedShare tables = SavedShare.open(state, List.of(state), manifest, secrets)) {
-      BaseFile.write(tables, new DirectoryStorage(home), () -> {});
-    }
+    BaseFile.write(List.of(state), manifest, secrets, new DirectoryStorage(home), () -> {});
     assertHasAllValues(home);
   }
 

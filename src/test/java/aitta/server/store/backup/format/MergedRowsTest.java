@@ -33,9 +33,6 @@ class MergedRowsTest {
       valuesRead.add(number);
       return Siblings.EMPTY;
     }
-
-    @Override
-    public void close() {}
   }
 
   /** Each file of a backup is itself a merge, of its rows and its garbage-collected keys. */
@@ -43,10 +40,9 @@ class MergedRowsTest {
   void nestedMergeReadsOnlyTheValuesOfTheCurrentKey() throws IOException {
     List<MergedRows> files =
         IntStream.range(0, 100).mapToObj(i -> new MergedRows(List.of(new OneRow(i)))).toList();
-    try (MergedRows rows = new MergedRows(files)) {
-      assertThat(rows.next()).containsExactly(0);
-      rows.siblings();
-    }
+    MergedRows rows = new MergedRows(files);
+    assertThat(rows.next()).containsExactly(0);
+    rows.siblings();
 
     assertThat(valuesRead).containsExactly(0);
   }

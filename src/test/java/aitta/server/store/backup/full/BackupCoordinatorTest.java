@@ -363,7 +363,7 @@ class BackupCoordinatorTest {
     after(Duration.ofMinutes(24), () -> assertThat(running.get(N1).isRunning()).isTrue());
     after(Duration.ofMinutes(26), () -> assertThat(running.get(N1).isRunning()).isFalse());
     passMinutes(45);
-    assertThat(running.get(N1).report("monday").detail()).contains("coordinating node");
+    assertThat(running.get(N1).status("monday").report().detail()).contains("coordinating node");
     assertThat(running.get(N2).isRunning()).isFalse();
   }
 }
