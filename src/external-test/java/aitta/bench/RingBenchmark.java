@@ -42,7 +42,7 @@ public class RingBenchmark {
   /** Creates a new key for each lookup, because a key caches its hash. */
   @Benchmark
   public ReplicaSet ownersOfKey() {
-    return ring.replicaSetOf(ring.rangeOf(new Key("bucket", name)));
+    return ring.replicaSetOf(new Key("bucket", name).range(ring.ranges()));
   }
 
   /**

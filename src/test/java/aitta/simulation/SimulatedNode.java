@@ -1,5 +1,6 @@
 package aitta.simulation;
 
+import aitta.api.ClusterReport;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.core.request.Outcome;
@@ -459,7 +460,7 @@ final class SimulatedNode {
                 member.id(),
                 null,
                 null,
-                isDirect ? Peer.PeerStatus.UP : Peer.PeerStatus.UNREACHABLE,
+                isDirect ? ClusterReport.Status.UP : ClusterReport.Status.UNREACHABLE,
                 1,
                 isDirect || isRelayed));
       }
@@ -470,7 +471,6 @@ final class SimulatedNode {
               Optional.of(ring),
               List.of(),
               peers,
-              disk.isNew,
               FeatureLevel.NEWEST,
               MemberDirectory.EMPTY);
     }

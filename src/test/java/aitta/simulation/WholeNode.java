@@ -289,8 +289,11 @@ final class WholeNode {
     private Behavior<Void> spawn(ActorContext<Void> parent) {
       gossip.start(parent, parent.getSelf().path().child("node"));
       Behavior<Node.Command> node =
-          lifecycle.guardian(
-              roles, any -> gossip, IdlePart.INSTANCE, data, this::end, made -> context = made);
+          Node.create(
+              new Node.Wiring(
+                  lifecycle, IdlePart.INSTANCE, data, this::end, made -> context = made),
+              roles,
+              any -> gossip);
       guardian = parent.spawn(node, "node");
       return data.reportingFailures(parent);
     }

@@ -14,46 +14,14 @@ import java.util.stream.Stream;
  */
 public enum Spread {
   /** Each key is hashed independently, so the bucket spans all ranges. */
-  APART {
-    @Override
-    public Token tokenOf(Key key) {
-      return key.token();
-    }
-
-    @Override
-    public List<Integer> rangesOf(String bucket, int ranges) {
-      return IntStream.range(0, ranges).boxed().toList();
-    }
-  },
+  APART,
   /**
    * Keys are placed by their Redis Cluster hash slot, so keys with the same hash tag (the part in
    * braces) are in the same range.
    */
-  BY_TAG {
-    @Override
-    public Token tokenOf(Key key) {
-      return inSlot(slotOf(key.name()), key);
-    }
-
-    @Override
-    public List<Integer> rangesOf(String bucket, int ranges) {
-      // With more ranges than hash slots, a slot spans several ranges but uses only the first.
-      int each = Math.max(1, ranges / SLOTS);
-      return IntStream.range(0, ranges / each).map(index -> index * each).boxed().toList();
-    }
-  },
+  BY_TAG,
   /** All keys of the bucket are in a single range. */
-  TOGETHER {
-    @Override
-    public Token tokenOf(Key key) {
-      return inSlot(slotOf(key.bucket().getBytes(StandardCharsets.US_ASCII)), key);
-    }
-
-    @Override
-    public List<Integer> rangesOf(String bucket, int ranges) {
-      return List.of(rangeOf(Key.of(bucket, "any"), ranges));
-    }
-  };
+  TOGETHER;
 
   /** The number of hash slots in Redis Cluster. */
   public static final int SLOTS = 1 << 14;
@@ -64,10 +32,23 @@ public enum Spread {
   private static final long HASH_MASK = (1L << 48) - 1;
 
   /** Returns the position of a key on the ring. */
-  public abstract Token tokenOf(Key key);
+  public Token tokenOf(Key key) {
+    return switch (this) {
+      case APART -> key.token();
+      case BY_TAG -> inSlot(slotOf(key.name()), key);
+      case TOGETHER -> inSlot(slotOf(key.bucket().getBytes(StandardCharsets.US_ASCII)), key);
+    };
+  }
 
   /** Returns the indexes of the ranges that can contain keys of the bucket, in ascending order. */
-  public abstract List<Integer> rangesOf(String bucket, int ranges);
+  public List<Integer> rangesOf(String bucket, int ranges) {
+    if (this == TOGETHER) {
+      return List.of(rangeOf(Key.of(bucket, "any"), ranges));
+    }
+    // With more ranges than hash slots, a slot spans several ranges but uses only the first.
+    int each = this == BY_TAG ? Math.max(1, ranges / SLOTS) : 1;
+    return IntStream.range(0, ranges / each).map(index -> index * each).boxed().toList();
+  }
 
   /** Returns the index of a key's range on a ring of {@code ranges} ranges. */
   public int rangeOf(Key key, int ranges) {

@@ -1,7 +1,6 @@
 package aitta.core.ring;
 
 import aitta.core.model.Invariant;
-import aitta.core.model.Key;
 import aitta.core.model.KeyRange;
 import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicationPlan.Region;
@@ -219,10 +218,6 @@ public final class Ring {
           "the range index must be from 0 to " + (ranges - 1) + ", not " + range);
     }
     return replicaSets().get(range);
-  }
-
-  public int rangeOf(Key key) {
-    return key.range(ranges);
   }
 
   /**

@@ -8,10 +8,18 @@ import aitta.server.cluster.membership.view.Readiness;
 import aitta.server.cluster.settings.BucketRegistry;
 import aitta.server.cluster.settings.RuntimeSettings;
 import aitta.server.cluster.settings.SettingsKeeper;
+import aitta.server.cluster.settings.SettingsTable;
+import aitta.server.cluster.settings.TooManySettingsException;
 import aitta.server.support.config.Settings;
+import aitta.server.support.config.TimeFactor;
 import aitta.server.support.memory.Accounts;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Scheduler;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
 /**
  * Gives the components of a running node access to its configuration and cluster state. This class
@@ -36,4 +44,27 @@ public record NodeContext(
     RuntimeSettings runtimeSettings,
     ActorRef<SettingsKeeper.Command> settingsKeeper,
     ActorRef<Membership.Command> membership,
-    ActorRef<RingKeeper.Command> keeper) {}
+    ActorRef<RingKeeper.Command> keeper) {
+  private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(5);
+
+  public TimeFactor timeFactor() {
+    return settings.request().timeFactor();
+  }
+
+  /**
+   * Changes runtime settings durably on all nodes.
+   *
+   * @param changes validated values; an empty value removes an override
+   * @return the settings in effect after the change; the stage fails with {@link
+   *     TooManySettingsException} if too many settings have been changed
+   */
+  public CompletionStage<Map<String, String>> changeSettings(
+      Map<String, String> changes, Scheduler scheduler) {
+    return AskPattern.<SettingsKeeper.Command, Map<String, String>>askWithStatus(
+            settingsKeeper,
+            replyTo -> new SettingsKeeper.Change(SettingsTable.NODES, changes, replyTo),
+            timeFactor().dilate(CHANGE_TIMEOUT),
+            scheduler)
+        .thenApply(changed -> runtimeSettings.values());
+  }
+}

@@ -8,14 +8,13 @@ import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.cluster.settings.RuntimeSetting;
 import aitta.server.frontend.redis.channel.Channels;
+import aitta.server.support.concurrent.Derived;
 import aitta.server.support.concurrent.Supervision;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the Redis pub/sub channels. If access control is enabled, each database has its own
@@ -46,9 +45,9 @@ final class ChannelWiring {
     Channels channels =
         new Channels(
             peers,
-            node.settings().request().timeFactor(),
+            node.timeFactor(),
             node.view().get().start(),
-            new ReachablePeers(node.view()),
+            new Derived<>(node.view(), ChannelWiring::reachablePeers),
             sharing,
             events);
     Supervision.every(system, INTERVAL, channels::refreshInterests);
@@ -56,34 +55,12 @@ final class ChannelWiring {
   }
 
   /**
-   * Supplies the other reachable nodes, each with the number of times that it has started, so that
-   * a restart can be detected. The result is cached until the cluster view changes.
+   * Returns the other reachable nodes, each with the number of times that it has started, so that a
+   * restart can be detected.
    */
-  private static final class ReachablePeers implements Supplier<Map<NodeId, Long>> {
-    private record Known(@Nullable ClusterView view, Map<NodeId, Long> starts) {}
-
-    private final Supplier<ClusterView> views;
-    private volatile Known known = new Known(null, Map.of());
-
-    private ReachablePeers(Supplier<ClusterView> views) {
-      this.views = views;
-    }
-
-    @Override
-    public Map<NodeId, Long> get() {
-      ClusterView view = views.get();
-      Known last = known;
-      if (last.view() != view) {
-        Map<NodeId, Long> starts = new HashMap<>();
-        for (Peer peer : view.peers().values()) {
-          if (peer.reachable() && !peer.id().equals(view.self())) {
-            starts.put(peer.id(), peer.start());
-          }
-        }
-        last = new Known(view, starts);
-        known = last;
-      }
-      return last.starts();
-    }
+  private static Map<NodeId, Long> reachablePeers(ClusterView view) {
+    return view.peers().values().stream()
+        .filter(peer -> peer.reachable() && !peer.id().equals(view.self()))
+        .collect(Collectors.toMap(Peer::id, Peer::start));
   }
 }

@@ -9,13 +9,10 @@ import aitta.server.cluster.handoff.Decommission;
 import aitta.server.cluster.membership.Membership;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.view.ExitReason;
-import aitta.server.frontend.redis.channel.Channels;
 import aitta.server.persistence.Checkpointer;
 import aitta.server.persistence.journal.JournalMonitor;
 import aitta.server.persistence.state.StateStore;
-import aitta.server.store.ClusterStore;
 import aitta.server.store.activity.Activity;
-import aitta.server.store.admin.ClusterAdministration;
 import aitta.server.store.admin.NodeReports;
 import aitta.server.store.scrub.DataFiles;
 import aitta.server.store.scrub.Scrubber;
@@ -35,7 +32,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
@@ -69,10 +66,6 @@ public final class DataPlane implements Part {
   private final NodeClock clock;
   private final Activity activity;
   private final IntFunction<MetricsReport> metrics;
-  private final AtomicReference<ClusterStore.Services> storeServices = new AtomicReference<>();
-  private final AtomicReference<ClusterAdministration.Services> adminServices =
-      new AtomicReference<>();
-  private final AtomicReference<Channels> channels = new AtomicReference<>();
   private final ScheduledExecutorService scrubThread =
       new ScheduledThreadPoolExecutor(
           1, Daemons.named("aitta-scrub"), new ThreadPoolExecutor.DiscardPolicy());
@@ -96,7 +89,7 @@ public final class DataPlane implements Part {
     this.metrics = metrics;
     this.activity = Activity.of(settings.node().id().value(), settings.log().slowRequest());
     this.storage = new NodeStorage(settings, directory);
-    this.clock = NodeClock.system(settings.clock().maxSkew());
+    this.clock = NodeClock.system(settings.maxClockSkew());
   }
 
   @Override
@@ -147,9 +140,6 @@ public final class DataPlane implements Part {
             scrubber,
             metrics);
     actors = started;
-    storeServices.set(started.store);
-    adminServices.set(started.admin);
-    channels.set(started.channels);
     space =
         new SpaceKeeper(
             storage.store(),
@@ -225,19 +215,9 @@ public final class DataPlane implements Part {
     return actors;
   }
 
-  // The front ends start before the data plane, so these suppliers return null until the node has a
-  // ring.
-
-  Supplier<ClusterStore.Services> storeServices() {
-    return storeServices::get;
-  }
-
-  Supplier<ClusterAdministration.Services> adminServices() {
-    return adminServices::get;
-  }
-
-  Supplier<Channels> channels() {
-    return channels::get;
+  /** Supplies a component to the front ends, which get null until the node has a ring. */
+  <T> Supplier<@Nullable T> onceStarted(Function<DataWiring, T> component) {
+    return () -> actors == null ? null : component.apply(actors);
   }
 
   Activity activity() {

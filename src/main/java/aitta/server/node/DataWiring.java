@@ -3,12 +3,14 @@ package aitta.server.node;
 import static aitta.server.support.concurrent.Supervision.restarting;
 
 import aitta.api.Alert;
+import aitta.api.Build;
 import aitta.api.MetricsReport;
 import aitta.core.model.NodeId;
 import aitta.core.request.Outcome;
 import aitta.core.request.Request;
 import aitta.core.ring.Owners;
 import aitta.core.ring.Ring;
+import aitta.core.strong.BucketSize;
 import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.control.ControlPlane;
 import aitta.server.cluster.control.DiskWatch;
@@ -27,11 +29,12 @@ import aitta.server.cluster.peer.Responders;
 import aitta.server.cluster.peer.SharedContext;
 import aitta.server.cluster.peer.message.ChannelMessage;
 import aitta.server.cluster.peer.message.NodeReport;
-import aitta.server.cluster.settings.SettingsClient;
 import aitta.server.cluster.settings.TransferRates;
 import aitta.server.eventual.antientropy.TombstoneCollector;
 import aitta.server.eventual.hint.HintedHandoff;
+import aitta.server.eventual.replica.ReplicaStatistics;
 import aitta.server.eventual.replica.table.EventualListing;
+import aitta.server.eventual.replica.table.RangeStatistics;
 import aitta.server.frontend.redis.channel.Channels;
 import aitta.server.frontend.redis.execution.CombinedExecutor;
 import aitta.server.frontend.redis.execution.RedisCommandExecutor;
@@ -48,7 +51,6 @@ import aitta.server.store.activity.Activity;
 import aitta.server.store.activity.ActivityReports;
 import aitta.server.store.admin.ClusterAdministration;
 import aitta.server.store.admin.ConsistencyChange;
-import aitta.server.store.admin.MetricsExchange;
 import aitta.server.store.admin.NodeReports;
 import aitta.server.store.admin.RepairReports;
 import aitta.server.store.admin.ReplicaReports;
@@ -57,7 +59,6 @@ import aitta.server.store.backup.Backups;
 import aitta.server.store.backup.format.BackupHistory;
 import aitta.server.store.backup.format.NodeIdentity;
 import aitta.server.store.backup.restore.RestoreIntake;
-import aitta.server.store.backup.storage.BackupStorage;
 import aitta.server.store.feed.FeedService;
 import aitta.server.store.listing.ListingService;
 import aitta.server.store.listing.Listings;
@@ -71,6 +72,7 @@ import aitta.server.store.sharding.RangeSteward;
 import aitta.server.store.sharding.ShardedEntities;
 import aitta.server.strong.replica.Leadership;
 import aitta.server.strong.replica.RaftListing;
+import aitta.server.strong.replica.RaftRouter;
 import aitta.server.strong.routing.StrongExplanation;
 import aitta.server.strong.table.RaftSizes;
 import aitta.server.strong.table.RaftTables;
@@ -90,6 +92,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.Address;
@@ -153,7 +156,7 @@ final class DataWiring {
     shared = connect(network.transport(), relays, peerRequests, clock);
     control = new ControlPlane(shared, settings.request().timeFactor());
     reports = new NodeReports(clock::nanos);
-    throttling = new TransferRates(system, clock, node.runtimeSettings());
+    throttling = TransferRates.start(system, clock, node.runtimeSettings());
     channels = ChannelWiring.start(system, node, shared.peers());
 
     wiring = startEngines();
@@ -198,12 +201,10 @@ final class DataWiring {
     FeedService feeds =
         new FeedService(
             guardian,
-            settings,
-            node.accounts().feeds(),
+            node,
             shared,
             wiring.routes(),
             () -> reports.staleness(node.view().get()),
-            node.buckets(),
             wiring.local().signals());
     ConsistencyChange consistency =
         new ConsistencyChange(
@@ -232,7 +233,6 @@ final class DataWiring {
     Owners owners = shared.owners();
     return new ClusterAdministration.Services(
         wiring.routes(),
-        peers,
         reports,
         new RepairReports(
             peers, owners, () -> reports.hintTargets(node.view().get()), control.timeFactor()),
@@ -247,10 +247,10 @@ final class DataWiring {
                 wiring.local().hintStatistics(),
                 wiring.logs()),
             blocking),
-        new ActivityReports(control, activity, key -> wiring.routes().of(key).range(), blocking),
+        new ActivityReports(
+            control, activity, metrics, key -> wiring.routes().of(key).range(), blocking),
         createBackups(),
-        new Scrubs(control, scrubber),
-        new MetricsExchange(control, metrics, blocking));
+        new Scrubs(control, scrubber));
   }
 
   private void serve(PeerRequests peerRequests) {
@@ -259,8 +259,8 @@ final class DataWiring {
             throttling.served(), throttling::countRequest, admin.backups()::needsTombstones),
         new ServiceRequests(
             reports,
-            store.listings(),
-            store.feeds(),
+            store.listings().rowLister(),
+            store.feeds().watchers(),
             control,
             (from, request, deadline, replyTo) ->
                 channels.answer(from, (ChannelMessage.PubSubRequest) request, replyTo)));
@@ -289,9 +289,10 @@ final class DataWiring {
   /** Starts the endpoints for messages from peers. The node need not have a ring yet. */
   static Network listen(ActorContext<?> guardian, NodeContext node, NodeClock clock) {
     NodeId self = node.settings().node().id();
+    Function<NodeId, Optional<Address>> addresses =
+        id -> Optional.ofNullable(node.view().get().peers().get(id)).map(Peer::address);
     ArteryTransport transport =
-        new ArteryTransport(
-            self, guardian.getSystem(), node.accounts().sending(), id -> address(node.view(), id));
+        new ArteryTransport(self, guardian.getSystem(), node.accounts().sending(), addresses);
     PeerInbox ordinary = new PeerInbox(self, transport);
     PeerInbox bulk = new PeerInbox(self, transport);
     guardian.spawn(restarting(PeerEndpoint.create(ordinary)), PeerEndpoint.NAME);
@@ -319,21 +320,15 @@ final class DataWiring {
               system.log().warn("The nodes with a slow disk are now {}", slow);
             });
     Duration interval = control.timeFactor().dilate(DiskWatch.INTERVAL);
-    system
-        .scheduler()
-        .scheduleWithFixedDelay(interval, interval, watch::tick, system.executionContext());
+    Supervision.every(system, DispatcherSelector.defaultDispatcher(), interval, watch::tick);
   }
 
   private void detectStorageStalls() {
     StallDetector detector = wiring.local().router().storage();
     Executor storage = system.dispatchers().lookup(Supervision.STORAGE);
-    system
-        .scheduler()
-        .scheduleWithFixedDelay(
-            StallDetector.INTERVAL,
-            StallDetector.INTERVAL,
-            () -> detector.probe(storage),
-            system.executionContext());
+    Runnable probe = () -> detector.probe(storage);
+    Supervision.every(
+        system, DispatcherSelector.defaultDispatcher(), StallDetector.INTERVAL, probe);
   }
 
   private ListingService startListings() {
@@ -401,7 +396,7 @@ final class DataWiring {
     Ring ring = shared.owners().ring();
     return new Backups(
         system,
-        BackupStorage.at(settings.backupDir().absolute(), node.directory().path()),
+        node,
         new NodeIdentity(
             settings.cluster().name(),
             ring.id(),
@@ -414,12 +409,6 @@ final class DataWiring {
             node.view(),
             replay::check,
             new BackupHistory(node.directory().path().resolve("backup-history"))),
-        new SettingsClient(
-            node.runtimeSettings(),
-            node.settingsKeeper(),
-            system.scheduler(),
-            control.timeFactor()),
-        node.keeper(),
         control,
         new RestoreIntake(
             shared.peers(),
@@ -428,11 +417,6 @@ final class DataWiring {
             () -> node.view().get().secrets(),
             node.buckets()::propertiesOf,
             this::submit));
-  }
-
-  private static Optional<Address> address(Supplier<ClusterView> views, NodeId node) {
-    Peer peer = views.get().peers().get(node);
-    return peer == null ? Optional.empty() : Optional.ofNullable(peer.address());
   }
 
   private static Relays.Links links(Supplier<ClusterView> views) {
@@ -477,23 +461,42 @@ final class DataWiring {
    */
   void report(ClusterView view, List<Alert> alerts) {
     wiring.repair().compareReturned(reports.hintCounts(view).keySet());
-    NodeReport report =
-        wiring
-            .local()
-            .report(
-                wiring.repair().toCompare(),
-                wiring.repair().transfers(),
-                wiring.logs(),
-                logSizes,
-                storage.usedBytes(JournalMonitor.get(system)),
-                storage.disk().usableBytes(),
-                alerts,
-                scrubber().completedMillis());
+    NodeReport report = ownReport(alerts);
     for (NodeId node : view.peers().keySet()) {
       if (view.isReachable(node)) {
         shared.peers().ask(node, report, 0);
       }
     }
+  }
+
+  private NodeReport ownReport(List<Alert> alerts) {
+    EventualWiring local = wiring.local();
+    RaftRouter logs = wiring.logs();
+    Map<NodeId, Long> counted = local.hintStatistics().counts();
+    ReplicaStatistics statistics = local.router().statistics();
+    BucketSize strong = logSizes.measure(logs.running().keySet());
+    RangeStatistics held =
+        statistics.total().plus(new RangeStatistics(strong.keys(), strong.bytes()));
+    return new NodeReport(
+        0,
+        held.keys(),
+        held.bytes(),
+        counted == null ? Map.of() : counted,
+        wiring.repair().toCompare(),
+        Math.max(
+            local.ownedRanges() - statistics.caughtUpRangesOf(shared.self()),
+            logs.states().behind(shared.owners()::owns)),
+        storage.isFull(),
+        0,
+        wiring.repair().transfers(),
+        logs.running().size(),
+        Build.CURRENT.version(),
+        Build.CURRENT.commit(),
+        shared.peers().clusterClock().ownMillis(),
+        storage.usedBytes(JournalMonitor.get(system)),
+        storage.disk().usableBytes(),
+        alerts,
+        scrubber().completedMillis());
   }
 
   /** Returns the size of the live values in each table that is in use. */

@@ -31,15 +31,11 @@ final class DurableState {
 
   private final DataDirectory directory;
   private final StateStore store;
-  private final Map<String, Long> marks;
   private boolean isRecorded;
 
   private DurableState(DataDirectory directory, StateStore store) {
     this.directory = directory;
     this.store = store;
-    this.marks =
-        store.marks().entrySet().stream()
-            .collect(Collectors.toMap(e -> e.getKey().persistenceId(), e -> e.getValue().seqNr()));
   }
 
   /**
@@ -83,7 +79,8 @@ final class DurableState {
    * persistence id. A journal with lower sequence numbers has lost events.
    */
   Map<String, Long> marks() {
-    return marks;
+    return store.marks().entrySet().stream()
+        .collect(Collectors.toMap(e -> e.getKey().persistenceId(), e -> e.getValue().seqNr()));
   }
 
   /** Returns the ranges that have a table of the given kind. */

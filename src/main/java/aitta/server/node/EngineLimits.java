@@ -97,7 +97,7 @@ public record EngineLimits(
           new RaftDiskBudget(logBytes, ranges, storage::isFull),
           MIN_BATCH_BYTES,
           (int) batchBytes,
-          node.settings().request().timeFactor().dilate(RequestExecutor.MAX_RUN_TIME));
+          node.timeFactor().dilate(RequestExecutor.MAX_RUN_TIME));
     }
   }
 

@@ -123,8 +123,8 @@ public final class EngineWiring {
         Objects.requireNonNull(logs),
         local.hints(),
         engines::accept,
-        repair.answers(),
-        repair.ownerAnswers()::handle,
+        repair.answers,
+        repair.ownerAnswers::handle,
         served,
         onRemoteRequest,
         isNeededByBackup);

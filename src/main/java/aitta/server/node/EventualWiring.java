@@ -2,18 +2,13 @@ package aitta.server.node;
 
 import static aitta.server.support.concurrent.Supervision.STORAGE;
 
-import aitta.api.Alert;
-import aitta.api.Build;
 import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
-import aitta.core.strong.BucketSize;
 import aitta.core.version.Dot;
 import aitta.server.cluster.changes.ChangeSignals;
 import aitta.server.cluster.changes.LogStarts;
 import aitta.server.cluster.membership.view.RouteTable;
 import aitta.server.cluster.peer.SharedContext;
-import aitta.server.cluster.peer.message.NodeReport;
-import aitta.server.cluster.peer.message.RangeTransfer;
 import aitta.server.eventual.ReplicaRouter;
 import aitta.server.eventual.antientropy.RepairScheduler;
 import aitta.server.eventual.hint.HintSetup;
@@ -24,13 +19,9 @@ import aitta.server.eventual.replica.LocalDisk;
 import aitta.server.eventual.replica.MemoryReads;
 import aitta.server.eventual.replica.ReplicaGuardian;
 import aitta.server.eventual.replica.ReplicaSetup;
-import aitta.server.eventual.replica.ReplicaStatistics;
-import aitta.server.eventual.replica.table.RangeStatistics;
 import aitta.server.eventual.replica.table.RowCache;
 import aitta.server.node.Instrumentation.RandomUse;
 import aitta.server.persistence.state.table.TableId;
-import aitta.server.strong.replica.RaftRouter;
-import aitta.server.strong.table.RaftSizes;
 import aitta.server.support.concurrent.Supervision;
 import aitta.server.support.memory.Permit;
 import java.util.HashMap;
@@ -76,7 +67,7 @@ public final class EventualWiring {
     rowCache = new RowCache(limits.rowCacheBytes());
     router =
         new ReplicaRouter(
-            shared.owners(), new MemoryReads(rowCache, shared.clock()), this::tellHints);
+            shared.owners(), new MemoryReads(rowCache, shared.clock()), hint -> hints().tell(hint));
     storage.restore(router.peerPositions());
     replicaSetup = replicaSetup(mayVote);
     startReplicas();
@@ -147,10 +138,6 @@ public final class EventualWiring {
             STORAGE);
   }
 
-  private void tellHints(HintedHandoff.Command message) {
-    Objects.requireNonNull(hints).tell(message);
-  }
-
   public ReplicaRouter router() {
     return router;
   }
@@ -185,49 +172,6 @@ public final class EventualWiring {
     return hintStatistics;
   }
 
-  /**
-   * Builds the status report that this node sends to its peers.
-   *
-   * @param toCompare for each owner that is new or reachable again, the number of ranges that still
-   *     need an anti-entropy exchange with that owner
-   * @param usedBytes see {@link NodeReport#usedBytes}
-   */
-  NodeReport report(
-      Map<NodeId, Long> toCompare,
-      List<RangeTransfer> transfers,
-      RaftRouter logs,
-      RaftSizes logSizes,
-      long usedBytes,
-      long freeBytes,
-      List<Alert> alerts,
-      long scrubbedMillis) {
-    Map<NodeId, Long> counted = hintStatistics.counts();
-    ReplicaStatistics statistics = router.statistics();
-    BucketSize strong = logSizes.measure(logs.running().keySet());
-    RangeStatistics held =
-        statistics.total().plus(new RangeStatistics(strong.keys(), strong.bytes()));
-    return new NodeReport(
-        0,
-        held.keys(),
-        held.bytes(),
-        counted == null ? Map.of() : counted,
-        toCompare,
-        Math.max(
-            ownedRanges() - statistics.caughtUpRangesOf(shared.self()),
-            logs.states().behind(shared.owners()::owns)),
-        storage.isFull(),
-        0,
-        transfers,
-        logs.running().size(),
-        Build.CURRENT.version(),
-        Build.CURRENT.commit(),
-        shared.peers().clusterClock().ownMillis(),
-        usedBytes,
-        freeBytes,
-        alerts,
-        scrubbedMillis);
-  }
-
   /** Returns a new map with the size of the live values of each replica and of the hint store. */
   Map<TableId, Long> liveBytes() {
     Map<TableId, Long> sizes = new HashMap<>();
@@ -244,7 +188,7 @@ public final class EventualWiring {
     return sizes;
   }
 
-  private int ownedRanges() {
+  int ownedRanges() {
     return shared.owners().ring().rangesOwnedBy(shared.self()).size();
   }
 

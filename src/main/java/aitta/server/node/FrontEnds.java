@@ -90,8 +90,9 @@ public final class FrontEnds implements Part {
     Store store =
         new ClusterStore(
             node,
-            data.storeServices(),
-            new ClusterAdministration(system, node, data.adminServices(), metrics::history),
+            data.onceStarted(all -> all.store),
+            new ClusterAdministration(
+                system, node, data.onceStarted(all -> all.admin), metrics::history),
             data.activity(),
             metrics::ended);
     AdmissionQueue admission =
@@ -111,7 +112,7 @@ public final class FrontEnds implements Part {
                   node.accounts(),
                   store,
                   admission,
-                  data.channels(),
+                  data.onceStarted(all -> all.channels),
                   protection,
                   node.view(),
                   () -> leaders(data.actors()),

@@ -4,7 +4,6 @@ import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
-import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.membership.directory.ConfigCompatibility;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.directory.DataDirectoryException;
@@ -12,53 +11,30 @@ import aitta.server.cluster.membership.directory.MemberRoles;
 import aitta.server.cluster.membership.join.JoinTimeouts;
 import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.cluster.membership.view.Founders;
-import aitta.server.cluster.membership.view.Gossip;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.config.HostPort;
 import aitta.server.support.config.Settings;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.random.RandomGenerator;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Behavior;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides what one process does before and after its actor systems, and assembles the guardian
- * actor of each. It never waits, so both {@link NodeLoop} and the simulation can drive it. Not
- * thread-safe.
+ * Decides what one process does before and after its actor systems. It never waits, so both {@link
+ * NodeLoop} and the simulation can drive it. Not thread-safe.
+ *
+ * @param random draws the id and the signing secret of a new ring, so it must be secure
  */
-public final class Lifecycle {
+public record Lifecycle(
+    Settings settings,
+    DataDirectory directory,
+    NodeClock clock,
+    RandomGenerator random,
+    JoinTimeouts times) {
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeLoop.class);
-
-  private final Settings settings;
-  private final DataDirectory directory;
-  private final NodeClock clock;
-  private final RandomGenerator random;
-  private final JoinTimeouts times;
-
-  /**
-   * Creates the lifecycle of a process that is starting now.
-   *
-   * @param random draws the id and the signing secret of a new ring, so it must be secure
-   */
-  public Lifecycle(
-      Settings settings,
-      DataDirectory directory,
-      NodeClock clock,
-      RandomGenerator random,
-      JoinTimeouts times) {
-    this.settings = settings;
-    this.directory = directory;
-    this.clock = clock;
-    this.random = random;
-    this.times = times;
-  }
 
   /**
    * Checks the data directory before the first actor system.
@@ -115,26 +91,6 @@ public final class Lifecycle {
 
   private String redisAddress(int port) {
     return port == 0 ? "" : new HostPort(settings.cluster().host(), port).toString();
-  }
-
-  /**
-   * Returns the guardian actor of the next actor system.
-   *
-   * @param gossip is called after the actor system has bound its port
-   * @param end requests the termination of the actor system; it may be called more than once
-   * @param made receives the node's context before the front ends and the data plane start
-   */
-  public Behavior<Node.Command> guardian(
-      MemberRoles roles,
-      Function<ActorSystem<?>, Gossip> gossip,
-      Part front,
-      Part dataPlane,
-      Consumer<ExitReason> end,
-      Consumer<NodeContext> made) {
-    return Node.create(
-        new Node.Wiring(settings, directory, clock, random, times, front, dataPlane, end, made),
-        roles,
-        gossip);
   }
 
   /**

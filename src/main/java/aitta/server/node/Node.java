@@ -9,10 +9,8 @@ import aitta.server.cluster.membership.RingBootstrap;
 import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.directory.MemberRoles;
-import aitta.server.cluster.membership.join.JoinTimeouts;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.ExitReason;
-import aitta.server.cluster.membership.view.Founders;
 import aitta.server.cluster.membership.view.Gossip;
 import aitta.server.cluster.membership.view.LocalNode;
 import aitta.server.cluster.membership.view.MemberDirectory;
@@ -25,7 +23,6 @@ import aitta.server.cluster.settings.RuntimeSettings;
 import aitta.server.cluster.settings.SettingsKeeper;
 import aitta.server.cluster.settings.SettingsSerializer;
 import aitta.server.cluster.settings.SettingsTable;
-import aitta.server.support.clock.NodeClock;
 import aitta.server.support.concurrent.Stages;
 import aitta.server.support.config.Settings;
 import aitta.server.support.config.TimeFactor;
@@ -43,7 +40,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.random.RandomGenerator;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -93,12 +89,8 @@ public final class Node extends AbstractBehavior<Node.Command> {
    * @param made a callback that receives the node's context before the front ends and the data
    *     plane start
    */
-  record Wiring(
-      Settings settings,
-      DataDirectory directory,
-      NodeClock clock,
-      RandomGenerator random,
-      JoinTimeouts times,
+  public record Wiring(
+      Lifecycle process,
       Part front,
       Part dataPlane,
       Consumer<ExitReason> end,
@@ -117,7 +109,7 @@ public final class Node extends AbstractBehavior<Node.Command> {
    *
    * @param gossip is called after the actor system has bound its port
    */
-  static Behavior<Command> create(
+  public static Behavior<Command> create(
       Wiring wiring, MemberRoles roles, Function<ActorSystem<?>, Gossip> gossip) {
     return Behaviors.setup(
         context -> new Node(context, wiring, roles, gossip.apply(context.getSystem())));
@@ -128,10 +120,11 @@ public final class Node extends AbstractBehavior<Node.Command> {
     context.setLoggerName(Node.class);
     this.system = context.getSystem();
     this.wiring = wiring;
-    DataDirectory directory = wiring.directory();
+    Lifecycle process = wiring.process();
+    Settings settings = process.settings();
+    DataDirectory directory = process.directory();
     LocalNode self =
-        new LocalNode(
-            roles, Lifecycle.compatibility(wiring.settings()), gossip.address(), gossip.uid());
+        new LocalNode(roles, Lifecycle.compatibility(settings), gossip.address(), gossip.uid());
     AtomicReference<ClusterView> board =
         new AtomicReference<>(
             new ClusterView(
@@ -140,50 +133,35 @@ public final class Node extends AbstractBehavior<Node.Command> {
                 Optional.empty(),
                 List.of(),
                 Map.of(),
-                directory.isNew(),
                 FeatureLevel.SECOND,
                 MemberDirectory.EMPTY));
     ActorRef<Object> replicator =
         context.spawn(
             OutsiderReplicator.create(gossip, board::get, replicatedItems()),
             OutsiderReplicator.NAME);
+    Membership.Setup setup =
+        new Membership.Setup(
+            self,
+            gossip,
+            process.clock(),
+            process.random(),
+            settings.cluster(),
+            process.times(),
+            replicator,
+            directory,
+            board,
+            context.messageAdapter(Readiness.class, ReadinessChanged::new),
+            wiring.end());
+    DispatcherSelector blocking = DispatcherSelector.blocking();
     ActorRef<Membership.Command> membership =
-        context.spawn(
-            Membership.create(
-                new Membership.Setup(
-                    self,
-                    gossip,
-                    wiring.clock(),
-                    wiring.settings().cluster(),
-                    wiring.times(),
-                    replicator.narrow(),
-                    directory,
-                    board,
-                    context.messageAdapter(Readiness.class, ReadinessChanged::new),
-                    wiring.end())),
-            Membership.NAME);
+        context.spawn(Membership.create(setup), Membership.NAME);
     ActorRef<RingKeeper.Command> keeper =
-        context.spawn(
-            RingKeeper.create(
-                self.node(), directory, wiring.clock(), replicator.narrow(), membership),
-            "ring-keeper",
-            DispatcherSelector.blocking());
+        context.spawn(RingKeeper.create(setup, membership), "ring-keeper", blocking);
     ActorRef<RingBootstrap.Command> bootstrap =
         context.spawn(
-            RingBootstrap.create(
-                new RingBootstrap.Setup(
-                    self,
-                    Founders.of(wiring.settings().cluster()),
-                    gossip,
-                    wiring.clock(),
-                    wiring.random(),
-                    directory,
-                    membership,
-                    keeper)),
-            RingBootstrap.NAME,
-            DispatcherSelector.blocking());
+            RingBootstrap.create(setup, membership, keeper), RingBootstrap.NAME, blocking);
     BucketSnapshot snapshot = new BucketSnapshot();
-    RuntimeSettings runtimeSettings = new RuntimeSettings(wiring.settings(), new LogLevels()::set);
+    RuntimeSettings runtimeSettings = new RuntimeSettings(settings, new LogLevels()::set);
     ActorRef<SettingsKeeper.Command> settingsKeeper =
         context.spawn(
             SettingsKeeper.create(
@@ -197,24 +175,20 @@ public final class Node extends AbstractBehavior<Node.Command> {
                         snapshot.publish(scope, values);
                       }
                     },
-                    () -> Instant.ofEpochMilli(wiring.clock().ownMillis()),
-                    wiring.settings().clock().maxSkew(),
+                    () -> Instant.ofEpochMilli(process.clock().ownMillis()),
+                    settings.maxClockSkew(),
                     () -> pushFactor(Objects.requireNonNull(board.get())))),
             "settings-keeper",
-            DispatcherSelector.blocking());
+            blocking);
     List.of(replicator, membership, keeper, bootstrap, settingsKeeper).forEach(context::watch);
     node =
         new NodeContext(
-            wiring.settings(),
-            Accounts.of(wiring.settings().memory().shares()),
+            settings,
+            Accounts.of(settings.memory().shares()),
             directory,
             board::get,
             () -> readiness,
-            new BucketRegistry(
-                context.getSystem(),
-                settingsKeeper,
-                snapshot,
-                wiring.settings().request().timeFactor()),
+            new BucketRegistry(system, settingsKeeper, snapshot, settings.request().timeFactor()),
             runtimeSettings,
             settingsKeeper,
             membership,
@@ -229,19 +203,16 @@ public final class Node extends AbstractBehavior<Node.Command> {
     items.add(
         new OutsiderReplicator.Item<>(
             RingRegistry.KEY, RingRegistry.EMPTY, new MembershipSerializer()));
-    SettingsKeeper.keys()
-        .forEach(
-            key ->
-                items.add(
-                    new OutsiderReplicator.Item<>(
-                        key, SettingsTable.EMPTY, new SettingsSerializer())));
+    for (var key : SettingsKeeper.keys()) {
+      items.add(new OutsiderReplicator.Item<>(key, SettingsTable.EMPTY, new SettingsSerializer()));
+    }
     return items;
   }
 
   /** A change of settings gives extra time to slow nodes, but not to unreachable ones. */
   private TimeFactor pushFactor(ClusterView view) {
     return view.peers().keySet().stream().allMatch(view::isDirect)
-        ? wiring.settings().request().timeFactor()
+        ? wiring.process().settings().request().timeFactor()
         : TimeFactor.ONE;
   }
 

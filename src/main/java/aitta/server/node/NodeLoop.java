@@ -85,7 +85,7 @@ public final class NodeLoop {
     this.settings = settings;
     this.directory = directory;
     this.parts = parts;
-    NodeClock clock = NodeClock.system(settings.clock().maxSkew());
+    NodeClock clock = NodeClock.system(settings.maxClockSkew());
     this.lifecycle = new Lifecycle(settings, directory, clock, new SecureRandom(), times);
   }
 
@@ -158,13 +158,11 @@ public final class NodeLoop {
     try {
       future.get(limit.toMillis(), TimeUnit.MILLISECONDS);
       return true;
-    } catch (TimeoutException e) {
+    } catch (TimeoutException | ExecutionException e) {
       return false;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
-    } catch (ExecutionException e) {
-      throw new IllegalStateException(e);
     }
   }
 
@@ -188,15 +186,15 @@ public final class NodeLoop {
   private ExitReason runActorSystem(Part front, Part dataPlane) throws IOException {
     MemberRoles roles = lifecycle.nextRoles();
     CompletableFuture<ExitReason> exitRequested = new CompletableFuture<>();
-    Behavior<Node.Command> guardian =
-        lifecycle.guardian(
-            roles,
-            PekkoGossip::new,
+    Node.Wiring wiring =
+        new Node.Wiring(
+            lifecycle,
             front,
             dataPlane,
             exitRequested::complete,
             made -> context = Optional.of(made));
-    ActorSystem<Node.Command> system = open(guardian, dataPlane, roles);
+    ActorSystem<Node.Command> system =
+        open(Node.create(wiring, roles, PekkoGossip::new), dataPlane, roles);
     ExitReason reason =
         (ExitReason)
             CompletableFuture.anyOf(
@@ -287,19 +285,11 @@ public final class NodeLoop {
           AskPattern.<Node.Command, Done>ask(
                   system, Node.Stop::new, STOP_TIMEOUT, system.scheduler())
               .toCompletableFuture();
-      await(
-          CompletableFuture.anyOf(stopped, terminated).exceptionally(failure -> null),
-          STOP_TIMEOUT);
+      await(CompletableFuture.anyOf(stopped, terminated), STOP_TIMEOUT);
     }
     system.terminate();
-    try {
-      terminated.get(limit.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (TimeoutException e) {
-      LOG.warn("The actor system did not terminate within {}", limit);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (ExecutionException e) {
-      LOG.warn("The actor system did not terminate cleanly", e);
+    if (!await(terminated, limit)) {
+      LOG.warn("The actor system did not terminate cleanly within {}", limit);
     }
   }
 }

@@ -40,8 +40,8 @@ import org.apache.pekko.actor.typed.Props;
 public final class RepairWiring {
   private final SharedContext shared;
   private final LocalReplicas replicas;
-  private final RepairRequestHandler answers;
-  private final OwnershipRequestHandler ownerAnswers;
+  final RepairRequestHandler answers;
+  final OwnershipRequestHandler ownerAnswers;
   private final ActorRef<RepairScheduler.Command> repairs;
   private final ComparedEpochs comparedEpochs = new ComparedEpochs();
   private volatile List<RangeTransfer> transfers = List.of();
@@ -183,13 +183,5 @@ public final class RepairWiring {
 
   public LocalReplicas replicas() {
     return replicas;
-  }
-
-  RepairRequestHandler answers() {
-    return answers;
-  }
-
-  OwnershipRequestHandler ownerAnswers() {
-    return ownerAnswers;
   }
 }

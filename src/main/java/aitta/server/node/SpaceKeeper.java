@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -42,8 +41,7 @@ final class SpaceKeeper {
   private final long shrunkJournalBytes;
   private final Supplier<Map<TableId, Long>> liveBytes;
   private final Deque<Long> written = new ArrayDeque<>(); // The journal's counter in the last runs.
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(Daemons.named("aitta-space"));
+  private final ScheduledExecutorService thread = Daemons.scheduler("aitta-space");
 
   /**
    * Starts the thread.

@@ -26,6 +26,7 @@ import aitta.server.store.feed.FeedRequest;
 import aitta.server.store.feed.FeedService;
 import aitta.server.store.listing.ListingService;
 import aitta.server.store.sharding.Deletions;
+import aitta.server.support.concurrent.Derived;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -56,7 +57,7 @@ public final class ClusterStore implements Store {
   /**
    * The codecs that sign context tokens and feed cursors, cached until the ring's secrets change.
    */
-  private record Codecs(List<byte[]> secrets, ContextTokens tokens, FeedCursors cursors) {}
+  private record Codecs(ContextTokens tokens, FeedCursors cursors) {}
 
   /** Shorter than the 10 s for which a client waits for a change of properties. */
   private static final Duration ELECT_WITHIN = Duration.ofSeconds(9);
@@ -66,7 +67,7 @@ public final class ClusterStore implements Store {
   private final Administration administration;
   private final Activity activity;
   private final BiConsumer<Request, Outcome> onOutcome;
-  private volatile @Nullable Codecs codecs;
+  private final Supplier<Codecs> codecs;
 
   /**
    * Creates the store.
@@ -85,6 +86,7 @@ public final class ClusterStore implements Store {
     this.administration = administration;
     this.activity = activity;
     this.onOutcome = onOutcome;
+    this.codecs = new Derived<>(() -> node.view().get().secrets(), this::codecsOf);
   }
 
   @Override
@@ -193,7 +195,7 @@ public final class ClusterStore implements Store {
 
   /** Elects the leaders of a new strong bucket, so that its first requests do not wait for that. */
   private <T> CompletionStage<T> withLeaders(String bucket, T reply, long startNanos) {
-    Duration limit = node.settings().request().timeFactor().dilate(ELECT_WITHIN);
+    Duration limit = node.timeFactor().dilate(ELECT_WITHIN);
     Duration left = limit.minusNanos(System.nanoTime() - startNanos);
     if (reply instanceof NodeReply.Given && properties(bucket).strong() && left.toMillis() > 0) {
       Stream<Key> keys = properties(bucket).spread().keyInEachRange(bucket, ranges());
@@ -204,26 +206,17 @@ public final class ClusterStore implements Store {
 
   @Override
   public ContextTokens tokens() {
-    return codecs().tokens();
+    return codecs.get().tokens();
   }
 
   @Override
   public FeedCursors feedCursors() {
-    return codecs().cursors();
+    return codecs.get().cursors();
   }
 
-  private Codecs codecs() {
-    List<byte[]> secrets = node.view().get().secrets();
-    Codecs known = codecs;
-    if (known == null || known.secrets() != secrets) {
-      known =
-          new Codecs(
-              secrets,
-              new ContextTokens(secrets, node.settings().limits().maxContextBytes()),
-              new FeedCursors(secrets.get(0)));
-      codecs = known;
-    }
-    return known;
+  private Codecs codecsOf(List<byte[]> secrets) {
+    int maxBytes = node.settings().limits().maxContextBytes();
+    return new Codecs(new ContextTokens(secrets, maxBytes), new FeedCursors(secrets.get(0)));
   }
 
   @Override

@@ -10,8 +10,8 @@ import aitta.server.cluster.peer.message.ListingMessage;
 import aitta.server.cluster.peer.message.NodeReport;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.store.admin.NodeReports;
-import aitta.server.store.feed.FeedService;
-import aitta.server.store.listing.ListingService;
+import aitta.server.store.feed.Watchers;
+import aitta.server.store.listing.RowLister;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -22,8 +22,8 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 public record ServiceRequests(
     NodeReports reports,
-    ListingService listings,
-    FeedService feeds,
+    ActorRef<RowLister.Command> rowLister,
+    Watchers feeds,
     ControlPlane control,
     LocalHandlers channels)
     implements LocalHandlers {
@@ -36,7 +36,7 @@ public record ServiceRequests(
     if (request instanceof NodeReport report) {
       reports.put(from, report);
     } else if (request instanceof ListingMessage.ListRows list) {
-      listings.answer(list, deadlineNanos, replyTo);
+      rowLister.tell(new RowLister.ReadRows(list, deadlineNanos, replyTo));
     } else if (request instanceof ChannelMessage.PubSubRequest) {
       channels.answer(from, request, deadlineNanos, replyTo);
     } else if (request instanceof FeedMessage.Watch ofFeeds) {

@@ -50,7 +50,7 @@ class RingTest {
     Ring ring = ring(5);
     // The token starts with 0x6e = 110. Its upper 7 bits, 55, select one of 128 ranges.
     Key key = Key.of("b", "k");
-    assertThat(ring.rangeOf(key)).isEqualTo(55);
+    assertThat(key.range(ring.ranges())).isEqualTo(55);
     assertThatThrownBy(() -> ring.replicaSetOf(128)).hasMessageContaining("from 0 to 127, not 128");
   }
 

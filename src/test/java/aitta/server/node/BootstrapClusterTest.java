@@ -66,7 +66,7 @@ class BootstrapClusterTest {
         RingMember member = new RingMember(new NodeId("a"), "z2", 2);
         assertThat(ringOf(node).members()).containsEntry(member.id(), member);
       }
-      assertThat(late.view().directoryNew()).isTrue();
+      assertThat(late.context().directory().isNew()).isTrue();
       assertThat(late.view().secrets().get(0)).isEqualTo(cluster.node(1).view().secrets().get(0));
 
       late.crash();

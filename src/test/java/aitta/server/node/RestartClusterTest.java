@@ -126,8 +126,8 @@ class RestartClusterTest {
       cluster.node(1).start();
       cluster.awaitConnected();
       assertThat(cluster.node(1).ring()).isEqualTo(ring);
-      assertThat(cluster.node(1).view().directoryNew()).isTrue();
-      assertThat(cluster.node(2).view().directoryNew()).isFalse();
+      assertThat(cluster.node(1).context().directory().isNew()).isTrue();
+      assertThat(cluster.node(2).context().directory().isNew()).isFalse();
       assertThat(cluster.node(1).view().secrets().get(0))
           .isEqualTo(cluster.node(2).view().secrets().get(0));
     }
@@ -208,7 +208,7 @@ class RestartClusterTest {
       dead.start();
       awaitEntry(cluster.node(2), id, 3);
       cluster.awaitConnected();
-      assertThat(dead.view().directoryNew()).isTrue();
+      assertThat(dead.context().directory().isNew()).isTrue();
 
       remove(cluster.node(2), id); // This time the node is removed while it is running.
       assertStaysOut(dead, "according to");

@@ -25,6 +25,7 @@ import aitta.server.support.config.ClusterSettings;
 import aitta.server.support.config.HostPort;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -109,8 +111,6 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   /** Subscribes to the cluster view. The watcher receives the current view and every later view. */
   public record Watch(ActorRef<ClusterView> watcher) implements Command {}
 
-  public record Unwatch(ActorRef<ClusterView> watcher) implements Command {}
-
   /** Reports the nodes that this node now reaches through a relay. */
   public record RelayedChanged(Set<NodeId> nodes) implements Command {}
 
@@ -134,7 +134,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   private final Gossip gossip;
   private final MemberWatch watch;
   private final PeerDirectory knownPeers;
-  private final ViewPublisher views;
+  private final List<ActorRef<ClusterView>> watchers = new ArrayList<>();
   private final PeerProbes probes;
   private final Founders founders;
   private final long startedAtMillis;
@@ -144,6 +144,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   private List<byte[]> secrets;
   private @Nullable NodeStatus own;
   private long ownVersion;
+  private @Nullable RegisterRingActors ringActors;
+  private RingBootstrap.@Nullable MembershipUpdate sentUpdate;
   private Map<String, Long> digests = Map.of();
   private long nextSearchMillis = Long.MIN_VALUE;
   private boolean hasListened; // The cluster has responded, or has had enough time to.
@@ -157,8 +159,10 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   private Optional<ActorRef<Done>> goodbye = Optional.empty();
 
   /**
-   * The dependencies of the membership actor.
+   * The dependencies of the membership actor, which {@link RingKeeper} and {@link RingBootstrap}
+   * share.
    *
+   * @param random draws the id and the signing secret of a new ring, so it must be secure
    * @param readiness is notified whether this node has a ring and may serve
    * @param end terminates the actor system; called at most once
    */
@@ -166,9 +170,10 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
       LocalNode self,
       Gossip gossip,
       NodeClock clock,
+      RandomGenerator random,
       ClusterSettings settings,
       JoinTimeouts times,
-      ActorRef<OutsiderReplicator.Command> replicator,
+      ActorRef<Object> replicator,
       DataDirectory data,
       AtomicReference<ClusterView> board,
       ActorRef<Readiness> readiness,
@@ -195,7 +200,6 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     this.state = data.ring().map(ring -> new RingState(ring, claims, level));
     this.secrets = data.secrets();
     this.knownPeers = new PeerDirectory(self.node(), data.peers());
-    this.views = new ViewPublisher(self, data, setup.board(), knownPeers);
     this.probes = new PeerProbes(gossip, settings.seeds(), knownPeers);
     this.founders = Founders.of(settings);
     if (self.roles().foundsAlone() && RingState.membersOf(state).size() > 1) {
@@ -229,7 +233,6 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         .onMessage(RegisterRingActors.class, this::onInform)
         .onMessage(Terminate.class, this::onEnd)
         .onMessage(Watch.class, this::onWatch)
-        .onMessage(Unwatch.class, this::onUnwatch)
         .onMessage(AnnounceShutdown.class, this::onSayGoodbye)
         .build();
   }
@@ -431,9 +434,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     }
 
     MemberDirectory members = watch.directory();
-    views.keepAddresses(members, plan.peers());
+    keepAddresses(members, plan.peers());
     updateStatus();
-    views.publish(
+    publish(
         members,
         new RingBootstrap.MembershipUpdate(
             serving || mayProceed ? members : MemberDirectory.EMPTY,
@@ -456,6 +459,30 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                     founders,
                     probes.candidates()));
     return this;
+  }
+
+  /** Asks the {@link RingKeeper} to persist the members' addresses if they have changed. */
+  private void keepAddresses(MemberDirectory members, List<NodeStatus> peers) {
+    boolean changed = knownPeers.note(members.current().values());
+    for (NodeStatus peer : peers) {
+      changed |= knownPeers.learnFrom(peer);
+    }
+    if (changed && ringActors != null) {
+      ringActors.keeper().tell(new RingKeeper.KeepPeers(knownPeers.peers()));
+    }
+  }
+
+  /** Builds the view, and notifies the subscribers and the bootstrap actor of any change. */
+  private void publish(MemberDirectory members, RingBootstrap.MembershipUpdate update) {
+    ClusterView view = knownPeers.view(self, members, update.ring(), update.secrets());
+    if (!view.equals(setup.board().get())) {
+      setup.board().set(view);
+      watchers.forEach(watcher -> watcher.tell(view));
+    }
+    if (ringActors != null && !update.equals(sentUpdate)) {
+      sentUpdate = update;
+      ringActors.bootstrap().tell(update);
+    }
   }
 
   /** A seed without a ring listens even if it knows no peer, because a member may know the seed. */
@@ -504,19 +531,14 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
   }
 
   private Behavior<Command> onInform(RegisterRingActors message) {
-    views.inform(message);
+    ringActors = message;
+    message.keeper().tell(new RingKeeper.KeepPeers(knownPeers.peers()));
     return refresh();
   }
 
   private Behavior<Command> onWatch(Watch message) {
-    views.add(message.watcher());
-    getContext().watchWith(message.watcher(), new Unwatch(message.watcher()));
-    return this;
-  }
-
-  private Behavior<Command> onUnwatch(Unwatch message) {
-    views.remove(message.watcher());
-    getContext().unwatch(message.watcher());
+    watchers.add(message.watcher());
+    message.watcher().tell(setup.board().get());
     return this;
   }
 

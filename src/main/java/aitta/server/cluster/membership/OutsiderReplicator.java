@@ -45,9 +45,6 @@ import scala.Option;
 public final class OutsiderReplicator extends AbstractBehavior<Object> {
   public static final String NAME = "outsiders";
 
-  /** The timeout for the local replicator. It is long, because a timeout makes this actor fail. */
-  private static final Duration REPLICATOR_TIMEOUT = Duration.ofMinutes(10);
-
   /** A replicated key, with its initial value and the serializer of its values. */
   public record Item<A extends ReplicatedData>(
       Key<A> key, A empty, ManifestSerializer serializer) {}
@@ -267,15 +264,11 @@ public final class OutsiderReplicator extends AbstractBehavior<Object> {
       getContext().scheduleOnce(timeout, getContext().getSelf(), new TimedOut(id));
     }
     int members = peers.size() - write.awaited.size();
-    new ReplicatorClient<Object, A>(getContext(), gossip.replicator(), REPLICATOR_TIMEOUT)
-        .askUpdate(
-            replyTo ->
-                new Replicator.Update<>(
-                    key,
-                    change,
-                    members == 0 ? Replicator.writeLocal() : update.writeConsistency(),
-                    replyTo,
-                    known -> update.modify().apply(Option.apply(known))),
+    new ReplicatorClient<Object, A>(getContext(), gossip.replicator(), change)
+        .update(
+            key,
+            members == 0 ? Replicator.writeLocal() : update.writeConsistency(),
+            known -> update.modify().apply(Option.apply(known)),
             response ->
                 new Replicated(id, response instanceof Replicator.UpdateSuccess<A> ? members : 0));
   }

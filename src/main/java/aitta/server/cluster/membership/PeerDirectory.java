@@ -1,10 +1,10 @@
 package aitta.server.cluster.membership;
 
+import aitta.api.ClusterReport;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Ring;
 import aitta.core.ring.RingMember;
-import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.directory.KnownPeer;
 import aitta.server.cluster.membership.view.Addresses;
 import aitta.server.cluster.membership.view.ClusterView;
@@ -99,19 +99,14 @@ final class PeerDirectory {
    * Builds the cluster view from the current members, the ring and the remembered peer addresses.
    */
   ClusterView view(
-      LocalNode here,
-      MemberDirectory directory,
-      Optional<RingState> state,
-      List<byte[]> secrets,
-      DataDirectory data) {
+      LocalNode here, MemberDirectory directory, Optional<RingState> state, List<byte[]> secrets) {
     Map<NodeId, Peer> peers = new TreeMap<>();
     Optional<Ring> ring = state.map(RingState::ring);
     ring.ifPresent(
         its -> its.members().values().forEach(member -> peers.put(member.id(), absent(member))));
     directory.current().forEach((id, member) -> peers.put(id, present(member)));
     FeatureLevel level = state.map(RingState::level).orElse(FeatureLevel.SECOND);
-    return new ClusterView(
-        self, here.roles().start(), ring, secrets, peers, data.isNew(), level, directory);
+    return new ClusterView(self, here.roles().start(), ring, secrets, peers, level, directory);
   }
 
   private Peer absent(RingMember member) {
@@ -122,7 +117,7 @@ final class PeerDirectory {
             ? null
             : Addresses.toPekko(peer.addresses().get(0)),
         peer == null ? null : peer.http(),
-        Peer.PeerStatus.UNREACHABLE,
+        ClusterReport.Status.UNREACHABLE,
         0,
         relayed.contains(member.id()));
   }
@@ -142,12 +137,12 @@ final class PeerDirectory {
     return member.status().serves() || member.status() == MemberStage.LEAVING;
   }
 
-  private static Peer.PeerStatus status(ObservedMember member) {
+  private static ClusterReport.Status status(ObservedMember member) {
     if (!member.reachable()) {
-      return Peer.PeerStatus.UNREACHABLE;
+      return ClusterReport.Status.UNREACHABLE;
     } else if (member.status() == MemberStage.JOINING) {
-      return Peer.PeerStatus.JOINING;
+      return ClusterReport.Status.JOINING;
     }
-    return member.status().serves() ? Peer.PeerStatus.UP : Peer.PeerStatus.LEAVING;
+    return member.status().serves() ? ClusterReport.Status.UP : ClusterReport.Status.LEAVING;
   }
 }

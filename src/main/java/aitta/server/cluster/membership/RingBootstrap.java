@@ -7,13 +7,11 @@ import aitta.server.cluster.membership.directory.DataDirectory;
 import aitta.server.cluster.membership.directory.DirectoryClaims;
 import aitta.server.cluster.membership.directory.RingVote;
 import aitta.server.cluster.membership.view.Founders;
-import aitta.server.cluster.membership.view.Gossip;
 import aitta.server.cluster.membership.view.LocalNode;
 import aitta.server.cluster.membership.view.MemberDirectory;
 import aitta.server.cluster.membership.view.ObservedMember;
 import aitta.server.cluster.membership.view.RemoteMessage;
 import aitta.server.cluster.membership.view.RingState;
-import aitta.server.support.clock.NodeClock;
 import aitta.server.support.config.HostPort;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,7 +22,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -113,7 +110,7 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
     INSTANCE
   }
 
-  private final Setup setup;
+  private final Membership.Setup setup;
   private final LocalNode self;
   private final Founders founders;
   private final DataDirectory directory;
@@ -134,36 +131,31 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
   private boolean settled;
   private int ticksWithRing;
 
-  /**
-   * The dependencies of the bootstrap actor.
-   *
-   * @param random draws the id and the signing secret of a new ring, so it must be secure
-   */
-  public record Setup(
-      LocalNode self,
-      Founders founders,
-      Gossip gossip,
-      NodeClock clock,
-      RandomGenerator random,
-      DataDirectory directory,
+  public static Behavior<Command> create(
+      Membership.Setup setup,
       ActorRef<Membership.Command> membership,
-      ActorRef<RingKeeper.Command> keeper) {}
-
-  public static Behavior<Command> create(Setup setup) {
+      ActorRef<RingKeeper.Command> keeper) {
     return Behaviors.setup(
-        context -> Behaviors.withTimers(timers -> new RingBootstrap(context, timers, setup)));
+        context ->
+            Behaviors.withTimers(
+                timers -> new RingBootstrap(context, timers, setup, membership, keeper)));
   }
 
-  private RingBootstrap(ActorContext<Command> context, TimerScheduler<Command> timers, Setup setup)
+  private RingBootstrap(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      Membership.Setup setup,
+      ActorRef<Membership.Command> membership,
+      ActorRef<RingKeeper.Command> keeper)
       throws IOException {
     super(context);
     context.setLoggerName(RingBootstrap.class);
     this.setup = setup;
     this.self = setup.self();
-    this.founders = setup.founders();
-    this.directory = setup.directory();
-    this.membership = setup.membership();
-    this.keeper = setup.keeper();
+    this.founders = Founders.of(setup.settings());
+    this.directory = setup.data();
+    this.membership = membership;
+    this.keeper = keeper;
     this.adopted = context.messageAdapter(RingKeeper.Adopted.class, Adopted::new);
     this.vote = directory.vote();
     this.settled = directory.ring().isPresent();
@@ -323,9 +315,9 @@ public final class RingBootstrap extends AbstractBehavior<RingBootstrap.Command>
       return this;
     }
     if (message.answer() == BootstrapVote.VoteResult.GRANTED) {
+      boolean wasDecided = proposal.decided();
       proposal.granted().add(message.voter());
-      if (!proposal.decided() && BootstrapVote.isDecided(proposal.members(), proposal.granted())) {
-        proposal.decide();
+      if (!wasDecided && proposal.decided()) {
         adopt();
       }
     } else {

@@ -10,7 +10,6 @@ import aitta.server.cluster.membership.directory.KnownPeer;
 import aitta.server.cluster.membership.view.ExitReason;
 import aitta.server.cluster.membership.view.RingRegistry;
 import aitta.server.cluster.membership.view.RingState;
-import aitta.server.support.clock.NodeClock;
 import aitta.server.support.concurrent.ReplicatorClient;
 import java.io.IOException;
 import java.time.Duration;
@@ -45,12 +44,6 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
    * later by gossip.
    */
   private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(2);
-
-  /**
-   * The timeout for requests to the local Distributed Data replicator. It is long, because a
-   * timeout makes this actor fail.
-   */
-  private static final Duration REPLICATOR_TIMEOUT = Duration.ofMinutes(10);
 
   public sealed interface Command {}
 
@@ -172,36 +165,27 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
   private RingRegistry heard = RingRegistry.EMPTY;
 
   public static Behavior<Command> create(
-      NodeId self,
-      DataDirectory directory,
-      NodeClock clock,
-      ActorRef<Replicator.Command> replicator,
-      ActorRef<Membership.Command> membership) {
+      Membership.Setup setup, ActorRef<Membership.Command> membership) {
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(
-                timers ->
-                    new RingKeeper(
-                        context, timers, self, directory, clock, replicator, membership)));
+            Behaviors.withTimers(timers -> new RingKeeper(context, timers, setup, membership)));
   }
 
   private RingKeeper(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
-      NodeId self,
-      DataDirectory directory,
-      NodeClock clock,
-      ActorRef<Replicator.Command> distributedData,
+      Membership.Setup setup,
       ActorRef<Membership.Command> membership)
       throws IOException {
     super(context);
     context.setLoggerName(RingKeeper.class);
-    this.self = self;
-    this.directory = directory;
+    this.self = setup.self().node();
+    this.directory = setup.data();
     this.membership = membership;
     this.timers = timers;
-    this.files = new RingFiles(self, directory, clock);
-    this.replicator = new ReplicatorClient<>(context, distributedData, REPLICATOR_TIMEOUT);
+    this.files = new RingFiles(self, directory, setup.clock());
+    this.replicator =
+        new ReplicatorClient<>(context, setup.replicator().narrow(), RingRegistry.EMPTY);
     replicator.subscribe(RingRegistry.KEY, Gossiped::new);
     this.state = files.read().orElse(null);
     if (state != null && state.ring().isRemoved(self)) {
@@ -322,8 +306,8 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
 
   /** Reads the ring again, because the response must include concurrent changes of other nodes. */
   private Behavior<Command> onChangePublished(ChangePublished message) {
-    replicator.askGet(
-        replyTo -> new Replicator.Get<>(RingRegistry.KEY, Replicator.readLocal(), replyTo),
+    replicator.readLocal(
+        RingRegistry.KEY,
         response -> new ChangeReread(response, message.before(), message.replyTo()));
     return this;
   }
@@ -380,14 +364,10 @@ public final class RingKeeper extends AbstractBehavior<RingKeeper.Command> {
       Function<Replicator.UpdateResponse<RingRegistry>, Command> adapt) {
     RingState ring = state;
     Logger log = getContext().getLog();
-    replicator.askUpdate(
-        replyTo ->
-            new Replicator.Update<>(
-                RingRegistry.KEY,
-                RingRegistry.EMPTY,
-                consistency,
-                replyTo,
-                registry -> registry.with(Objects.requireNonNull(ring))),
+    replicator.update(
+        RingRegistry.KEY,
+        consistency,
+        registry -> registry.with(Objects.requireNonNull(ring)),
         response -> {
           if (response instanceof Replicator.UpdateTimeout<RingRegistry>) {
             log.info(

@@ -8,7 +8,6 @@ import aitta.server.cluster.membership.view.ObservedMember;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
@@ -16,19 +15,8 @@ import java.util.random.RandomGenerator;
  * A ring that this node has proposed, together with the members that have voted for it and those
  * that have stored it. Not thread-safe.
  */
-final class RingProposal {
+record RingProposal(Ring ring, List<byte[]> secrets, Set<NodeId> granted, Set<NodeId> kept) {
   private static final int SECRET_BYTES = 32;
-
-  private final Ring ring;
-  private final List<byte[]> secrets;
-  private final SortedSet<NodeId> granted = new TreeSet<>();
-  private final SortedSet<NodeId> kept = new TreeSet<>();
-  private boolean decided;
-
-  private RingProposal(Ring ring, List<byte[]> secrets) {
-    this.ring = ring;
-    this.secrets = secrets;
-  }
 
   /** Creates a proposal for a ring of these members, with a new ring id and signing secret. */
   static RingProposal of(
@@ -47,36 +35,16 @@ final class RingProposal {
         present.stream()
             .map(peer -> new RingMember(peer.node(), peer.roles().zone(), peer.roles().weight()))
             .toList();
-    return new RingProposal(
-        Ring.create(id, members, compat.ranges(), compat.replicas()), List.of(secret));
-  }
-
-  Ring ring() {
-    return ring;
+    Ring ring = Ring.create(id, members, compat.ranges(), compat.replicas());
+    return new RingProposal(ring, List.of(secret), new TreeSet<>(), new TreeSet<>());
   }
 
   Set<NodeId> members() {
     return ring.members().keySet();
   }
 
-  List<byte[]> secrets() {
-    return secrets;
-  }
-
-  SortedSet<NodeId> granted() {
-    return granted;
-  }
-
-  SortedSet<NodeId> kept() {
-    return kept;
-  }
-
   /** Returns whether all members have voted for the ring. A decided proposal is never abandoned. */
   boolean decided() {
-    return decided;
-  }
-
-  void decide() {
-    decided = true;
+    return BootstrapVote.isDecided(members(), granted);
   }
 }

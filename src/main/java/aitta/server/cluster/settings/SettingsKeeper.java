@@ -144,13 +144,7 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
     context.setLoggerName(SettingsKeeper.class);
     this.timers = timers;
     this.table = load();
-    this.replicator =
-        new ReplicatorClient<>(
-            context,
-            setup.replicator(),
-            Duration.ofMinutes(
-                // A timeout makes the actor fail, so allow enough time for a very slow machine.
-                10));
+    this.replicator = new ReplicatorClient<>(context, setup.replicator(), SettingsTable.EMPTY);
     table.scopes().forEach(this::adopt);
     for (int part = 0; part < SettingsTable.PARTS; part++) {
       replicator.subscribe(new PartKey(part), Changed::new);
@@ -181,14 +175,10 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
   private void restore(int part) {
     SettingsTable saved = table.part(part);
     if (!saved.scopes().isEmpty()) {
-      replicator.askUpdate(
-          replyTo ->
-              new Replicator.Update<>(
-                  new PartKey(part),
-                  SettingsTable.EMPTY,
-                  Replicator.writeLocal(),
-                  replyTo,
-                  known -> known.mergeData(saved)),
+      replicator.update(
+          new PartKey(part),
+          Replicator.writeLocal(),
+          known -> known.mergeData(saved),
           Restored::new);
     }
   }
@@ -212,12 +202,8 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
    * have reached the replicator but not yet this actor.
    */
   private Behavior<Command> onChange(Change message) {
-    replicator.askGet(
-        replyTo ->
-            new Replicator.Get<>(
-                new PartKey(SettingsTable.partOf(message.scope())),
-                Replicator.readLocal(),
-                replyTo),
+    replicator.readLocal(
+        new PartKey(SettingsTable.partOf(message.scope())),
         response -> new Learned(response, message));
     return this;
   }
@@ -283,14 +269,10 @@ public final class SettingsKeeper extends AbstractBehavior<SettingsKeeper.Comman
 
   private void push(String scope, ActorRef<StatusReply<Map<String, String>>> client) {
     SettingsTable changed = table.only(scope);
-    replicator.askUpdate(
-        replyTo ->
-            new Replicator.Update<>(
-                new PartKey(SettingsTable.partOf(scope)),
-                SettingsTable.EMPTY,
-                new Replicator.WriteAll(setup.pushFactor().get().dilate(PUSH)),
-                replyTo,
-                known -> known.mergeData(changed)),
+    replicator.update(
+        new PartKey(SettingsTable.partOf(scope)),
+        new Replicator.WriteAll(setup.pushFactor().get().dilate(PUSH)),
+        known -> known.mergeData(changed),
         response -> new Pushed(response, changed.values(scope), client));
   }
 

@@ -13,34 +13,34 @@ import scala.concurrent.ExecutionContext;
 /**
  * Provides the rate limits for background transfers, which are lowered while client requests are
  * delayed. This class is thread-safe.
+ *
+ * @param repair the limit for anti-entropy
+ * @param hints the limit for delivering hints to one node
+ * @param served throttles the data that other nodes fetch from this one
  */
-public final class TransferRates {
-  private final LongAdder requests = new LongAdder();
-  private final RuntimeSettings runtimeSettings;
-  private final Rate handoff;
-  private final Rate repair;
-  private final Rate hints;
-  private final ResponseThrottle served;
+public record TransferRates(
+    Rate handoff, Rate repair, Rate hints, ResponseThrottle served, LongAdder requests) {
 
-  public TransferRates(ActorSystem<?> system, NodeClock clock, RuntimeSettings runtimeSettings) {
-    this.runtimeSettings = runtimeSettings;
+  public static TransferRates start(
+      ActorSystem<?> system, NodeClock clock, RuntimeSettings settings) {
+    LongAdder requests = new LongAdder();
     QueueDelayProbe probe =
         new QueueDelayProbe(
             List.of(system.executionContext(), system.dispatchers().lookup(Supervision.STORAGE)),
             requests::sum,
             clock::nanos);
-    this.handoff = rateOf(probe, RuntimeSetting.HANDOFF_RATE);
-    this.repair = rateOf(probe, RuntimeSetting.REPAIR_RATE);
-    this.hints = rateOf(probe, RuntimeSetting.HINT_RATE);
+    Rate handoff = probe.throttling(() -> settings.bytesPerSecond(RuntimeSetting.HANDOFF_RATE));
+    Rate repair = probe.throttling(() -> settings.bytesPerSecond(RuntimeSetting.REPAIR_RATE));
+    Rate hints = probe.throttling(() -> settings.bytesPerSecond(RuntimeSetting.HINT_RATE));
     // A node that fetches data enforces its own configured rate. The node that serves the data only
     // delays its responses while it is busy.
     Rate given =
         probe.throttling(
             () ->
                 Math.max(
-                    runtimeSettings.bytesPerSecond(RuntimeSetting.HANDOFF_RATE),
-                    runtimeSettings.bytesPerSecond(RuntimeSetting.REPAIR_RATE)));
-    this.served =
+                    settings.bytesPerSecond(RuntimeSetting.HANDOFF_RATE),
+                    settings.bytesPerSecond(RuntimeSetting.REPAIR_RATE)));
+    ResponseThrottle served =
         new ResponseThrottle(
             given,
             clock::nanos,
@@ -53,34 +53,11 @@ public final class TransferRates {
             QueueDelayProbe.INTERVAL,
             probe::tick,
             ExecutionContext.fromExecutor(Runnable::run));
-  }
-
-  private Rate rateOf(QueueDelayProbe probe, RuntimeSetting setting) {
-    return probe.throttling(() -> runtimeSettings.bytesPerSecond(setting));
+    return new TransferRates(handoff, repair, hints, served, requests);
   }
 
   /** Counts a request from a client or from another node's coordinator. */
   public void countRequest() {
     requests.increment();
-  }
-
-  /** Returns the rate limit for range handoff to and from this node. */
-  public Rate handoff() {
-    return handoff;
-  }
-
-  /** Returns the rate limit for anti-entropy on this node's ranges. */
-  public Rate repair() {
-    return repair;
-  }
-
-  /** Returns the rate limit for delivering hints to one node. */
-  public Rate hints() {
-    return hints;
-  }
-
-  /** Returns the throttle for responses to nodes that fetch data from this node. */
-  public ResponseThrottle served() {
-    return served;
   }
 }

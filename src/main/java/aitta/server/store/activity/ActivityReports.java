@@ -1,10 +1,14 @@
 package aitta.server.store.activity;
 
+import aitta.api.MetricsReport;
 import aitta.api.SlowReport;
 import aitta.api.TopReport;
+import aitta.api.text.Json;
 import aitta.core.model.Key;
+import aitta.core.model.NodeId;
 import aitta.server.cluster.control.ControlPlane;
 import aitta.server.cluster.control.NodeResponses;
+import aitta.server.cluster.request.NodeReply;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
@@ -12,13 +16,16 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.ToIntFunction;
 
-/** Combines the {@link Activity} of all nodes into reports. This class is thread-safe. */
+/** Reports the {@link Activity} and the metrics of all nodes. This class is thread-safe. */
 public final class ActivityReports {
   private static final String TOP = "top";
   private static final String SLOW = "slow";
+  private static final String METRICS = "metrics";
   private static final int TIMEOUT_MILLIS = 3_000;
+  private static final int METRICS_TIMEOUT_MILLIS = 4_000;
 
   private final ControlPlane control;
   private final Executor executor;
@@ -26,15 +33,21 @@ public final class ActivityReports {
   /**
    * Starts serving this node's activity to the other nodes.
    *
+   * @param metrics takes a count, and returns that many of the latest samples
    * @param rangeOf returns the range of a key
    * @param executor builds the reports, which takes a few milliseconds
    */
   public ActivityReports(
-      ControlPlane control, Activity own, ToIntFunction<Key> rangeOf, Executor executor) {
+      ControlPlane control,
+      Activity own,
+      IntFunction<MetricsReport> metrics,
+      ToIntFunction<Key> rangeOf,
+      Executor executor) {
     this.control = control;
     this.executor = executor;
     control.on(TOP, executor, order -> own.traffic().top(TopReport.Order.valueOf(order), rangeOf));
     control.on(SLOW, executor, none -> new SlowReport(own.slow().entries(), List.of()));
+    control.on(METRICS, executor, count -> metrics.apply(Integer.parseInt(count)));
   }
 
   /** Returns the traffic of the whole cluster, with at most {@code limit} entries per list. */
@@ -73,5 +86,17 @@ public final class ActivityReports {
                         .sorted(byTime.reversed())
                         .toList(),
                     nodes.missing()));
+  }
+
+  /** Fetches the latest {@code count} samples of a node's metrics, for the console. */
+  public CompletionStage<NodeReply<MetricsReport>> metrics(NodeId node, int count) {
+    return control
+        .ask(node, METRICS, Integer.toString(count), METRICS_TIMEOUT_MILLIS)
+        .thenApply(
+            report ->
+                report == null
+                    ? new NodeReply.NotReady<>(
+                        "node " + node + " is not responding; try again later")
+                    : new NodeReply.Given<>(Json.parse(report, MetricsReport.class)));
   }
 }

@@ -23,9 +23,7 @@ import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.membership.view.ClusterView;
 import aitta.server.cluster.membership.view.Readiness;
-import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.request.NodeReply;
-import aitta.server.cluster.settings.SettingsClient;
 import aitta.server.store.activity.ActivityReports;
 import aitta.server.store.backup.Backups;
 import aitta.server.store.backup.full.BackupCoordinator;
@@ -48,20 +46,18 @@ public final class ClusterAdministration implements Administration {
   /** The components that exist only once the node has joined a ring. */
   public record Services(
       Route.Routes routes,
-      Peers peers,
       NodeReports reports,
       RepairReports repairs,
       ReplicaReports replicas,
       ActivityReports activity,
       Backups backups,
-      Scrubs scrubs,
-      MetricsExchange metrics) {}
+      Scrubs scrubs) {}
 
   private final NodeContext node;
   private final Supplier<Services> services;
   private final IntFunction<MetricsReport> ownMetrics;
   private final MemberAdmin members;
-  private final SettingsClient settings;
+  private final ActorSystem<?> system;
   private final Map<String, String> startScripts;
 
   /**
@@ -78,14 +74,8 @@ public final class ClusterAdministration implements Administration {
     this.node = node;
     this.services = services;
     this.ownMetrics = ownMetrics;
-    this.members =
-        new MemberAdmin(node.view(), node.keeper(), system, node.settings().request().timeFactor());
-    this.settings =
-        new SettingsClient(
-            node.runtimeSettings(),
-            node.settingsKeeper(),
-            system.scheduler(),
-            node.settings().request().timeFactor());
+    this.members = new MemberAdmin(node.view(), node.keeper(), system, node.timeFactor());
+    this.system = system;
     this.startScripts = StartScripts.nextTo(node.settings().node().dataDir());
   }
 
@@ -119,7 +109,7 @@ public final class ClusterAdministration implements Administration {
         view.peers().keySet().stream().filter(one -> one.value().equals(id)).findFirst();
     return peer.isEmpty()
         ? report(any -> null)
-        : unlessNotReady(() -> services.get().metrics().of(peer.get(), count));
+        : unlessNotReady(() -> services.get().activity().metrics(peer.get(), count));
   }
 
   @Override
@@ -239,7 +229,7 @@ public final class ClusterAdministration implements Administration {
 
   @Override
   public CompletionStage<Map<String, String>> changeSettings(Map<String, String> changes) {
-    return settings.change(changes);
+    return node.changeSettings(changes, system.scheduler());
   }
 
   @Override

@@ -15,7 +15,9 @@ import aitta.server.support.concurrent.Stages;
 import aitta.server.support.config.TimeFactor;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -129,14 +131,11 @@ public record RepairReports(
   List<RepairReport.Range> merge(List<RangeRepair> statuses) {
     int ranges = owners.ranges();
     Set<NodeId> behind = lacking.get();
-    RangeRepair[] merged = new RangeRepair[ranges];
-    for (RangeRepair one : statuses) {
-      RangeRepair before = merged[one.range()];
-      merged[one.range()] = before == null ? one : plus(before, one);
-    }
+    Map<Integer, RangeRepair> merged = new HashMap<>();
+    statuses.forEach(one -> merged.merge(one.range(), one, RepairReports::plus));
     List<RepairReport.Range> report = new ArrayList<>(ranges);
     for (int i = 0; i < ranges; i++) {
-      RangeRepair one = merged[i] == null ? new RangeRepair(i, 0, 0, 0, false) : merged[i];
+      RangeRepair one = merged.getOrDefault(i, new RangeRepair(i, 0, 0, 0, false));
       List<String> waitingFor =
           owners.of(i).stream()
               .filter(owner -> behind.contains(owner) || !owners.isReachable(owner))

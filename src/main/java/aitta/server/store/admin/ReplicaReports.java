@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * Asks all nodes for the current state of their replicas, in order to report the Raft leaders and
  * the lost ranges, and to decide whether a node can be stopped. This class is thread-safe.
  */
-public final class ReplicaReports {
+public record ReplicaReports(
+    ControlPlane control, Owners owners, ReplicaReports.Sources local, Executor executor) {
   /** The components of this node whose state is reported. */
   public record Sources(
       Supplier<Readiness> readiness,
@@ -49,21 +50,12 @@ public final class ReplicaReports {
   /** How far a Raft follower may be behind its leader, and still count as caught up. */
   private static final long MAX_LAG_MILLIS = 500;
 
-  private final ControlPlane control;
-  private final Owners owners;
-  private final Sources local;
-  private final Executor executor;
-
   /**
    * Starts serving this node's state to the other nodes.
    *
    * @param executor builds the reports, which takes milliseconds if there are many ranges
    */
-  public ReplicaReports(ControlPlane control, Owners owners, Sources local, Executor executor) {
-    this.control = control;
-    this.owners = owners;
-    this.local = local;
-    this.executor = executor;
+  public ReplicaReports {
     control.on(TOPIC, request -> ofThisNode());
   }
 

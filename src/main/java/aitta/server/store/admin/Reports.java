@@ -207,9 +207,7 @@ public final class Reports {
    */
   public static List<ClusterReport.Status> statuses(ClusterView view) {
     if (view.ring().isEmpty()) {
-      return view.peers().values().stream()
-          .map(peer -> ClusterReport.Status.valueOf(peer.status().name()))
-          .toList();
+      return view.peers().values().stream().map(Peer::status).toList();
     }
     Ring ring = view.ring().get();
     return reportedNodes(ring).stream()
@@ -226,8 +224,8 @@ public final class Reports {
       return ClusterReport.Status.REMOVED;
     } else if (peer == null) {
       return ClusterReport.Status.UNREACHABLE;
-    } else if (peer.status() != Peer.PeerStatus.UP) {
-      return ClusterReport.Status.valueOf(peer.status().name());
+    } else if (peer.status() != ClusterReport.Status.UP) {
+      return peer.status();
     } else if (ring.isLeaving(id)) {
       return ClusterReport.Status.LEAVING;
     }

@@ -5,11 +5,12 @@ import aitta.api.BackupReport;
 import aitta.api.BackupSchedule;
 import aitta.api.text.DurationText;
 import aitta.api.wire.BackupList;
+import aitta.core.model.ExplainedFailure;
+import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.control.ControlPlane;
 import aitta.server.cluster.membership.RingKeeper;
 import aitta.server.cluster.peer.message.RangeMessage;
 import aitta.server.cluster.settings.RuntimeSetting;
-import aitta.server.cluster.settings.SettingsClient;
 import aitta.server.store.backup.continuous.ContinuousBackup;
 import aitta.server.store.backup.format.NodeIdentity;
 import aitta.server.store.backup.full.BackupCoordinator;
@@ -19,6 +20,7 @@ import aitta.server.store.backup.full.NodeBackup;
 import aitta.server.store.backup.restore.RestoreBatch;
 import aitta.server.store.backup.restore.RestoreIntake;
 import aitta.server.store.backup.storage.BackupStorage;
+import aitta.server.support.concurrent.Daemons;
 import aitta.server.support.config.TimeFactor;
 import java.io.IOException;
 import java.time.Clock;
@@ -30,79 +32,75 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The entry point for backups and restores. It starts them on an operator's request, and takes part
  * in the backups that other nodes coordinate. This class is thread-safe.
  */
 public final class Backups {
+  private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
+  private static final long CLEANUP_SECONDS = 15;
   private static final Duration KEEPER_TIMEOUT = Duration.ofSeconds(5);
 
-  private final SettingsClient settings;
+  private final ActorSystem<?> system;
+  private final NodeContext node;
+  private final BackupStorage root;
   private final ControlPlane control;
   private final NodeBackup backup;
   private final ContinuousBackup continuous;
-  private final BackupCleanup cleanup;
+  private final ScheduledExecutorService cleanupThread = Daemons.scheduler("aitta-backup-cleanup");
+  private final BackupThreads threads = new BackupThreads();
   private final BackupCoordinator coordinator;
   private final RestoreIntake intake;
   private volatile boolean isStarted;
+  private boolean isCleanupFailing;
 
   public Backups(
       ActorSystem<?> system,
-      BackupStorage root,
+      NodeContext node,
       NodeIdentity identity,
       BackupSource source,
-      SettingsClient settings,
-      ActorRef<RingKeeper.Command> keeper,
       ControlPlane control,
       RestoreIntake intake) {
-    this.settings = settings;
+    this.system = system;
+    this.node = node;
+    root = BackupStorage.at(node.settings().backupDir().absolute(), node.directory().path());
     this.control = control;
     this.intake = intake;
     InstantSource agreed = () -> Instant.ofEpochMilli(intake.peers().clusterClock().millis());
     Clock clock = agreed.withZone(ZoneOffset.UTC);
+    Supplier<@Nullable BackupSchedule> schedules = node.runtimeSettings()::backupSchedule;
     backup = new NodeBackup(root, identity, source, clock, control.timeFactor());
-    continuous =
-        new ContinuousBackup(root, identity, settings.current()::backupSchedule, source, clock);
-    cleanup = new BackupCleanup(root, identity.node(), backup);
+    continuous = new ContinuousBackup(root, identity, schedules, source, clock);
     coordinator =
         new BackupCoordinator(
             control,
             (wait, look) -> system.scheduler().scheduleOnce(wait, look, system.executionContext()));
-    BackupThreads threads = new BackupThreads();
-    for (String topic : BackupSteps.TOPICS) {
-      control.on(
-          topic,
-          document ->
-              isStarted || topic.equals(BackupSteps.REPORT)
-                  ? BackupSteps.inTime(
-                      threads.submit(
-                          () -> BackupSteps.execute(backup, this::status, topic, document)),
-                      backup,
-                      topic,
-                      document,
-                      control.timeFactor())
-                  : CompletableFuture.completedStage(BackupSteps.starting()));
-    }
+    BackupSteps.TOPICS.forEach(topic -> control.on(topic, document -> runStep(topic, document)));
     BackupCatalog catalog =
         new BackupCatalog(
             root,
             identity.node(),
             backup,
             continuous,
-            settings.current()::backupSchedule,
+            schedules,
             threads::submit,
             clock,
             control.timeFactor());
     control.on(BackupCatalog.TOPIC, document -> catalog.respond());
     control.on(
         RestoreIntake.SECRETS,
-        document -> storeSecrets(system, keeper, document, control.timeFactor()));
+        document -> storeSecrets(system, node.keeper(), document, control.timeFactor()));
   }
 
   /**
@@ -113,14 +111,41 @@ public final class Backups {
   public void start() {
     isStarted = true;
     continuous.start();
-    cleanup.start();
+    // The first cleanup also reports a wrong endpoint or wrong credentials.
+    cleanupThread.scheduleWithFixedDelay(this::cleanUp, 0, CLEANUP_SECONDS, TimeUnit.SECONDS);
   }
 
   /** Stops all backup work of this node, without waiting for the storage. */
   public void close() {
     continuous.close();
-    cleanup.close();
+    cleanupThread.shutdownNow();
     backup.close();
+  }
+
+  private CompletionStage<String> runStep(String topic, String document) {
+    if (!isStarted && !topic.equals(BackupSteps.REPORT)) {
+      return CompletableFuture.completedStage(BackupSteps.starting());
+    }
+    var response = threads.submit(() -> BackupSteps.execute(backup, this::status, topic, document));
+    return BackupSteps.inTime(response, backup, topic, document, control.timeFactor());
+  }
+
+  /**
+   * Frees the space that interrupted backups still use: unfinished uploads in the storage, and the
+   * checkpoints of a backup that has timed out. It has its own thread, because the storage can
+   * hang.
+   */
+  private void cleanUp() {
+    try {
+      backup.abortIfStalled();
+      root.discardAbandonedFiles(node.settings().node().id().value());
+      isCleanupFailing = false;
+    } catch (IOException | RuntimeException | LinkageError e) {
+      if (!isCleanupFailing && !cleanupThread.isShutdown()) {
+        LOG.warn("backup cleanup failed and will be retried: {}", ExplainedFailure.explain(e));
+      }
+      isCleanupFailing = true;
+    }
   }
 
   /**
@@ -137,7 +162,7 @@ public final class Backups {
       TimeFactor factor) {
     List<byte[]> secrets;
     try {
-      secrets = RestoreIntake.secretsOf(document);
+      secrets = BackupSteps.read(document, RestoreIntake.Secrets.class).secrets();
     } catch (IOException e) {
       return CompletableFuture.completedStage(e.toString());
     }
@@ -177,7 +202,7 @@ public final class Backups {
   }
 
   public CompletionStage<BackupCoordinator.Started> startBackup(String name) {
-    BackupSchedule schedule = settings.current().backupSchedule();
+    BackupSchedule schedule = node.runtimeSettings().backupSchedule();
     return schedule != null && schedule.name().equals(name)
         ? conflict("continuous backup '" + name + "' already has this name; choose another")
         : coordinator.begin(name);
@@ -185,7 +210,7 @@ public final class Backups {
 
   public CompletionStage<BackupCoordinator.Started> schedule(
       String name, @Nullable BackupSchedule schedule) {
-    BackupSchedule now = settings.current().backupSchedule();
+    BackupSchedule now = node.runtimeSettings().backupSchedule();
     if (now != null && !now.name().equals(name)) {
       String other =
           "continuous backup '%s' already runs every %s"
@@ -218,8 +243,8 @@ public final class Backups {
   private CompletionStage<BackupCoordinator.Started> changeSchedule(
       String name, @Nullable BackupSchedule schedule) {
     String value = schedule == null ? "" : schedule.toString();
-    return settings
-        .change(Map.of(RuntimeSetting.BACKUP_SCHEDULE.key(), value))
+    return node.changeSettings(
+            Map.of(RuntimeSetting.BACKUP_SCHEDULE.key(), value), system.scheduler())
         .thenCompose(done -> coordinator.report(name))
         .thenApply(report -> BackupCoordinator.started(name, report));
   }

@@ -51,9 +51,6 @@ final class BucketReader {
 
   private static final long MAX_DELAY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** The reason why a client's feed cannot continue, and the range that caused the failure. */
-  record Failure(RangeFetcher.StopReason trouble, int range) {}
-
   private final FeedRequest request;
   private final Permit memory;
 
@@ -70,7 +67,7 @@ final class BucketReader {
   private int inFlight;
   private int unknown; // number of ranges for which no owner has responded yet
   private int finished; // number of fully read ranges, if the feed ends on catching up
-  private @Nullable Failure failure;
+  private @Nullable FeedOutcome failure;
   private boolean hasMoved; // whether the feed has advanced since the last cursor
   private boolean needsCursor = true; // whether a cursor must precede the next change
   private int changesSinceCursor;
@@ -220,12 +217,12 @@ final class BucketReader {
     finished++;
   }
 
-  void fail(RangeFetcher.StopReason trouble, int range) {
-    failure = failure == null ? new Failure(trouble, range) : failure;
+  void fail(FeedOutcome outcome) {
+    failure = failure == null ? outcome : failure;
   }
 
   /** Returns the reason why this client's feed cannot continue, or null if it has not failed. */
-  @Nullable Failure failure() {
+  @Nullable FeedOutcome failure() {
     return failure;
   }
 

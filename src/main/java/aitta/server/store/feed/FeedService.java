@@ -4,16 +4,12 @@ import static aitta.server.support.concurrent.Supervision.every;
 import static aitta.server.support.concurrent.Supervision.restarting;
 
 import aitta.core.model.NodeId;
+import aitta.server.cluster.NodeContext;
 import aitta.server.cluster.changes.ChangeSignals;
 import aitta.server.cluster.control.DilatedRequests;
 import aitta.server.cluster.membership.view.RouteTable;
 import aitta.server.cluster.peer.SharedContext;
-import aitta.server.cluster.peer.message.FeedMessage;
-import aitta.server.cluster.peer.message.PeerMessage;
-import aitta.server.cluster.settings.BucketRegistry;
 import aitta.server.support.concurrent.Stages;
-import aitta.server.support.config.Settings;
-import aitta.server.support.memory.Account;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -59,12 +55,10 @@ public final class FeedService {
    */
   public FeedService(
       ActorContext<?> guardian,
-      Settings settings,
-      Account memory,
+      NodeContext node,
       SharedContext shared,
       RouteTable routes,
       Supplier<Map<NodeId, Long>> lacking,
-      BucketRegistry buckets,
       ChangeSignals signals) {
     this.shared = shared;
     this.scheduler = guardian.getSystem().scheduler();
@@ -75,17 +69,16 @@ public final class FeedService {
     FeedSetup setup =
         new FeedSetup(
             shared,
-            new DilatedRequests(shared.peers(), shared.owners(), settings.request().timeFactor())
-                ::request,
+            new DilatedRequests(shared.peers(), shared.owners(), node.timeFactor())::request,
             this::eventualOwners,
             range -> routes.of(range).reachableOwners(),
             range -> routes.of(range).epoch(),
             routes::reachable,
-            bucket -> buckets.propertiesOf(bucket).strong(),
-            bucket -> buckets.propertiesOf(bucket).latest(),
-            settings.memory().maxFeeds(),
-            memory,
-            settings.http().streamTimeout(),
+            bucket -> node.buckets().propertiesOf(bucket).strong(),
+            bucket -> node.buckets().propertiesOf(bucket).latest(),
+            node.settings().memory().maxFeeds(),
+            node.accounts().feeds(),
+            node.settings().http().streamTimeout(),
             statistics);
     feeds = guardian.spawn(restarting(Feeds.create(setup)), "feeds");
   }
@@ -128,13 +121,11 @@ public final class FeedService {
             feeds, replyTo -> new Feeds.Open(request, replyTo), Feeds.ASK_TIMEOUT, scheduler));
   }
 
-  /** Handles a node's long-poll request for notifications of local changes. */
-  public void answer(
-      NodeId from, FeedMessage.Watch request, ActorRef<PeerMessage.PeerResponse> replyTo) {
-    watchers.answer(from, request, replyTo);
-  }
-
   public FeedStatistics statistics() {
     return statistics;
+  }
+
+  public Watchers watchers() {
+    return watchers;
   }
 }

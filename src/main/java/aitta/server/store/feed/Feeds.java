@@ -254,13 +254,7 @@ public final class Feeds extends AbstractBehavior<Feeds.Command> {
 
   private void serve(Client client) {
     if (client.reader.failure() != null) {
-      BucketReader.Failure failure = client.reader.failure();
-      end(
-          client,
-          failure.trouble() == RangeFetcher.StopReason.EXPIRED
-              ? FeedOutcome.Expired.INSTANCE
-              : new FeedOutcome.Incomplete(
-                  "no owner of range " + failure.range() + " is responding; try again"));
+      end(client, client.reader.failure());
       return;
     }
     if (client.opening != null && client.reader.isOpen()) {

@@ -281,7 +281,7 @@ final class FollowedBucket {
       reader.onRequestCompleted(fetch);
     }
     if (failure == Failure.ROLLED_BACK) {
-      end(fetcher, RangeFetcher.StopReason.EXPIRED);
+      end(fetcher, FeedOutcome.Expired.INSTANCE);
       return;
     }
     if (reader != null && failure == Failure.TIMEOUT) {
@@ -377,7 +377,8 @@ final class FollowedBucket {
   void failStalledReaders(long limitNanos, long nowNanos) {
     for (RangeFetcher fetcher : List.copyOf(failing)) {
       if (fetcher.failingNanos(nowNanos) >= limitNanos) {
-        end(fetcher, RangeFetcher.StopReason.SILENCE);
+        String why = "no owner of range " + fetcher.range() + " is responding; try again";
+        end(fetcher, new FeedOutcome.Incomplete(why));
       }
     }
   }
@@ -440,10 +441,9 @@ final class FollowedBucket {
     BucketReader reader = fetcher.reader();
     NodeId owner = fetcher.choose(owners.apply(fetcher.range()), !strong);
     if (owner == null) {
-      RangeFetcher.StopReason stopReason = fetcher.failed(nowNanos);
       failing.add(fetcher);
-      if (stopReason == RangeFetcher.StopReason.EXPIRED) {
-        end(fetcher, stopReason);
+      if (fetcher.failed(nowNanos)) {
+        end(fetcher, FeedOutcome.Expired.INSTANCE);
       }
       return;
     }
@@ -457,10 +457,10 @@ final class FollowedBucket {
     }
   }
 
-  private void end(RangeFetcher fetcher, RangeFetcher.StopReason stopReason) {
+  private void end(RangeFetcher fetcher, FeedOutcome outcome) {
     for (BucketReader reader : fetcher.isShared() ? readers : List.of(fetcher.reader())) {
       if (reader.fetcher(fetcher.range()) == fetcher) {
-        reader.fail(stopReason, fetcher.range());
+        reader.fail(outcome);
         drainReadyReaders.add(reader);
       }
     }

@@ -14,13 +14,6 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class RangeFetcher {
-  /** The reason why a fetcher cannot continue. */
-  enum StopReason {
-    /** No owner responds. */
-    SILENCE,
-    /** No owner can continue from the client's cursor without missing a change. */
-    EXPIRED
-  }
 
   private final int range;
   private final @Nullable BucketReader reader;
@@ -214,12 +207,16 @@ final class RangeFetcher {
     tried.add(owner);
   }
 
-  /** Records that all owners have failed, and backs off until {@link #endBackoff} is called. */
-  StopReason failed(long nowNanos) {
+  /**
+   * Records that all owners have failed, and backs off until {@link #endBackoff} is called.
+   *
+   * @return whether the cursor has expired, so that no owner can continue without missing a change
+   */
+  boolean failed(long nowNanos) {
     tried.clear();
     isBackingOff = true;
     failingNanos = failingNanos == 0 ? nowNanos : failingNanos;
-    return isExpired ? StopReason.EXPIRED : StopReason.SILENCE;
+    return isExpired;
   }
 
   /** Ends the backoff after a failure. Returns false if the fetcher was not backing off. */

@@ -2,8 +2,6 @@ package aitta.server.store.listing;
 
 import aitta.core.request.ListOutcome;
 import aitta.core.request.ListRequest;
-import aitta.server.cluster.peer.message.ListingMessage;
-import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.support.concurrent.Stages;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -33,13 +31,5 @@ public record ListingService(
         .exceptionally(
             timeout ->
                 new ListOutcome.Incomplete("this node did not finish the page in time; try again"));
-  }
-
-  /** Serves a coordinator's request for the rows on this node. */
-  public void answer(
-      ListingMessage.ListRows request,
-      long deadlineNanos,
-      ActorRef<PeerMessage.PeerResponse> replyTo) {
-    rowLister.tell(new RowLister.ReadRows(request, deadlineNanos, replyTo));
   }
 }

@@ -70,13 +70,11 @@ public final class DeletionRunner extends AbstractBehavior<DeletionRunner.Comman
 
   private record Listed(ListOutcome.Page page) implements Command {}
 
-  private record ListingFailed(String error) implements Command {}
-
   private enum Deleted implements Command {
     INSTANCE
   }
 
-  private record DeleteFailed(Key key, String error) implements Command {}
+  private record Failed(Command retry, String error) implements Command {}
 
   private record RetryKey(Key key) implements Command {}
 
@@ -126,9 +124,7 @@ public final class DeletionRunner extends AbstractBehavior<DeletionRunner.Comman
     return newReceiveBuilder()
         .onMessage(Listed.class, message -> onListed(message.page()))
         .onMessageEquals(Deleted.INSTANCE, this::onDeleted)
-        .onMessage(ListingFailed.class, message -> retryLater(Timer.RETRY_PAGE, message.error()))
-        .onMessage(
-            DeleteFailed.class, message -> retryLater(new RetryKey(message.key()), message.error()))
+        .onMessage(Failed.class, message -> retryLater(message.retry(), message.error()))
         .onMessageEquals(Timer.RETRY_PAGE, this::requestEnded)
         .onMessage(RetryKey.class, this::onRetryKey)
         .onMessageEquals(Timer.REPORT, this::onReport)
@@ -241,7 +237,7 @@ public final class DeletionRunner extends AbstractBehavior<DeletionRunner.Comman
             (outcome, failure) ->
                 outcome instanceof ListOutcome.Page page
                     ? new Listed(page)
-                    : new ListingFailed(describe(outcome, failure)));
+                    : new Failed(Timer.RETRY_PAGE, describe(outcome, failure)));
   }
 
   private void delete(Key key) {
@@ -262,7 +258,8 @@ public final class DeletionRunner extends AbstractBehavior<DeletionRunner.Comman
             (outcome, failure) ->
                 outcome instanceof Outcome.WriteDone
                     ? Deleted.INSTANCE
-                    : new DeleteFailed(key, "key " + key + ": " + describe(outcome, failure)));
+                    : new Failed(
+                        new RetryKey(key), "key " + key + ": " + describe(outcome, failure)));
   }
 
   private boolean isLatest() {

@@ -46,10 +46,6 @@ public final class InvalidSettingException extends RuntimeException implements E
     return true;
   }
 
-  public String setting() {
-    return setting;
-  }
-
   /**
    * Returns this error with the source of the value in its message, such as {@code AITTA_RANGES =
    * 100 (sets aitta.ring.ranges)}.

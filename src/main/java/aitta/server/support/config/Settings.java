@@ -2,6 +2,7 @@ package aitta.server.support.config;
 
 import com.typesafe.config.Config;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,6 +11,8 @@ import java.util.Optional;
  * The configuration of a node, which is read once at startup. Each component validates itself, and
  * this record checks the constraints between components.
  *
+ * @param maxClockSkew how far a received timestamp may be ahead of this node's wall clock; the
+ *     hybrid logical clock ignores timestamps beyond this limit
  * @param pekko the settings under {@code pekko} in the configuration file, with their full paths;
  *     they override Aitta's Pekko configuration and may be empty
  * @param warnings one warning for each unrecognized environment variable that starts with {@code
@@ -31,7 +34,7 @@ public record Settings(
     HandoffSettings handoff,
     TombstoneSettings tombstone,
     BackupLocation backupDir,
-    ClockSettings clock,
+    Duration maxClockSkew,
     SecuritySettings security,
     LogSettings log,
     Config pekko,
@@ -110,7 +113,7 @@ public record Settings(
         HandoffSettings.read(reader),
         TombstoneSettings.read(reader),
         reader.backupLocation("aitta.backup.dir"),
-        ClockSettings.read(reader),
+        reader.duration("aitta.clock.max-skew", "1s", "365d"),
         SecuritySettings.read(reader),
         LogSettings.read(reader),
         ConfigLayers.pekko(merged),

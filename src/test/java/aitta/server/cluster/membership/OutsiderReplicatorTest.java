@@ -6,6 +6,7 @@ import static aitta.server.cluster.membership.MembershipSamples.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.VirtualTime;
+import aitta.api.ClusterReport;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Ring;
@@ -49,12 +50,12 @@ class OutsiderReplicatorTest {
   private void write(Replicator.WriteConsistency consistency, Integer... reachable) {
     Map<NodeId, Peer> peers = new HashMap<>();
     ids(1, 2, 3)
-        .forEach(id -> peers.put(id, new Peer(id, null, null, Peer.PeerStatus.UP, 1, true)));
+        .forEach(id -> peers.put(id, new Peer(id, null, null, ClusterReport.Status.UP, 1, true)));
     MemberDirectory members =
         MemberDirectory.of(Stream.of(reachable).map(MembershipSamples::outsider).toList());
     ClusterView view =
         new ClusterView(
-            id(1), 1, Optional.of(RING), List.of(), peers, false, FeatureLevel.NEWEST, members);
+            id(1), 1, Optional.of(RING), List.of(), peers, FeatureLevel.NEWEST, members);
     gossip.replicator = local.ref();
     replicator =
         KIT.spawn(

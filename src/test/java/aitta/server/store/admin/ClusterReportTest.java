@@ -54,17 +54,10 @@ class ClusterReportTest {
     for (int number : up) {
       Address address = new Address("pekko", "aitta", "127.0.0.1", 7600 + number);
       HostPort http = new HostPort("127.0.0.1", 8080 + number);
-      peers.put(id(number), new Peer(id(number), address, http, Peer.PeerStatus.UP, 1, true));
+      peers.put(id(number), new Peer(id(number), address, http, ClusterReport.Status.UP, 1, true));
     }
     return new ClusterView(
-        id(1),
-        1,
-        Optional.of(ring),
-        List.of(),
-        peers,
-        false,
-        FeatureLevel.SECOND,
-        MemberDirectory.EMPTY);
+        id(1), 1, Optional.of(ring), List.of(), peers, FeatureLevel.SECOND, MemberDirectory.EMPTY);
   }
 
   private static Map<String, Status> statuses(Ring ring, int... up) {
@@ -113,14 +106,7 @@ class ClusterReportTest {
     Map<NodeId, Peer> peers = view(FOUR, 1, 2, 3).peers();
     return Reports.upgrade(
         new ClusterView(
-            id(1),
-            1,
-            Optional.of(FOUR),
-            List.of(),
-            peers,
-            false,
-            level,
-            MemberDirectory.of(members)));
+            id(1), 1, Optional.of(FOUR), List.of(), peers, level, MemberDirectory.of(members)));
   }
 
   @Test
@@ -214,7 +200,6 @@ class ClusterReportTest {
             Optional.of(FOUR),
             List.of(),
             view(FOUR, 1, 2, 3, 4).peers(),
-            false,
             FeatureLevel.NEWEST,
             members);
     NodeReports reports = new NodeReports(() -> 0);

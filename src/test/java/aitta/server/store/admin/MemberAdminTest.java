@@ -81,11 +81,11 @@ class MemberAdminTest {
     Map<NodeId, Peer> peers = new TreeMap<>();
     for (NodeId node : ring.members().keySet()) {
       boolean up = !alone && (together || !node.value().equals("n4"));
-      peers.put(node, new Peer(node, null, null, Peer.PeerStatus.UP, 1, up));
+      peers.put(node, new Peer(node, null, null, ClusterReport.Status.UP, 1, up));
     }
     if (isNonRingMemberUnreachable) {
       NodeId stranger = new NodeId("n9");
-      peers.put(stranger, new Peer(stranger, null, null, Peer.PeerStatus.UP, 1, false));
+      peers.put(stranger, new Peer(stranger, null, null, ClusterReport.Status.UP, 1, false));
     }
     return new ClusterView(
         new NodeId("n1"),
@@ -93,7 +93,6 @@ class MemberAdminTest {
         Optional.of(ring),
         List.of(),
         peers,
-        false,
         FeatureLevel.SECOND,
         MemberDirectory.EMPTY);
   }

@@ -2,6 +2,7 @@ package aitta.server.store.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.api.ClusterReport;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.server.cluster.membership.view.ClusterView;
@@ -30,17 +31,10 @@ class NodeReportsTest {
     for (NodeId node : List.of(SELF, OTHER, THIRD)) {
       Address address = new Address("pekko", "aitta", "127.0.0.1", 7600);
       boolean reachable = !node.equals(THIRD) || thirdIsReachable;
-      peers.put(node, new Peer(node, address, null, Peer.PeerStatus.UP, 1, reachable));
+      peers.put(node, new Peer(node, address, null, ClusterReport.Status.UP, 1, reachable));
     }
     return new ClusterView(
-        SELF,
-        1,
-        Optional.empty(),
-        List.of(),
-        peers,
-        false,
-        FeatureLevel.SECOND,
-        MemberDirectory.EMPTY);
+        SELF, 1, Optional.empty(), List.of(), peers, FeatureLevel.SECOND, MemberDirectory.EMPTY);
   }
 
   private void report(NodeId from, Map<NodeId, Long> hints) {

@@ -2,6 +2,7 @@ package aitta.server.store.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.api.ClusterReport;
 import aitta.api.HeldUpBy;
 import aitta.api.ReplicationReport;
 import aitta.core.codec.FeatureLevel;
@@ -43,7 +44,8 @@ class ReplicationAdminTest {
     Map<NodeId, Peer> peers = new TreeMap<>();
     NodeReports reports = new NodeReports(() -> 0);
     for (NodeId id : ring.members().keySet()) {
-      peers.put(id, new Peer(id, null, null, Peer.PeerStatus.UP, 1, !down.contains(id.value())));
+      peers.put(
+          id, new Peer(id, null, null, ClusterReport.Status.UP, 1, !down.contains(id.value())));
       long bytes = RANGE_BYTES * ring.rangesOwnedBy(id).size();
       reports.put(
           id,
@@ -58,7 +60,6 @@ class ReplicationAdminTest {
             Optional.of(ring),
             List.of(),
             peers,
-            false,
             FeatureLevel.SECOND,
             MemberDirectory.EMPTY),
         reports,

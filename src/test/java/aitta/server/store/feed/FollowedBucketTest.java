@@ -508,8 +508,7 @@ class FollowedBucketTest {
       asked.clear();
       now3.forEach(fetch -> bucket.onFailure(fetch, forgottenIn(1, fetch), now));
     }
-    assertThat(client.reader.failure().trouble()).isEqualTo(RangeFetcher.StopReason.EXPIRED);
-    assertThat(client.reader.failure().range()).isEqualTo(1);
+    assertThat(client.reader.failure()).isEqualTo(FeedOutcome.Expired.INSTANCE);
   }
 
   @Test
@@ -518,7 +517,7 @@ class FollowedBucketTest {
     client.open(Duration.ZERO);
     bucket.onFailure(bucket.drainRequests().get(0), Failure.ROLLED_BACK, now);
     assertThat(bucket.drainRequests()).isEmpty();
-    assertThat(client.reader.failure().trouble()).isEqualTo(RangeFetcher.StopReason.EXPIRED);
+    assertThat(client.reader.failure()).isEqualTo(FeedOutcome.Expired.INSTANCE);
   }
 
   @Test
@@ -538,7 +537,7 @@ class FollowedBucketTest {
       bucket.failStalledReaders(30 * SECOND, now);
     }
     assertThat(seconds).isEqualTo(30);
-    assertThat(client.reader.failure().trouble()).isEqualTo(RangeFetcher.StopReason.SILENCE);
+    assertThat(client.reader.failure()).isInstanceOf(FeedOutcome.Incomplete.class);
   }
 
   @ParameterizedTest

@@ -105,6 +105,18 @@ final class AtomicFile {
     }
   }
 
+  /**
+   * Reads a file that the node can do without. A damaged file is set aside and counts as absent.
+   */
+  <T> Optional<T> readOrOrphan(Class<T> type) throws IOException {
+    try {
+      return read(type);
+    } catch (DataDirectoryException e) {
+      orphan(e);
+      return Optional.empty();
+    }
+  }
+
   /** Writes a record, or an array of records, encoded as {@link Cbor}. */
   void writeValue(Object value) throws IOException {
     write(CBOR.encode(value, value.getClass()));

@@ -384,12 +384,7 @@ public final class DataDirectory implements Closeable {
    * peers can be rediscovered through the seeds.
    */
   public List<KnownPeer> peers() throws IOException {
-    try {
-      return peersFile.read(KnownPeer[].class).map(List::of).orElse(List.of());
-    } catch (DataDirectoryException e) {
-      peersFile.orphan(e);
-      return List.of();
-    }
+    return peersFile.readOrOrphan(KnownPeer[].class).map(List::of).orElse(List.of());
   }
 
   public void keepPeers(List<KnownPeer> peers) throws IOException {
@@ -521,12 +516,7 @@ public final class DataDirectory implements Closeable {
 
   /** Returns the state of the scrub, or empty if it was never stored or is damaged. */
   public <T> Optional<T> scrubState(Class<T> type) throws IOException {
-    try {
-      return scrubFile.read(type);
-    } catch (DataDirectoryException e) {
-      scrubFile.orphan(e);
-      return Optional.empty();
-    }
+    return scrubFile.readOrOrphan(type);
   }
 
   public void keepScrubState(Record state) throws IOException {

@@ -40,11 +40,7 @@ public final class ExcusedMarks {
    */
   public Map<String, Long> others(Map<String, Long> marks) throws IOException {
     Map<String, Long> others = new HashMap<>(marks);
-    try {
-      file.read(Kept.class).ifPresent(kept -> kept.marks().forEach(others::remove));
-    } catch (DataDirectoryException damaged) {
-      file.orphan(damaged);
-    }
+    file.readOrOrphan(Kept.class).ifPresent(kept -> kept.marks().forEach(others::remove));
     return others;
   }
 }

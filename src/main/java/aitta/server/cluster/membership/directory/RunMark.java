@@ -74,15 +74,10 @@ public final class RunMark {
    * as a possible loss.
    */
   private boolean mayHaveLost() throws IOException {
-    try {
-      Mark left = file.read(Mark.class).orElse(null);
-      wasJournalApplied = left != null && left.isJournalApplied();
-      return left == null
-          || left.left() == Left.UNFORCED && (boot.isEmpty() || !left.boot().equals(boot));
-    } catch (DataDirectoryException e) {
-      file.orphan(e);
-      return true;
-    }
+    Mark left = file.readOrOrphan(Mark.class).orElse(null);
+    wasJournalApplied = left != null && left.isJournalApplied();
+    return left == null
+        || left.left() == Left.UNFORCED && (boot.isEmpty() || !left.boot().equals(boot));
   }
 
   /**

@@ -2,9 +2,7 @@ package aitta.server.cluster.membership.view;
 
 import aitta.server.cluster.membership.directory.ConfigCompatibility;
 import aitta.server.support.config.HostPort;
-import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.Address;
-import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
  * Converts between {@link HostPort} and Pekko's {@code Address}, whose IPv6 hosts are enclosed in
@@ -34,13 +32,5 @@ public final class Addresses {
 
   public static String hostInUri(String host) {
     return host.indexOf(':') >= 0 ? "[" + host + "]" : host;
-  }
-
-  /** Sends a message to the actor with this well-known name on the node at {@code at}. */
-  public static void tell(ActorSystem<?> system, HostPort at, String name, Object message) {
-    system
-        .classicSystem()
-        .actorSelection(toPekko(at) + "/user/" + name)
-        .tell(message, ActorRef.noSender());
   }
 }

@@ -1,5 +1,6 @@
 package aitta.server.cluster.membership.view;
 
+import aitta.api.ClusterReport;
 import aitta.core.codec.FeatureLevel;
 import aitta.core.model.NodeId;
 import aitta.core.ring.Ring;
@@ -17,7 +18,6 @@ import java.util.Optional;
  * @param secrets the keys that sign context tokens, newest first; empty without a ring; must not be
  *     modified
  * @param peers every member of the cluster or of the ring, including this node
- * @param directoryNew whether this node entered an existing ring with an empty data directory
  * @param level the feature level that all nodes support, which limits the formats that may be
  *     written
  * @param members the actor systems in which the peers currently run
@@ -28,7 +28,6 @@ public record ClusterView(
     Optional<Ring> ring,
     List<byte[]> secrets,
     Map<NodeId, Peer> peers,
-    boolean directoryNew,
     FeatureLevel level,
     MemberDirectory members) {
 
@@ -61,7 +60,7 @@ public record ClusterView(
   public boolean isDirect(NodeId id) {
     return id.equals(self)
         || isReachable(id)
-            && Objects.requireNonNull(peers.get(id)).status() != Peer.PeerStatus.UNREACHABLE;
+            && Objects.requireNonNull(peers.get(id)).status() != ClusterReport.Status.UNREACHABLE;
   }
 
   /** Returns the sorted ids of the reachable nodes that are not up in this node's Pekko cluster. */

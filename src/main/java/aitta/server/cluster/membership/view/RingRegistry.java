@@ -24,7 +24,7 @@ public final class RingRegistry extends AbstractReplicatedData<RingRegistry>
   private static final int MAX_RINGS = 16;
 
   public static final RingRegistry EMPTY = new RingRegistry(Map.of());
-  public static final Key<RingRegistry> KEY = new RegistryKey();
+  public static final Key<RingRegistry> KEY = new Key<>("aitta-ring") {};
 
   private final transient Map<String, RingState> rings;
 
@@ -76,13 +76,5 @@ public final class RingRegistry extends AbstractReplicatedData<RingRegistry>
   @Override
   public String toString() {
     return "RingRegistry" + rings.keySet();
-  }
-
-  private static final class RegistryKey extends Key<RingRegistry> {
-    private static final long serialVersionUID = 1L;
-
-    RegistryKey() {
-      super("aitta-ring");
-    }
   }
 }

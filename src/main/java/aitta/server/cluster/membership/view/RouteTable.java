@@ -7,6 +7,7 @@ import aitta.core.ring.Owners;
 import aitta.core.ring.ReplicaSet;
 import aitta.core.ring.Ring;
 import aitta.core.ring.Route;
+import aitta.server.support.concurrent.Derived;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -20,13 +21,11 @@ import java.util.stream.IntStream;
  * This class is thread-safe.
  */
 public final class RouteTable implements Route.Routes {
-  private record Table(
-      ClusterView view, Ring ring, Set<NodeId> reachable, AtomicReferenceArray<Route> routes) {}
+  private record Table(Ring ring, Set<NodeId> reachable, AtomicReferenceArray<Route> routes) {}
 
-  private final Supplier<ClusterView> views;
   private final Owners owners;
   private final Function<String, Spread> spreads;
-  private volatile Table table;
+  private final Supplier<Table> current;
 
   /**
    * Creates a route table that follows the current view.
@@ -34,10 +33,9 @@ public final class RouteTable implements Route.Routes {
    * @param spreads returns, for a bucket name, how the bucket's keys are distributed over the ring
    */
   public RouteTable(Supplier<ClusterView> views, Owners owners, Function<String, Spread> spreads) {
-    this.views = views;
     this.owners = owners;
     this.spreads = spreads;
-    this.table = tableOf(views.get());
+    this.current = new Derived<>(views, RouteTable::tableOf);
   }
 
   @Override
@@ -47,40 +45,30 @@ public final class RouteTable implements Route.Routes {
 
   @Override
   public Set<NodeId> reachable() {
-    return current().reachable();
+    return current.get().reachable();
   }
 
   private static Table tableOf(ClusterView view) {
     Ring ring = view.knownRing();
     Set<NodeId> reachable = new HashSet<>(Set.of(view.self()));
     view.peers().keySet().stream().filter(view::isReachable).forEach(reachable::add);
-    return new Table(view, ring, Set.copyOf(reachable), new AtomicReferenceArray<>(ring.ranges()));
+    return new Table(ring, Set.copyOf(reachable), new AtomicReferenceArray<>(ring.ranges()));
   }
 
   @Override
   public Route of(Key key) {
-    Table now = current();
+    Table now = current.get();
     return routeOf(now, spreads.apply(key.bucket()).rangeOf(key, now.ring().ranges()));
   }
 
   public Route of(int range) {
-    return routeOf(current(), range);
+    return routeOf(current.get(), range);
   }
 
   /** Returns the routes of all ranges, ordered by range number. */
   public List<Route> all() {
-    Table now = current();
+    Table now = current.get();
     return IntStream.range(0, now.ring().ranges()).mapToObj(range -> routeOf(now, range)).toList();
-  }
-
-  private Table current() {
-    ClusterView view = views.get();
-    Table now = table;
-    if (now.view() != view) {
-      now = tableOf(view); // a race is harmless: both threads build equal tables
-      table = now;
-    }
-    return now;
   }
 
   private Route routeOf(Table table, int range) {

@@ -10,13 +10,10 @@ import aitta.server.cluster.control.ControlRequests;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.settings.BucketProperties;
-import aitta.server.store.backup.full.BackupSteps;
 import aitta.server.support.concurrent.Stages;
-import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Receives the batches of a restore. A batch succeeds once each key is on disk at a majority of its
@@ -128,28 +126,18 @@ public record RestoreIntake(
    */
   private CompletionStage<String> sendSecrets(List<byte[]> more) {
     String document = Json.text(new Secrets(more));
-    List<CompletableFuture<String>> problems = new ArrayList<>();
-    for (NodeId node : nodes.members()) {
-      problems.add(
-          nodes
-              .ask(node, SECRETS, document, TIMEOUT_MILLIS)
-              .thenApply(
-                  response ->
-                      response != null && response.equals("{}")
-                          ? null
-                          : node
-                              + " does not accept the secrets for context tokens of the other"
-                              + " cluster: "
-                              + (response == null ? "it cannot be reached" : response))
-              .toCompletableFuture());
-    }
-    return Stages.all(problems)
-        .thenApply(all -> all.stream().filter(Objects::nonNull).findFirst().orElse(null));
+    Set<NodeId> members = nodes.members();
+    return Stages.fanOut(members, node -> nodes.ask(node, SECRETS, document, TIMEOUT_MILLIS))
+        .thenApply(responses -> firstRefusal(members, responses));
   }
 
-  /** Parses the JSON body of a {@link #SECRETS} request. */
-  public static List<byte[]> secretsOf(String document) throws IOException {
-    return BackupSteps.read(document, Secrets.class).secrets();
+  private static @Nullable String firstRefusal(Set<NodeId> asked, Map<NodeId, String> responses) {
+    String text = "%s does not accept the secrets for context tokens of the other cluster: %s";
+    return asked.stream()
+        .filter(node -> !"{}".equals(responses.get(node)))
+        .map(node -> text.formatted(node, responses.getOrDefault(node, "it cannot be reached")))
+        .findFirst()
+        .orElse(null);
   }
 
   private CompletionStage<Outcome> store(RestoreBatch batch, boolean merge) {
