@@ -81,7 +81,7 @@
     <!-- Three tags select the tier of a test. The profiles with the same names change these conditions. -->
     <tests.tier>!extended &amp; !external</tests.tier>
     <tests.endurance>!endurance</tests.endurance>
-    <!-- Unit tests finish before the optimizing JIT compiler would pay off. Override this for long simulations. -->
+    <!-- Tests finish before the optimizing JIT compiler would pay off. Override this for long simulations. -->
     <test.jvm>-Xms1g -Xmx1g -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm>
   </properties>
 
@@ -412,7 +412,7 @@
           <forkCount>2</forkCount>
           <!-- Tests share clusters, so their order is fixed. It starts with the longest class, WholeClusterIT. -->
           <runOrder>reversealphabetical</runOrder>
-          <argLine>${jvm.opens} -Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${tests.no-aws} -Daitta.fork=${surefire.forkNumber}</argLine>
+          <argLine>${jvm.opens} ${test.jvm} ${tests.no-aws} -Daitta.fork=${surefire.forkNumber}</argLine>
           <excludedEnvironmentVariables>${tests.hidden-variables}</excludedEnvironmentVariables>
           <environmentVariables>
             <LC_CTYPE>${tests.encoding}</LC_CTYPE>
