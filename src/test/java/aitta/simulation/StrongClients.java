@@ -9,6 +9,7 @@ import aitta.core.request.Request;
 import aitta.core.request.Request.Content;
 import aitta.core.request.Request.Supersedes;
 import aitta.core.strong.ObjectStore;
+import aitta.core.strong.row.Rows;
 import aitta.core.strong.row.Transaction;
 import aitta.core.version.Precondition;
 import aitta.core.version.Siblings;
@@ -279,9 +280,8 @@ final class StrongClients {
   private String writesInLogOf(SimulatedNode owner) {
     OpenDisk disk = owner.isUp() ? owner.process().state().disk() : new OpenDisk(owner.disk());
     RaftRows rows = new RaftRows(disk, sameRangeKey.range(SimulatedCluster.RANGES));
-    return rows.isWhole()
-        ? executor.historyIn(new ObjectStore(new Transaction(rows.withAllEntries(), 1L << 40, 0)))
-        : "";
+    Rows held = rows.isWhole() ? rows.withAllEntries() : rows;
+    return executor.historyIn(new ObjectStore(new Transaction(held, 1L << 40, 0)));
   }
 
   /** Checks that a restore has exactly the writes that the responses have reported. */

@@ -63,8 +63,9 @@ public record Effects(
   public record ReadRejected(long number) implements Notification {}
 
   /**
-   * The caller must replace its state machine with a snapshot from {@code leader}, and then report
-   * {@link Fact.SnapshotInstalled}.
+   * The caller must store a snapshot from {@code leader}, report {@link
+   * Fact.Signal#SNAPSHOT_RECEIVED}, replace its state machine, and report {@link
+   * Fact.SnapshotInstalled}.
    */
   public record FetchSnapshot(NodeId leader) implements Notification {}
 

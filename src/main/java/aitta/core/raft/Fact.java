@@ -50,6 +50,8 @@ public sealed interface Fact {
   enum Signal implements Fact {
     /** The timer requested by {@link Effects#wakeAtMillis} has fired. */
     TICK,
+    /** A whole snapshot has arrived, and the log has not changed since it was requested. */
+    SNAPSHOT_RECEIVED,
     /** A client request to the leader has timed out. */
     LEADER_SILENT,
     /** This node should give up leadership, because it cannot write or is about to stop. */

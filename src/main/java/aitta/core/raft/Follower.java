@@ -39,12 +39,10 @@ record Follower(@Nullable NodeId leader, boolean isInstallingSnapshot) implement
       }
       return;
     }
-    if (raft.isWhole() && conflictsWithCommitted(raft, body)) {
-      SnapshotTransfer.begin(raft);
-    }
+    boolean needsSnapshot = !raft.isWhole() || conflictsWithCommitted(raft, body);
     if (body instanceof Confirm confirm) {
       raft.send(from, new Confirmed(confirm.read()));
-    } else if (body instanceof SnapshotRequired needed && raft.isWhole()) {
+    } else if (body instanceof SnapshotRequired needed && !needsSnapshot) {
       if (matchesUpTo(raft, needed.base())) {
         // Commit up to the leader's compacted entries now, because the leader may not send this
         // commit index again.
@@ -52,10 +50,10 @@ record Follower(@Nullable NodeId leader, boolean isInstallingSnapshot) implement
         // The snapshot request was stale, so report the log position instead.
         raft.sendAfterPersist(from, new Appended(needed.base().index()));
       } else {
-        SnapshotTransfer.begin(raft);
+        needsSnapshot = true;
       }
     }
-    if (!raft.isWhole()) {
+    if (needsSnapshot) {
       SnapshotTransfer.from(raft, from);
     } else if (body instanceof Append append) {
       append(raft, from, append);
@@ -86,10 +84,6 @@ record Follower(@Nullable NodeId leader, boolean isInstallingSnapshot) implement
 
   private static void append(RaftProtocol raft, NodeId from, Append append) {
     Position before = append.before();
-    if (!raft.isWhole()) {
-      SnapshotTransfer.from(raft, from);
-      return;
-    }
     if (!matchesUpTo(raft, before)) {
       rejectAppend(raft, from, before.index());
       return;

@@ -179,7 +179,9 @@ record Leader(
    */
   private void lacks(RaftProtocol raft, NodeId id, AppendRejected lacks) {
     long base = raft.entries.base().index();
-    with(raft, id, progress(id).rejected(Math.max(lacks.last(), base)));
+    // A snapshot from before an accepted loss can reach beyond this log.
+    long last = Math.min(lacks.last(), raft.entries.lastIndex());
+    with(raft, id, progress(id).rejected(Math.max(last, base)));
     if (lacks.index() <= base || lacks.last() < base) {
       raft.send(id, new SnapshotRequired(raft.entries.base()));
       now(raft).with(raft, id, now(raft).progress(id).sent(base));

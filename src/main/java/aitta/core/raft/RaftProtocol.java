@@ -395,6 +395,11 @@ public final class RaftProtocol {
       if (role instanceof Follower follower && follower.leader() != null) {
         Election.pingLeader(this, follower.leader());
       }
+    } else if (signal == Fact.Signal.SNAPSHOT_RECEIVED) {
+      SnapshotTransfer.begin(this);
+      if (role instanceof Election.Candidate) {
+        Election.begin(this);
+      }
     } else if (signal == Fact.Signal.LOSS_ACCEPTED) {
       if (isBlockedByDataLoss()) {
         Recovering.lossAccepted(this);
@@ -622,11 +627,12 @@ public final class RaftProtocol {
   }
 
   /**
-   * Returns whether the state machine is complete as of {@link #applied}. It is incomplete while a
-   * snapshot is being installed, and after the range has moved away.
+   * Returns whether the state machine is complete as of {@link #applied}, and no snapshot is being
+   * fetched to replace it. It is incomplete after the range has moved away.
    */
   public boolean isWhole() {
-    return state.table() == HardState.Table.WHOLE;
+    return state.table() == HardState.Table.WHOLE
+        && !(role instanceof Follower follower && follower.isInstallingSnapshot());
   }
 
   /** Returns whether the replica is known to lack a part of its state machine or of its log. */

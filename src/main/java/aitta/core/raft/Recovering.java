@@ -90,10 +90,10 @@ record Recovering(long id, Map<NodeId, PeerReport> responses, int rounds, boolea
     raft.role.onTimeout(raft);
   }
 
-  /** A half-copied state machine gets epoch 0, so it ranks only above an empty one. */
+  /** A state machine whose position is unknown gets epoch 0, just above an empty one. */
   private static Holdings held(RaftProtocol raft) {
     Position entry = Position.newer(raft.entries.last(), raft.detached);
-    if (raft.isWhole()) {
+    if (raft.state.table() == Table.WHOLE) {
       return new Holdings(raft.entries.last(), raft.applied(), entry);
     } else if (raft.state.table() == Table.COPYING && !raft.members.owners().contains(raft.self)) {
       return Holdings.of(Position.START); // A former owner is deleting its data.

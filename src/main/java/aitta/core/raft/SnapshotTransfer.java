@@ -8,7 +8,8 @@ import java.util.List;
 /**
  * The follower's side of installing a snapshot, which is needed if it lacks compacted entries or
  * has lost its state machine. During the transfer the replica votes, but it neither acknowledges
- * entries nor leads. Ongaro, section 5.1.
+ * entries nor leads. It keeps its state machine and its log until the whole snapshot has arrived,
+ * so if it loses its leader before that, it is an ordinary follower that lags. Ongaro, section 5.1.
  */
 final class SnapshotTransfer {
   private SnapshotTransfer() {}
@@ -33,7 +34,9 @@ final class SnapshotTransfer {
    * running.
    */
   static void from(RaftProtocol raft, NodeId leader) {
-    raft.state = raft.state.table(HardState.Table.COPYING);
+    if (raft.entries.last().equals(Position.START)) {
+      begin(raft); // A backup must not mistake this replica for an empty range.
+    }
     raft.sendAfterPersist(leader, Signal.COPYING);
     if (raft.role instanceof Follower now && !now.isInstallingSnapshot()) {
       raft.notifyShell(new Effects.FetchSnapshot(leader));

@@ -238,6 +238,7 @@ final class RaftModel {
       case COPY -> {
         Position at = logs[copying[node]].applied();
         copying[node] = -1;
+        input(node, Fact.Signal.SNAPSHOT_RECEIVED);
         input(node, new Fact.SnapshotInstalled(at));
       }
       case CRASH -> stop(node);
@@ -390,7 +391,11 @@ final class RaftModel {
 
   private void input(int node, Fact fact) {
     logs[node].stored = reader(node); // A clone would otherwise read the disk of another model.
+    Position last = logs[node].log().last();
     Effects effects = flaw.effects(this, node, fact, logs[node].on(fact, now));
+    if (!last.equals(logs[node].log().last()) || logs[node].role instanceof Recovering) {
+      copying[node] = -1;
+    }
     if (effects.write() != null) {
       if (writes[node] != null) {
         throw new AssertionError("two writes at once: " + writes[node] + ", " + effects.write());

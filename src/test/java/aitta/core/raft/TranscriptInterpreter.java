@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Simulates a few replicas with their disks and connections, driven by the commands of a
@@ -111,7 +112,11 @@ final class TranscriptInterpreter {
       }
       case "wipe-disk" -> restart(node, StoredLog.LOST);
       case "install-snapshot" ->
-          input(node, new Fact.SnapshotInstalled(logs.get(new NodeId(last)).applied()));
+          Stream.concat(
+                  input(node, Fact.Signal.SNAPSHOT_RECEIVED).stream(),
+                  input(node, new Fact.SnapshotInstalled(logs.get(new NodeId(last)).applied()))
+                      .stream())
+              .toList();
       case "replace" -> replace(new NodeId(last), node);
       case "remove" -> leave(node);
       case "transfer-leadership" -> input(node, Fact.Signal.HAND_OVER);

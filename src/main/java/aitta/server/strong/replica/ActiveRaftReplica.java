@@ -5,6 +5,7 @@ import aitta.core.model.NodeId;
 import aitta.core.raft.Confirmation;
 import aitta.core.raft.Effects;
 import aitta.core.raft.Fact;
+import aitta.core.raft.HardState;
 import aitta.core.raft.Members;
 import aitta.core.raft.Message;
 import aitta.core.raft.PersistentState;
@@ -28,6 +29,7 @@ import aitta.server.strong.replica.RaftReplica.SnapshotChunkReceived;
 import aitta.server.strong.replica.RaftReplica.State;
 import aitta.server.strong.replica.RaftReplica.Timeout;
 import aitta.server.strong.replica.RaftReplica.TransferLeadership;
+import aitta.server.strong.replica.SnapshotReceiver.ReceivedChunk;
 import aitta.server.strong.table.RaftFormat;
 import aitta.server.strong.table.RaftTable;
 import aitta.server.support.memory.Permit;
@@ -132,7 +134,7 @@ final class ActiveRaftReplica {
     snapshotSender = new SnapshotSender(table, setup, wake);
     snapshotReceiver =
         new SnapshotReceiver(
-            range,
+            new StagedSnapshot(new LogRepair(table, setup.store())),
             setup.peers(),
             setup.clock(),
             setup.transfers(),
@@ -142,7 +144,8 @@ final class ActiveRaftReplica {
   }
 
   /** Starts the Raft protocol, and notifies it of the owners that are currently unreachable. */
-  void begin() {
+  void begin(HardState stored) {
+    snapshotReceiver.recover(stored, state.at());
     step(Fact.Signal.TICK);
     reportUnreachableVoters();
   }
@@ -188,7 +191,13 @@ final class ActiveRaftReplica {
       limitLog();
       events.applyCommitted();
     } else if (command instanceof SnapshotChunkReceived received) {
-      snapshotReceiver.take(received.response());
+      ReceivedChunk first = snapshotReceiver.take(received.response());
+      if (first != null) {
+        if (state.applied() > 0 || !first.isLast()) {
+          setup.store().flush(); // Only a single chunk for an empty table is safe without this.
+        }
+        step(Fact.Signal.SNAPSHOT_RECEIVED);
+      }
     } else {
       requests.handle(command);
     }
@@ -204,11 +213,14 @@ final class ActiveRaftReplica {
     }
   }
 
-  /** A repeated acceptance must not interrupt a rebuild or the write that completes it. */
+  /** An acceptance must not interrupt a rebuild or the installation of a snapshot. */
   private void acceptLoss(Fact acceptance) {
     if (!rebuild.isRunning() && snapshotReceiver.part() == null) {
       reportUnreachableVoters(); // The replica will wait for all other voters.
       step(acceptance);
+      if (raft.leader().isEmpty()) {
+        snapshotReceiver.end(); // The table must not change while it is being ranked.
+      }
     }
   }
 
@@ -216,6 +228,9 @@ final class ActiveRaftReplica {
     if (message.body() == Message.Signal.LOSS_ACCEPTED) {
       acceptLoss(new Fact.Received(from, message));
       return;
+    } else if (message.body() instanceof Message.RecoveryRequest
+        && snapshotReceiver.part() != null) {
+      return; // The peer asks again, and then learns the position of the installed snapshot.
     }
     requests.heardFrom(from);
     if (raft.isLeader()) {
@@ -297,7 +312,11 @@ final class ActiveRaftReplica {
    * messages, commits and timers.
    */
   private void step(Fact fact) {
+    Position last = raft.log().last();
     Effects effects = raft.on(fact, nowMillis());
+    if (!last.equals(raft.log().last())) {
+      snapshotReceiver.end(); // The replica leads, or another leader has the missing entries.
+    }
     // An outdated confirmation must be withdrawn before any node can learn of a newer term.
     Confirmation confirmation = raft.confirmation().orElse(null);
     if (!Objects.equals(confirmation, publishedConfirmation)) {
@@ -502,16 +521,19 @@ final class ActiveRaftReplica {
   boolean written(State next) {
     state = next;
     PendingEvents.InFlight written = events.written();
-    if (snapshotReceiver.hasGivenUpLast(written.part())) {
+    ReceivedChunk part = written.part();
+    if (part != null && part != snapshotReceiver.part() && part.isLast()) {
       return false;
     }
     requests.committed().stored(state.applied());
     loader.batchWritten();
     requests.releaseBarriers(state.applied());
-    if (written.part() != null && snapshotReceiver.isCompleteWith(written.part())) {
-      Position at = written.part().at();
-      requests.onSnapshotInstalled(at);
-      step(new Fact.SnapshotInstalled(at));
+    if (part != null && part == snapshotReceiver.part()) {
+      snapshotReceiver.onInstalled(part);
+      if (part.isLast()) {
+        requests.onSnapshotInstalled(state.at());
+        step(new Fact.SnapshotInstalled(state.at()));
+      }
     }
     if (raft.leader().isPresent()) {
       rebuild.deleteDetachedIfObsolete(state.at());
@@ -536,6 +558,6 @@ final class ActiveRaftReplica {
     rebuild.close();
     receivedEntries.release();
     snapshotSender.close();
-    snapshotReceiver.end();
+    snapshotReceiver.close();
   }
 }

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 record LogRepair(TableId table, RowStore store) {
   private static final Logger LOG = LoggerFactory.getLogger(RaftReplica.class);
-  private static final Span OBJECTS = new Span(SnapshotChunk.FIRST, SnapshotChunk.END);
+  static final Span OBJECTS = new Span(SnapshotChunk.FIRST, SnapshotChunk.END);
   static final Span DETACHED = new Span(new byte[] {0, 'G'}, new byte[] {0, 'G' + 1});
   static final Span ENTRIES = new Span(RaftTable.row(0), RaftTable.row(Long.MAX_VALUE));
   private static final Span UNUSED_ROW = Span.of(new byte[] {0, 'd'});

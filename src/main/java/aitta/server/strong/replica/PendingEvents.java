@@ -8,7 +8,6 @@ import aitta.core.raft.PersistentState;
 import aitta.core.raft.Position;
 import aitta.core.raft.Promise;
 import aitta.core.raft.Write;
-import aitta.server.persistence.state.table.Holes.Span;
 import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
@@ -156,17 +155,10 @@ final class PendingEvents {
       SnapshotReceiver.@Nullable ReceivedChunk chunk,
       Map<NodeId, Promise> promises) {
     boolean isLogLong = removableEntries(state) > MAX_COMPACTED_ENTRIES;
-    if ((chunk != null || isDiscarding) && !store.holes(table).isEmpty()) {
-      if (recordedState.table() == HardState.Table.WHOLE) {
-        chunk = null; // A hole may be closed only once the table is recorded as incomplete.
-      } else {
-        byte[] from =
-            chunk == null || chunk.from().length == 0 ? SnapshotChunk.FIRST : chunk.from();
-        store.fill(
-            table,
-            new Span(from, chunk == null ? SnapshotChunk.END : chunk.rows().end()),
-            List.of());
-      }
+    if (recordedState.table() == HardState.Table.WHOLE) {
+      chunk = null; // Rows and holes may be replaced only once the table is recorded as incomplete.
+    } else if ((chunk != null || isDiscarding) && !store.holes(table).isEmpty()) {
+      store.fill(table, chunk == null ? LogRepair.OBJECTS : chunk.span(), List.of());
     }
     // Entries that were applied after a chunk would overwrite its rows. The last chunk removes the
     // whole log in one batch, so a long log must be compacted first.
@@ -185,7 +177,7 @@ final class PendingEvents {
     List<Event> events = new ArrayList<>();
     SnapshotReceiver.ReceivedChunk completed = null;
     if (part != null) {
-      SnapshotChunk.Differences differences = part.differencesTo(store, table);
+      SnapshotChunk.Differences differences = part.rows().differencesTo(store, table, part.from());
       events.add(new SnapshotChunkInstalled(differences.changes()));
       // If not all differences fit into this batch, the next batch continues with the same chunk.
       completed = differences.areAll() ? part : null;
@@ -193,7 +185,9 @@ final class PendingEvents {
       addWrite(state, events);
       if (isLast) {
         storedBytes = 0;
-        events.add(new SnapshotCompleted(part.at()));
+        events.add(new SnapshotCompleted(part.rows().at()));
+        recordedState = recordedState.table(HardState.Table.WHOLE);
+        events.add(new TermAndVoteRecorded(recordedState));
       }
     } else if (!discarded.isEmpty()) {
       events.add(new ObjectsDiscarded(discarded));

@@ -500,7 +500,7 @@ public final class RaftReplica extends AbstractPersistentActorWithTimers {
     active =
         new ActiveRaftReplica(
             table, setup, members, stored, state, Adapter.toTyped(getSelf()), timers());
-    active.begin();
+    active.begin(stored.state());
     supervisor.tell(new RaftSupervisor.ReplicaReady(range, Adapter.toTyped(getSelf())));
     advance();
   }

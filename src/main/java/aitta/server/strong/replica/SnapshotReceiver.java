@@ -1,28 +1,29 @@
 package aitta.server.strong.replica;
 
 import aitta.core.model.NodeId;
+import aitta.core.raft.HardState;
 import aitta.core.raft.Position;
 import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Rows.Row;
 import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.StrongMessage;
-import aitta.server.persistence.state.table.RowStore;
-import aitta.server.persistence.state.table.TableId;
+import aitta.server.persistence.state.table.Holes.Span;
 import aitta.server.strong.table.SnapshotChunk;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.memory.Permit;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches a snapshot of the leader's objects chunk by chunk. The next chunk travels while the
- * previous one is being written. Ongaro, section 5.1. Confined to the replica's actor.
+ * Fetches a snapshot of the leader's objects into a {@link StagedSnapshot}, and then supplies its
+ * chunks to be installed. An installation needs no other node and continues after a restart, so the
+ * replica always has either its old state or the new one. Ongaro, section 5.1. Confined to the
+ * replica's actor.
  *
  * <p>A chunk may take any time. A request is repeated with the same id, so a late chunk is as good
  * as a prompt one, and the leader sends no second copy while the first is on its way.
@@ -39,35 +40,26 @@ final class SnapshotReceiver {
   /** The time between a refusal and the next attempt. */
   private static final int RESTART_MILLIS = 1_000;
 
-  private static final int MAX_UNWRITTEN_CHUNKS = 2;
-
-  /**
-   * A received snapshot chunk that waits to be written.
-   *
-   * @param at the last entry that the snapshot includes
-   * @param from the row at which the chunk starts
-   */
-  record ReceivedChunk(Position at, byte[] from, SnapshotChunk rows) {
+  /** A chunk that waits to be installed, and the row at which it starts. */
+  record ReceivedChunk(byte[] from, SnapshotChunk rows) {
     boolean isLast() {
       return rows.next().length == 0;
     }
 
-    SnapshotChunk.Differences differencesTo(RowStore store, TableId table) {
-      return rows.differencesTo(store, table, from);
+    Span span() {
+      return new Span(from.length == 0 ? SnapshotChunk.FIRST : from, rows.end());
     }
   }
 
   private enum Phase {
-    /** The next chunk is requested as soon as there is a slot and room for it. */
+    /** The next chunk is requested as soon as there is a slot. */
     READY,
     REQUESTED,
     /** The leader has refused, and the transfer starts over when the timer fires. */
-    REFUSED,
-    /** All chunks have arrived. */
-    RECEIVED
+    REFUSED
   }
 
-  private final int range;
+  private final StagedSnapshot staged;
   private final Peers peers;
   private final NodeClock clock;
   private final RaftTransfers transfers;
@@ -75,7 +67,7 @@ final class SnapshotReceiver {
   private final LongConsumer startTimer;
   private final TransferSlots.Slot slot;
   private final Permit permit;
-  private final Deque<ReceivedChunk> unwritten = new ArrayDeque<>();
+  private @Nullable ReceivedChunk part; // null while no installation is running
   private @Nullable NodeId leader; // null while no transfer is running
   private Phase phase = Phase.READY;
   private @Nullable Position at; // last entry in the snapshot; null before the first chunk
@@ -93,13 +85,13 @@ final class SnapshotReceiver {
    *     replacing any earlier timer
    */
   SnapshotReceiver(
-      int range,
+      StagedSnapshot staged,
       Peers peers,
       NodeClock clock,
       RaftTransfers transfers,
       ActorRef<RaftReplica.Command> replica,
       LongConsumer startTimer) {
-    this.range = range;
+    this.staged = staged;
     this.peers = peers;
     this.clock = clock;
     this.transfers = transfers;
@@ -109,13 +101,26 @@ final class SnapshotReceiver {
     permit = transfers.memory().newPermit();
   }
 
+  /** Continues an installation that a restart has interrupted, or deletes leftover chunks. */
+  void recover(HardState stored, Position tableAt) {
+    Position complete = stored.table() == HardState.Table.COPYING ? staged.completeAt() : null;
+    // After a rollback, release 1.1.0 ignores the chunks, so the table may have overtaken them.
+    if (complete != null
+        && complete.compareTo(tableAt) >= 0
+        && complete.epoch() <= stored.epoch()) {
+      load(new byte[0]);
+    } else {
+      staged.delete();
+    }
+  }
+
   /**
    * Starts to fetch a snapshot from a leader, and abandons a transfer from any other node. A
    * transfer from the same node continues: its chunks may have delayed the leader's messages for so
-   * long that this replica had to find the leader again.
+   * long that this replica had to find the leader again. An installation always continues.
    */
   void begin(NodeId source) {
-    if (!source.equals(leader)) {
+    if (part == null && !source.equals(leader)) {
       end();
       leader = source;
       resume();
@@ -130,15 +135,12 @@ final class SnapshotReceiver {
     end();
     from = new byte[] {0, 'S', -1}; // This chunk follows all rows, so it replaces none.
     List<Row> rows = List.of(new Row(Layout.REBUILD, new byte[0]));
-    add(new ReceivedChunk(position, from, new SnapshotChunk(position, rows, new byte[0])));
+    part = new ReceivedChunk(from, new SnapshotChunk(position, rows, new byte[0]));
   }
 
   /** Requests the next chunk if that is possible now. */
   void resume() {
-    if (leader != null
-        && phase == Phase.READY
-        && unwritten.size() < MAX_UNWRITTEN_CHUNKS
-        && slot.acquire()) {
+    if (leader != null && phase == Phase.READY && slot.acquire()) {
       request(leader);
     }
   }
@@ -151,6 +153,7 @@ final class SnapshotReceiver {
     }
     phase = Phase.REQUESTED;
     int millis = REPEAT_MILLIS << Math.min(silentRequests, MAX_REPEAT_DOUBLINGS);
+    int range = staged.rows().table().range();
     int maxBytes = transfers.chunksFrom(source).bytes();
     peers.ask(source, new StrongMessage.FetchObjects(requestId, range, from, maxBytes), millis);
     startTimer.accept(millis);
@@ -159,16 +162,18 @@ final class SnapshotReceiver {
   /**
    * Handles a response to a chunk request. After a refusal, or a chunk of a different snapshot, the
    * transfer starts over.
+   *
+   * @return the first chunk to install if this response has completed the snapshot, or null
    */
-  void take(PeerMessage.PeerResponse reply) {
+  @Nullable ReceivedChunk take(PeerMessage.PeerResponse reply) {
     NodeId source = leader;
     if (source == null || reply.id() != requestId) {
-      return; // a duplicate, or the response to an abandoned transfer
+      return null; // a duplicate, or the response to an abandoned transfer
     }
     silentRequests = 0;
     if (reply instanceof PeerMessage.InProgress) {
       startTimer.accept(REPEAT_MILLIS);
-      return;
+      return null;
     }
     closeRequest();
     if (reply instanceof StrongMessage.ObjectsPage page) {
@@ -176,24 +181,30 @@ final class SnapshotReceiver {
       if (at == null || at.equals(rows.at())) {
         long millis = TimeUnit.NANOSECONDS.toMillis(clock.nanos() - requestedNanos);
         transfers.chunksFrom(source).completed(page.part().length, millis);
-        add(new ReceivedChunk(rows.at(), from, rows));
-        return;
+        staged.put(from, page.part());
+        at = rows.at();
+        from = rows.next();
+        phase = Phase.READY;
+        if (from.length == 0) {
+          leader = null;
+          load(from);
+        }
+        resume();
+        return part;
       }
     }
     end();
     leader = source;
     phase = Phase.REFUSED;
     startTimer.accept(RESTART_MILLIS);
+    return null;
   }
 
   /** The slots and the size of chunks bound this memory, so a chunk is never refused. */
-  private void add(ReceivedChunk chunk) {
-    permit.forceGrow(chunk.rows().heapBytes());
-    unwritten.add(chunk);
-    at = chunk.at();
-    from = chunk.rows().next();
-    phase = chunk.isLast() ? Phase.RECEIVED : Phase.READY;
-    resume();
+  private void load(byte[] start) {
+    part = new ReceivedChunk(start, Objects.requireNonNull(staged.get(start)));
+    permit.shrinkTo(0);
+    permit.forceGrow(part.rows().heapBytes());
   }
 
   void onTimeout() {
@@ -208,37 +219,16 @@ final class SnapshotReceiver {
 
   /** Returns the next chunk to write, or null. */
   @Nullable ReceivedChunk part() {
-    return unwritten.peek();
+    return part;
   }
 
-  /**
-   * Returns whether the snapshot transfer was abandoned while its last chunk was being written.
-   * Writing that chunk has replaced the stored Raft log anyway, so the log in memory no longer
-   * matches the table.
-   *
-   * @param written the chunk that was just written, or null
-   */
-  boolean hasGivenUpLast(@Nullable ReceivedChunk written) {
-    return written != null && written != part() && written.isLast();
-  }
-
-  /**
-   * Continues the transfer after a chunk has been written to the table.
-   *
-   * @return whether the snapshot is complete; false if the chunk belongs to an abandoned transfer
-   */
-  boolean isCompleteWith(ReceivedChunk written) {
-    if (written != part()) {
-      return false;
-    }
+  /** Continues after {@link #part} has been written to the table. */
+  void onInstalled(ReceivedChunk written) {
     if (written.isLast()) {
       end();
-      return true;
+    } else {
+      load(written.rows().next());
     }
-    unwritten.remove();
-    permit.shrinkTo(permit.bytes() - written.rows().heapBytes());
-    resume();
-    return false;
   }
 
   private void closeRequest() {
@@ -246,11 +236,19 @@ final class SnapshotReceiver {
     requestId = 0;
   }
 
-  /** Abandons the transfer, if there is one. */
+  /** Abandons the transfer or installation, if there is one, and deletes its chunks. */
   void end() {
+    if (leader != null || part != null) {
+      close();
+      staged.delete();
+    }
+  }
+
+  /** Stops all work, but keeps the chunks for {@link #recover}. */
+  void close() {
     closeRequest();
     slot.release();
-    unwritten.clear();
+    part = null;
     permit.shrinkTo(0);
     leader = null;
     phase = Phase.READY;

@@ -196,7 +196,7 @@ final class SnapshotSender {
   }
 
   /**
-   * Follows the progress of a follower that has installed its snapshot.
+   * Follows the progress of a follower that has received its snapshot.
    *
    * @param applied index of the last entry that this replica has applied
    */
@@ -205,7 +205,7 @@ final class SnapshotSender {
     if (transfer == null || !transfer.isLastSent) {
       return;
     }
-    if (body instanceof Message.AppendRejected) {
+    if (body == Message.Signal.COPYING || body instanceof Message.AppendRejected) {
       transfer.heardMillis = nowMillis;
     } else if (body instanceof Message.Appended appended
         && appended.index() >= transfer.neededAfter) {

@@ -1,6 +1,9 @@
 package aitta.server.strong.table;
 
+import aitta.core.codec.MalformedException;
+import aitta.core.raft.HardState;
 import aitta.core.strong.BucketSize;
+import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
 import java.util.Collection;
@@ -21,8 +24,9 @@ public final class RaftSizes {
    *
    * @param seqNr the table's last event at the previous call
    * @param changes the number of consecutive calls that have found the table changed
+   * @param copies 2 while the table also holds the chunks of the snapshot that it installs
    */
-  private record Measured(long seqNr, long changes, BucketSize size) {}
+  private record Measured(long seqNr, long changes, BucketSize size, int copies) {}
 
   private final RaftTables tables;
   private volatile Map<TableId, Measured> last = Map.of();
@@ -50,7 +54,7 @@ public final class RaftSizes {
           known == null || hasStopped || changes % BUSY_PERIOD == 1
               ? tables.size(List.of(range))
               : known.size();
-      next.put(table, new Measured(seqNr, changes, size));
+      next.put(table, new Measured(seqNr, changes, size, isCopying(table) ? 2 : 1));
       keys += size.keys();
       bytes += size.bytes();
       expiring += size.expiring();
@@ -59,10 +63,19 @@ public final class RaftSizes {
     return new BucketSize(keys, bytes, expiring);
   }
 
+  private boolean isCopying(TableId table) {
+    try {
+      return new RaftTable(table, tables.store()).hardState().table() == HardState.Table.COPYING;
+    } catch (StorageException | MalformedException e) {
+      return false; // The status report must not fail.
+    }
+  }
+
   /** Returns the live bytes of each table at the last call of {@link #measure}. */
   public Map<TableId, Long> liveBytes() {
     Map<TableId, Long> sizes = new HashMap<>();
-    last.forEach((table, measured) -> sizes.put(table, measured.size().bytes()));
+    last.forEach(
+        (table, measured) -> sizes.put(table, measured.copies() * measured.size().bytes()));
     return sizes;
   }
 }

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>{@code e} and an 8-byte index: one log entry; see {@link RaftFormat}
  *   <li>{@code G} and an 8-byte index: an entry that is detached from a damaged log
+ *   <li>{@code I} and the row at which it starts: a chunk of a snapshot that is not installed yet
  *   <li>{@code h}: the {@link HardState}, with term and vote
  *   <li>{@code l}: the sequence number of the last data loss that the hard state reflects; see
  *       {@link LostRaftLogs}

@@ -20,6 +20,7 @@ import aitta.core.ring.RingMember;
 import aitta.core.strong.row.EntryEffects;
 import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.Rows.Row;
+import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.eventual.replica.TestSystem;
 import aitta.server.persistence.state.StateStore;
 import aitta.server.persistence.state.StoreDamage;
@@ -46,6 +47,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -358,6 +360,70 @@ class DamagedRangeTest {
     List.of(A, C).forEach(this::start);
     acceptLoss(A);
     assertNothingIsLost();
+  }
+
+  @Test
+  void survivorThatHasReceivedHalfOfASnapshotServesItsOldState() {
+    leaveABehindTheLog();
+    AtomicBoolean isHalfway = new AtomicBoolean();
+    for (RaftReplicaUnderTest replica : replicas.values()) {
+      replica.drops =
+          request -> {
+            if (request instanceof StrongMessage.FetchObjects fetch
+                && Arrays.compareUnsigned(fetch.from(), row("key2").from()) > 0) {
+              isHalfway.set(true);
+            }
+            return isHalfway.get();
+          };
+    }
+    start(A);
+    await().untilTrue(isHalfway);
+    members.owners().forEach(this::stop);
+
+    continueWithOnlyA();
+    assertNothingIsLost();
+  }
+
+  @Test
+  void survivorThatHasInstalledHalfOfASnapshotServesTheNewState() {
+    leaveABehindTheLog();
+    List.of(B, C).forEach(this::stop);
+    Position at = State.of(store(B).mark(TABLE).orElseThrow()).at();
+    StagedSnapshot staged = new StagedSnapshot(repair(A));
+    try (RowScan scan = SnapshotChunk.scan(store(B), TABLE)) {
+      byte[] from = {};
+      do {
+        SnapshotChunk chunk = SnapshotChunk.read(scan, at, from, 200_000);
+        staged.put(from, chunk.encode());
+        from = chunk.next();
+      } while (from.length > 0);
+    }
+    new RaftTableWriter(store(A), TABLE).install(new byte[0], staged.get(new byte[0]));
+
+    continueWithOnlyA();
+    assertThat(run("DBSIZE")).isEqualTo(":43\r\n");
+    assertThat(run("GET", "oats")).contains("newer");
+  }
+
+  private void leaveABehindTheLog() {
+    begin(A, B, C);
+    stop(A);
+    replicas.values().forEach(replica -> replica.reach(Set.of(B, C)));
+    for (int i = 0; i < 40; i++) {
+      run("SET", "key" + i, value(i).repeat(4));
+    }
+    run("SET", "oats", "newer");
+    await()
+        .until(
+            () ->
+                new String(store(B).get(TABLE, row("oats").from()), ISO_8859_1).contains("newer"));
+  }
+
+  private void continueWithOnlyA() {
+    members = new Members(2, List.of(A), List.of(A, B, C), Set.of(B, C));
+    start(A);
+    await().until(() -> new StagedSnapshot(repair(A)).get(new byte[0]) == null);
+    acceptLoss(A);
   }
 
   private void begin(NodeId... owners) {

@@ -52,6 +52,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -93,6 +94,9 @@ public final class RaftReplicaUnderTest {
 
   /** False imitates release 1.1.0. */
   volatile boolean knowsFetchRows = true;
+
+  /** Selects the peer requests that this replica never receives. */
+  volatile Predicate<PeerMessage.PeerRequest> drops = request -> false;
 
   /** The supervisor. Stopping it stops the replica. */
   public final ActorRef<RaftSupervisor.Command> actor;
@@ -266,7 +270,7 @@ public final class RaftReplicaUnderTest {
       ActorRef<PeerMessage.PeerResponse> replyTo) {
     if (request instanceof StrongMessage.FetchRows && !knowsFetchRows) {
       replyTo.tell(new PeerMessage.Refused(request.id(), PeerMessage.Reason.NOT_UNDERSTOOD, ""));
-    } else {
+    } else if (!drops.test(request)) {
       router.answer(from, request, deadlineNanos, replyTo);
     }
   }

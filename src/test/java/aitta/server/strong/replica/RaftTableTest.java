@@ -264,6 +264,11 @@ class RaftTableTest {
       execute(store, TABLE, 3, objects -> enqueue(objects, 3));
       assertThat(sizes.measure(ranges).bytes()).as("while the table is busy").isEqualTo(after);
       assertThat(sizes.measure(ranges).bytes()).as("once it has stopped").isGreaterThan(after);
+
+      HardState copying = HardState.fresh().table(HardState.Table.COPYING);
+      new LogRepair(TABLE, store).write(List.of(RaftTable.putHardState(copying)));
+      long objects = sizes.measure(ranges).bytes();
+      assertThat(sizes.liveBytes()).as("with staged chunks").containsEntry(TABLE, 2 * objects);
     }
   }
 

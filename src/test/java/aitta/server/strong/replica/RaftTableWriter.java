@@ -1,5 +1,6 @@
 package aitta.server.strong.replica;
 
+import aitta.core.raft.HardState;
 import aitta.core.raft.LogOutline;
 import aitta.core.raft.PersistentState;
 import aitta.core.raft.Position;
@@ -11,6 +12,7 @@ import aitta.server.strong.replica.RaftReplica.EventBatch;
 import aitta.server.strong.replica.RaftReplica.State;
 import aitta.server.strong.table.RaftTable;
 import aitta.server.strong.table.SnapshotChunk;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -61,8 +63,9 @@ public final class RaftTableWriter {
   }
 
   boolean install(byte[] from, SnapshotChunk chunk, long committed) {
-    SnapshotReceiver.ReceivedChunk part =
-        new SnapshotReceiver.ReceivedChunk(chunk.at(), from, chunk);
+    SnapshotReceiver.ReceivedChunk part = new SnapshotReceiver.ReceivedChunk(from, chunk);
+    HardState copying = read().state().table(HardState.Table.COPYING);
+    write(new Write(1, copying, read().log().base(), state().last(), List.of()), state().applied());
     replay(events.next(state(), committed, part, Map.of()));
     return events.written().part() == part;
   }

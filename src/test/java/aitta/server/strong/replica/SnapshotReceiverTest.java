@@ -3,6 +3,7 @@ package aitta.server.strong.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.core.model.NodeId;
+import aitta.core.raft.HardState;
 import aitta.core.raft.Position;
 import aitta.core.strong.row.Rows.Row;
 import aitta.core.version.ClientContext;
@@ -10,14 +11,24 @@ import aitta.server.cluster.peer.Peers;
 import aitta.server.cluster.peer.message.PeerMessage;
 import aitta.server.cluster.peer.message.StrongMessage;
 import aitta.server.cluster.peer.message.StrongMessage.FetchObjects;
+import aitta.server.persistence.state.StateSettings;
+import aitta.server.persistence.state.StateStore;
+import aitta.server.persistence.state.table.RowScan;
+import aitta.server.persistence.state.table.TableId;
 import aitta.server.strong.table.SnapshotChunk;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.memory.Account;
 import aitta.testing.DirectRef;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SnapshotReceiverTest {
   private static final NodeId LEADER = new NodeId("leader");
@@ -34,12 +45,35 @@ class SnapshotReceiverTest {
           (from, request, deadline, reply) -> {},
           (to, envelope) -> requests.add((FetchObjects) envelope.message()),
           DirectRef::of);
-  private final List<SnapshotReceiver> ranges = List.of(receiver(0), receiver(1), receiver(2));
-  private final SnapshotReceiver first = ranges.get(0);
+  private StateStore store;
+  private List<SnapshotReceiver> ranges;
+  private SnapshotReceiver first;
+
+  @BeforeEach
+  void open(@TempDir Path directory) {
+    store = StateStore.open(directory, StateSettings.defaults());
+    ranges = List.of(receiver(0), receiver(1), receiver(2));
+    first = ranges.get(0);
+  }
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  private boolean hasRows() {
+    try (RowScan scan = store.scan(TableId.log(0), new byte[0], null)) {
+      return scan.next();
+    }
+  }
+
+  private static byte[] row(int number) {
+    return new byte[] {0, 'S', (byte) number};
+  }
 
   private SnapshotReceiver receiver(int range) {
     return new SnapshotReceiver(
-        range,
+        new StagedSnapshot(new LogRepair(TableId.log(range), store)),
         peers,
         clock,
         transfers,
@@ -63,21 +97,46 @@ class SnapshotReceiverTest {
       first.onTimeout();
     }
     first.take(chunk(requests.get(0), AT));
-    assertThat(first.isCompleteWith(first.part())).isTrue();
+    first.onInstalled(first.part());
+    assertThat(hasRows()).isFalse();
     assertThat(memory.used()).isZero();
     assertThat(peers.openCount()).isZero();
   }
 
   @Test
-  void nextChunkTravelsWhileThePreviousOneIsWrittenButNoThirdOne() {
+  void installationBeginsAfterTheLastChunkAndOutlastsItsLeader() {
     first.begin(LEADER);
-    first.take(chunk(lastRequest(), AT, (byte) 2));
-    first.take(chunk(lastRequest(), AT, (byte) 3));
-    assertThat(lastRequest().from()).containsExactly(2);
-    assertThat(memory.used()).isGreaterThan(200);
+    first.take(chunk(lastRequest(), AT, row(2)));
+    assertThat(first.part()).isNull();
+    first.take(chunk(lastRequest(), AT));
+    assertThat(first.part().from()).isEmpty();
+    assertThat(memory.used()).isGreaterThan(100);
 
-    assertThat(first.isCompleteWith(first.part())).isFalse();
-    assertThat(lastRequest().from()).containsExactly(3);
+    first.begin(new NodeId("other"));
+    first.onInstalled(first.part());
+    assertThat(first.part().from()).isEqualTo(row(2));
+    assertThat(requests).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "true, COPYING, 3, true",
+    "false, COPYING, 3, false",
+    "true, WHOLE, 3, false",
+    "true, COPYING, 8, false"
+  })
+  void restartContinuesAnInstallationAndDeletesAllOtherChunks(
+      boolean isComplete, HardState.Table table, long applied, boolean continues) {
+    first.begin(LEADER);
+    first.take(chunk(lastRequest(), AT, row(2)));
+    first.take(chunk(lastRequest(), AT, isComplete ? new byte[0] : row(3)));
+    first.close();
+
+    SnapshotReceiver restarted = receiver(0);
+    Position tableAt = new Position(1, 1, applied);
+    restarted.recover(new HardState(1, 1, null, tableAt, table, HardState.Loss.NONE), tableAt);
+    assertThat(restarted.part() != null).isEqualTo(continues);
+    assertThat(hasRows()).isEqualTo(continues);
   }
 
   @Test
@@ -97,19 +156,19 @@ class SnapshotReceiverTest {
   @Test
   void transferContinuesWhenTheSameLeaderIsFoundAgain() {
     first.begin(LEADER);
-    first.take(chunk(lastRequest(), AT, (byte) 2));
+    first.take(chunk(lastRequest(), AT, row(2)));
     first.begin(LEADER);
-    assertThat(lastRequest().from()).containsExactly(2);
+    assertThat(lastRequest().from()).isEqualTo(row(2));
 
     first.begin(new NodeId("other"));
     assertThat(lastRequest().from()).isEmpty();
-    assertThat(first.part()).isNull();
+    assertThat(hasRows()).isFalse();
   }
 
   @Test
   void chunkOfAnotherSnapshotMakesTheTransferStartOver() {
     first.begin(LEADER);
-    first.take(chunk(lastRequest(), AT, (byte) 2));
+    first.take(chunk(lastRequest(), AT, row(2)));
     first.take(chunk(lastRequest(), new Position(1, 1, 8)));
     assertThat(first.part()).isNull();
     first.onTimeout();
