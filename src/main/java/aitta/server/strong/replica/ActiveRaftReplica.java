@@ -363,21 +363,16 @@ final class ActiveRaftReplica {
   }
 
   private void send(List<Effects.OutgoingMessage> messages) {
+    StrongMessage.RaftPayload payload = null;
     Message last = null;
-    byte[] encoded = null;
     for (Effects.OutgoingMessage outgoing : messages) {
       loader.sent(outgoing.to(), outgoing.message());
       // encode once if several followers get the same message
-      if (!outgoing.message().equals(last)) {
+      if (payload == null || !outgoing.message().equals(last)) {
         last = outgoing.message();
-        encoded = RaftFormat.encode(last);
+        payload = new StrongMessage.RaftPayload(0, range, RaftFormat.encode(last));
       }
-      setup
-          .peers()
-          .ask(
-              outgoing.to(),
-              new StrongMessage.RaftPayload(0, range, Objects.requireNonNull(encoded)),
-              0);
+      setup.peers().ask(outgoing.to(), payload, 0);
     }
   }
 

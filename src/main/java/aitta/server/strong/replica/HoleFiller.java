@@ -66,6 +66,7 @@ final class HoleFiller {
   private final TableId table;
   private final RaftSetup setup;
   private final RowStore store;
+  private final Peers peers;
   private final RaftTable rows;
   private final LogRepair repair;
   private final RaftProtocol raft;
@@ -100,6 +101,7 @@ final class HoleFiller {
     this.replica = replica;
     this.startTimer = startTimer;
     store = setup.store();
+    peers = setup.peers();
     rows = new RaftTable(table, store);
     repair = new LogRepair(table, store);
     slot = setup.transfers().snapshots().newSlot(() -> replica.tell(RaftReplica.Resume.INSTANCE));
@@ -139,13 +141,11 @@ final class HoleFiller {
     if (wanted == null) {
       return null;
     } else if (response.id() == snapshotRequestId) {
-      setup
-          .peers()
-          .ask(
-              from,
-              new StrongMessage.FetchObjects(
-                  requestId, table.range(), wanted.from(), setup.transfers().minBatchBytes()),
-              0);
+      peers.ask(
+          from,
+          new StrongMessage.FetchObjects(
+              requestId, table.range(), wanted.from(), setup.transfers().minBatchBytes()),
+          0);
     } else if (response.id() != requestId) {
       return null;
     } else if (response instanceof StrongMessage.RowsPage page) {
@@ -155,12 +155,10 @@ final class HoleFiller {
     } else if (response instanceof PeerMessage.Refused refused
         && refused.reason() == PeerMessage.Reason.NOT_UNDERSTOOD) {
       // Release 1.1.0 serves any rows of a snapshot, once its first chunk has been requested.
-      setup
-          .peers()
-          .ask(
-              from,
-              new StrongMessage.FetchObjects(snapshotRequestId, table.range(), new byte[0], 1),
-              0);
+      peers.ask(
+          from,
+          new StrongMessage.FetchObjects(snapshotRequestId, table.range(), new byte[0], 1),
+          0);
     }
     Page page = pages.get(from);
     return page != null && page.isComplete() ? page.chunk().at() : null;
@@ -233,7 +231,6 @@ final class HoleFiller {
     if (span == null) {
       continueAt(SnapshotChunk.FIRST, RETRY_MILLIS);
     } else if (wanted != null || slot.acquire()) {
-      Peers peers = setup.peers();
       requestId = wanted != null ? requestId : peers.open(replica, RaftReplica.RowsReceived::new);
       peers.close(snapshotRequestId);
       snapshotRequestId = peers.open(replica, RaftReplica.RowsReceived::new);
@@ -365,8 +362,8 @@ final class HoleFiller {
   /** Abandons the current request. */
   void close() {
     slot.release();
-    setup.peers().close(requestId);
-    setup.peers().close(snapshotRequestId);
+    peers.close(requestId);
+    peers.close(snapshotRequestId);
     pages.clear();
     wanted = null;
     rounds = 0;

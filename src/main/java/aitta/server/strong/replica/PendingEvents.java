@@ -216,7 +216,8 @@ final class PendingEvents {
 
   private List<byte[]> nextToDiscard() {
     try (RowScan scan = SnapshotChunk.scan(store, table)) {
-      SnapshotChunk chunk = SnapshotChunk.read(scan, Position.START, new byte[0]);
+      SnapshotChunk chunk =
+          SnapshotChunk.read(scan, Position.START, new byte[0], SnapshotChunk.DEFAULT_BYTES);
       isDiscarding = chunk.next().length > 0;
       return chunk.rows().stream().map(row -> row.name()).toList();
     }

@@ -4,7 +4,6 @@ import aitta.core.codec.MalformedException;
 import aitta.core.model.Key;
 import aitta.core.raft.HardState;
 import aitta.core.strong.BucketSize;
-import aitta.core.strong.RangeListing;
 import aitta.core.strong.SavedObjects;
 import aitta.core.strong.row.Layout;
 import aitta.core.strong.row.LogTime;
@@ -13,7 +12,6 @@ import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.StorageException;
 import aitta.server.persistence.state.table.TableId;
-import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Map;
 import java.util.function.IntFunction;
@@ -92,14 +90,11 @@ public record RaftTables(
    * skipped.
    */
   public BucketSize size(Collection<Integer> ranges) {
-    byte[] from = RangeListing.SIZES.getBytes(StandardCharsets.ISO_8859_1);
-    byte[] to = from.clone();
-    to[to.length - 1]++;
     long keys = 0;
     long bytes = 0;
     long expiring = 0;
     for (int range : ranges) {
-      try (RowScan scan = store.scan(of(range), from, to)) {
+      try (RowScan scan = store.scan(of(range), Layout.SIZES, Layout.prefixEnd(Layout.SIZES))) {
         while (scan.next()) {
           BucketSize bucket = BucketSize.decode(scan.value());
           keys += bucket.keys();

@@ -49,15 +49,10 @@ public record SnapshotChunk(Position at, List<Row> rows, byte[] next) {
   }
 
   /**
-   * Reads one chunk from a scan.
+   * Reads one chunk, which exceeds {@code maxBytes} only if it has a single row.
    *
    * @param from the row at which to start; empty for the first chunk
    */
-  public static SnapshotChunk read(RowScan scan, Position at, byte[] from) {
-    return read(scan, at, from, DEFAULT_BYTES);
-  }
-
-  /** Reads one chunk, which exceeds {@code maxBytes} only if it has a single row. */
   public static SnapshotChunk read(RowScan scan, Position at, byte[] from, int maxBytes) {
     List<Row> rows = new ArrayList<>();
     long bytes = 0;

@@ -1,11 +1,19 @@
 package aitta.server.strong.table;
 
+import aitta.core.feed.FeedPosition;
 import aitta.core.raft.Position;
+import aitta.core.strong.BucketSize;
+import aitta.core.strong.ChangeIndex;
 import aitta.core.strong.SavedObjects;
+import aitta.core.strong.row.Layout;
+import aitta.core.strong.row.Rows;
+import aitta.core.strong.row.Rows.Row;
+import aitta.core.strong.row.Scan;
 import aitta.server.cluster.engine.ChangedRows;
 import aitta.server.cluster.engine.LiveReplica;
 import aitta.server.cluster.engine.SavedPosition;
 import aitta.server.cluster.peer.message.RangeMessage.DeadKey;
+import aitta.server.persistence.state.table.RowScan;
 import aitta.server.persistence.state.table.RowStore;
 import aitta.server.persistence.state.table.TableId;
 import aitta.server.persistence.state.table.TableMark;
@@ -13,14 +21,17 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Gives continuous backups access to the strong-bucket objects of one range on a running node. */
-public final class StrongLiveReplica implements LiveReplica {
+/**
+ * Gives continuous backups access to the strong-bucket objects of one range on a running node. It
+ * is a point-in-time view that does not involve the replica's actor. Not thread-safe.
+ */
+public final class StrongLiveReplica implements LiveReplica, Rows {
   private final SavedPosition position;
-  private final TableObjects objects;
+  private final RowScan scan;
 
-  private StrongLiveReplica(SavedPosition savedPosition, TableObjects objects) {
+  private StrongLiveReplica(SavedPosition savedPosition, RowScan scan) {
     this.position = savedPosition;
-    this.objects = objects;
+    this.scan = scan;
   }
 
   /**
@@ -34,11 +45,13 @@ public final class StrongLiveReplica implements LiveReplica {
       RowStore store, TableId table, TableMark mark, @Nullable SavedPosition saved) {
     int part = SavedPosition.part(table.range(), true);
     long era = new RaftTable(table, store).positionOf(RaftTable.appliedAt(mark)).era();
-    SavedPosition now =
-        new SavedPosition(part, table.taken(), era, TableObjects.next(mark), 0, false);
-    return now.equals(saved) || !TableObjects.isWhole(store, table)
+    long next = FeedPosition.firstNumberAfter(RaftTable.appliedAt(mark));
+    SavedPosition now = new SavedPosition(part, table.taken(), era, next, 0, false);
+    return now.equals(saved)
+            || !new RaftTables(store, range -> table).isWhole(table.range())
+            || store.get(table, Layout.REBUILD) != null
         ? null
-        : new StrongLiveReplica(now, new TableObjects(store, table));
+        : new StrongLiveReplica(now, store.scan(table, new byte[0], null));
   }
 
   @Override
@@ -55,12 +68,16 @@ public final class StrongLiveReplica implements LiveReplica {
   public @Nullable Iterable<byte[]> changedSince(SavedPosition saved) {
     if (!Position.continues(position.start(), saved.start())
         || saved.next() > position.next()
-        || !objects.hasChangesSince(saved.next())) {
+        || !ChangeIndex.isCompleteSince(this, saved.next())) {
       return null;
     }
+    long count = 0;
+    for (Row size : Scan.of(this, Layout.SIZES)) {
+      count += BucketSize.decode(size.value()).keys();
+    }
     return ChangedRows.of(
-        names -> objects.changedSince(saved.next(), key -> names.accept(StrongRowNames.of(key))),
-        objects.count());
+        names -> ChangeIndex.since(this, saved.next(), key -> names.accept(StrongRowNames.of(key))),
+        count);
   }
 
   @Override
@@ -68,16 +85,31 @@ public final class StrongLiveReplica implements LiveReplica {
     SavedObjects.Visitor<IOException> byRow =
         (key, siblings) -> visitor.visit(StrongRowNames.of(key), siblings);
     if (names == null) {
-      objects.visitAll(byRow);
+      SavedObjects.visitAllForJoin(this, byRow);
       return;
     }
     for (byte[] name : names) {
-      objects.visit(StrongRowNames.keyOf(name), byRow);
+      SavedObjects.visitForJoin(this, StrongRowNames.keyOf(name), byRow);
     }
   }
 
   @Override
+  public byte @Nullable [] get(byte[] row) {
+    return scan.seekFirst(row, Layout.next(row)) ? scan.value() : null;
+  }
+
+  @Override
+  public @Nullable Row first(byte[] from, byte[] to) {
+    return scan.seekFirst(from, to) ? new Row(scan.row(), scan.value()) : null;
+  }
+
+  @Override
+  public @Nullable Row last(byte[] from, byte[] to) {
+    return scan.seekLast(from, to) ? new Row(scan.row(), scan.value()) : null;
+  }
+
+  @Override
   public void close() {
-    objects.close();
+    scan.close();
   }
 }

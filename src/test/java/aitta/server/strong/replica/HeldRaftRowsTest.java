@@ -26,7 +26,7 @@ import aitta.server.strong.table.RaftTables;
 import aitta.server.strong.table.SavedRaftLog;
 import aitta.server.strong.table.SnapshotChunk;
 import aitta.server.strong.table.StoredRows;
-import aitta.server.strong.table.TableObjects;
+import aitta.server.strong.table.StrongLiveReplica;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -186,7 +186,7 @@ class HeldRaftRowsTest {
     try (RowScan scan = SnapshotChunk.scan(store, TABLE)) {
       for (byte[] from = new byte[0]; parts == 0 || from.length > 0; parts++) {
         write(20);
-        SnapshotChunk part = SnapshotChunk.read(scan, at, from);
+        SnapshotChunk part = SnapshotChunk.read(scan, at, from, SnapshotChunk.DEFAULT_BYTES);
         receiver.install(from, part);
         from = part.next();
       }
@@ -232,9 +232,10 @@ class HeldRaftRowsTest {
     writeUntilSomeAreHeld();
     Map<Key, Integer> expected = objects(store);
     Map<Key, Integer> found = new HashMap<>();
-    try (TableObjects objects = new TableObjects(store, TABLE)) {
+    try (StrongLiveReplica objects =
+        StrongLiveReplica.open(store, TABLE, store.mark(TABLE).orElseThrow(), null)) {
       write(40);
-      objects.visitAll(into(found));
+      SavedObjects.visitAllForJoin(objects, into(found));
     }
     assertThat(found).isEqualTo(expected);
   }

@@ -172,7 +172,8 @@ class RaftTableTest {
       try (RowScan scan = SnapshotChunk.scan(store, leader)) {
         byte[] from = {};
         do {
-          SnapshotChunk chunk = SnapshotChunk.read(scan, new Position(1, 1, 2), from);
+          SnapshotChunk chunk =
+              SnapshotChunk.read(scan, new Position(1, 1, 2), from, SnapshotChunk.DEFAULT_BYTES);
           assertThat(follower.install(from, SnapshotChunk.decode(chunk.encode()))).isTrue();
           from = chunk.next();
         } while (from.length > 0);
