@@ -341,18 +341,15 @@ public final class RestoreCommand extends ClientSubcommand {
         new Restorer(client, backup, selection, merge, warning -> printNotice("aitta: " + warning));
     restorer.properties(client.cluster().status().replicas());
     int first = fromRange == null ? 0 : fromRange;
-    int[] next = {first};
-    try {
-      restorer.run(
-          first,
-          (range, keys) -> {
-            next[0] = range + 1;
-            bar.update(keys, next[0] - first, backup.ranges() - first);
-          });
-    } catch (AittaException | IOException e) {
-      bar.endLine();
-      printNotice("aitta: " + incomplete(e, restorer.written(), next[0]));
-      throw e;
+    for (int range = first; range < backup.ranges(); range++) {
+      try {
+        restorer.run(range);
+      } catch (AittaException | IOException e) {
+        bar.endLine();
+        printNotice("aitta: " + incomplete(e, restorer.written(), range));
+        throw e;
+      }
+      bar.update(restorer.keys(), range + 1 - first, backup.ranges() - first);
     }
     bar.end(restorer.keys());
     Map<String, Object> document = new LinkedHashMap<>();

@@ -2,7 +2,7 @@ package aitta.cli.transfer;
 
 import aitta.api.ProblemType;
 import aitta.api.text.KeyText;
-import aitta.client.AsyncAittaClient;
+import aitta.client.AittaClient;
 import aitta.client.BatchOperation;
 import aitta.client.BatchResult;
 import aitta.client.ReadResult;
@@ -12,9 +12,6 @@ import aitta.core.model.FieldNames;
 import aitta.core.model.Key;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 
 /** Reads many keys with as few requests as possible. */
 final class BulkReader {
@@ -24,30 +21,23 @@ final class BulkReader {
    * Reads the keys in one batch and returns the results in order. If the values are too large for
    * one response, the keys are read individually.
    *
-   * @return a stage that fails with a {@link TransferException} if one key fails, or with an {@link
-   *     AittaException} if a whole request fails
+   * @throws TransferException if one key fails
+   * @throws AittaException if a whole request fails
    */
-  static CompletionStage<List<ReadResult>> read(AsyncAittaClient client, List<Key> keys) {
-    if (keys.size() == 1) {
-      return one(client, keys.get(0)).thenApply(List::of);
+  static List<ReadResult> read(AittaClient client, List<Key> keys) {
+    if (keys.size() > 1) {
+      try {
+        List<BatchResult> results = client.batch(keys.stream().map(BatchOperation::get).toList());
+        if (results.stream().noneMatch(BulkReader::isTooLarge)) {
+          return results(keys, results);
+        }
+      } catch (RefusedException e) {
+        if (!isTooLarge(e)) {
+          throw e;
+        }
+      }
     }
-    List<BatchOperation> gets = keys.stream().map(BatchOperation::get).toList();
-    return client
-        .batch(gets)
-        .handle(
-            (results, failure) -> {
-              boolean isTooLarge =
-                  failure == null
-                      ? results.stream().anyMatch(BulkReader::isTooLarge)
-                      : isTooLarge(failure);
-              if (failure == null && !isTooLarge) {
-                return CompletableFuture.completedFuture(results(keys, results));
-              }
-              return isTooLarge
-                  ? oneByOne(client, keys)
-                  : CompletableFuture.<List<ReadResult>>failedFuture(failure);
-            })
-        .thenCompose(next -> next);
+    return keys.stream().map(key -> one(client, key)).toList();
   }
 
   /**
@@ -59,11 +49,9 @@ final class BulkReader {
     return key.isPart() && (!key.partKind().isField() || FieldNames.isLong(key.part()));
   }
 
-  private static CompletionStage<ReadResult> one(AsyncAittaClient client, Key key) {
+  private static ReadResult one(AittaClient client, Key key) {
     return needsBatch(key)
-        ? client
-            .batch(List.of(BatchOperation.get(key)))
-            .thenApply(results -> results(List.of(key), results).get(0))
+        ? results(List.of(key), client.batch(List.of(BatchOperation.get(key)))).get(0)
         : client.get(key);
   }
 
@@ -83,27 +71,7 @@ final class BulkReader {
     return result instanceof BatchResult.Failed failed && isTooLarge(failed.problem());
   }
 
-  private static boolean isTooLarge(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    return cause instanceof RefusedException refused
-        && refused.type().orElse(null) == ProblemType.VALUE_TOO_LARGE;
-  }
-
-  private static CompletableFuture<List<ReadResult>> oneByOne(
-      AsyncAittaClient client, List<Key> keys) {
-    CompletableFuture<List<ReadResult>> all =
-        CompletableFuture.completedFuture(new ArrayList<>(keys.size()));
-    for (Key key : keys) {
-      all =
-          all.thenCompose(
-              found ->
-                  one(client, key)
-                      .thenApply(
-                          result -> {
-                            found.add(result);
-                            return found;
-                          }));
-    }
-    return all;
+  private static boolean isTooLarge(RefusedException refused) {
+    return refused.type().orElse(null) == ProblemType.VALUE_TOO_LARGE;
   }
 }

@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import org.apache.commons.io.function.IOConsumer;
 
 /**
  * Verifies an import or export by comparing the items in a file with the values stored in the
@@ -41,49 +41,31 @@ public final class Comparison {
     return List.copyOf(shown);
   }
 
-  /** Compares all remaining items from {@code reader} with the cluster. */
-  public void run(ItemReader reader, Importer.ProgressListener watcher) throws IOException {
-    OrderedPipeline<List<Item>> inFlight =
-        new OrderedPipeline<>(Exporter.MAX_BATCHES_IN_FLIGHT, watcher::done);
-    List<Item> group = new ArrayList<>();
-    long size = 0;
+  /** Compares all remaining items from {@code reader} with the cluster, and reports each batch. */
+  void run(ItemReader reader, IOConsumer<List<Item>> watcher) throws IOException {
+    OrderedPipeline<Item, List<Item>> batches =
+        new OrderedPipeline<>(items -> OrderedPipeline.inBackground(() -> of(items)), watcher);
     for (Item item = reader.read(); item != null; item = reader.read()) {
-      if (group.size() == Exporter.MAX_BATCH_KEYS
-          || size + item.size() > Exporter.MAX_BATCH_BYTES) {
-        inFlight.add(of(group));
-        group = new ArrayList<>();
-        size = 0;
-      }
-      group.add(item);
-      size += item.size();
+      batches.add(item, item.size());
     }
-    if (!group.isEmpty()) {
-      inFlight.add(of(group));
-    }
-    inFlight.drain();
+    batches.finish();
   }
 
-  /**
-   * Compares a batch of items and records the differences. The returned stage completes with the
-   * same items.
-   */
-  CompletionStage<List<Item>> of(List<Item> items) {
+  /** Compares a batch of items, records the differences, and returns the same items. */
+  List<Item> of(List<Item> items) {
     List<Key> keys = items.stream().map(item -> item.in(bucket)).toList();
     Instant now = Instant.now();
-    return BulkReader.read(client.async(), keys)
-        .thenApply(
-            results -> {
-              for (int i = 0; i < results.size(); i++) {
-                compare(items.get(i), results.get(i), now);
-              }
-              return items;
-            });
+    List<ReadResult> results = BulkReader.read(client, keys);
+    for (int i = 0; i < results.size(); i++) {
+      compare(items.get(i), results.get(i), now);
+    }
+    return items;
   }
 
   private synchronized void compare(Item item, ReadResult found, Instant now) {
     Set<Value> expected =
         item.versions().stream()
-            .filter(version -> version.expires() == null || version.expires().isAfter(now))
+            .filter(version -> version.isAlive(now))
             .map(Item.Version::value)
             .map(value -> normalize(item, value))
             .collect(Collectors.toSet());

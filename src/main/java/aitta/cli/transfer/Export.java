@@ -4,7 +4,14 @@ import aitta.api.BucketSizePage.BucketSize;
 import aitta.api.text.KeyText;
 import aitta.cli.output.ProgressBar;
 import aitta.client.AittaClient;
+import aitta.client.Field;
+import aitta.client.FieldOptions;
+import aitta.client.ListOptions;
+import aitta.client.ListOptions.Include;
+import aitta.client.ListedKey;
+import aitta.client.ReadResult;
 import aitta.client.error.AittaException;
+import aitta.core.model.Key;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -14,7 +21,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import org.apache.commons.io.function.IOConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +36,18 @@ public final class Export {
   private static final long CHECKPOINT_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
   private static final int BUFFER = 64 * 1024;
 
+  /**
+   * The assumed size in bytes of the first page of a map or set. An estimate is needed because key
+   * listings report a size only for plain values.
+   */
+  private static final long FIELDS_BYTES = 64 << 10;
+
+  /**
+   * The keys of one batch and their read results. Keys that were deleted after they were listed are
+   * included, so that the checkpoint advances past them.
+   */
+  private record Fetched(List<Key> keys, List<ReadResult> results) {}
+
   private final AittaClient client;
   private final String bucket;
   private final Format format;
@@ -32,15 +55,12 @@ public final class Export {
   private final ProgressBar bar;
   private @Nullable String cluster;
   private @Nullable Checkpoint done;
-  private long expected; // The estimated number of keys, or 0 if unknown.
-  private long before; // The number of items that earlier runs exported.
   private long items;
   private long lastCheckpointNanos =
       // The initial value lies in the past, so that the first batch writes a checkpoint
       // immediately.
       System.nanoTime() - CHECKPOINT_INTERVAL_NANOS;
 
-  /** Creates an export. */
   public Export(
       AittaClient client, String bucket, Format format, byte @Nullable [] prefix, ProgressBar bar) {
     this.client = client;
@@ -57,8 +77,7 @@ public final class Export {
   /** Exports to a stream without closing it. */
   public void to(OutputStream out) throws IOException {
     ItemWriter writer = format.writer(out);
-    Exporter exporter = new Exporter(client, bucket, (count, last) -> showProgress(count));
-    run(exporter, null, writer);
+    run(null, writer, last -> {});
     writer.finish();
   }
 
@@ -98,18 +117,13 @@ public final class Export {
         OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER)) {
       channel.truncate(length).position(length);
       ItemWriter writer = format.writer(out);
-      Exporter exporter =
-          new Exporter(
-              client,
-              bucket,
-              (count, last) -> recordProgress(checkpointFile, channel, count, last));
-      exporter.startAt(done.items());
+      items = done.items();
       if (earlier != null) {
         bar.resumeAt(done.items());
       }
-      before = done.items();
       try {
-        run(exporter, done.last() == null ? null : KeyText.decode(done.last()), writer);
+        byte[] after = done.last() == null ? null : KeyText.decode(done.last());
+        run(after, writer, last -> recordProgress(checkpointFile, channel, last));
       } catch (IOException | RuntimeException e) {
         channel.force(true);
         done.write(checkpointFile);
@@ -122,19 +136,13 @@ public final class Export {
     return null;
   }
 
-  private void showProgress(long count) {
-    items = count;
-    bar.update(count, count - before, expected - before);
-  }
-
   /**
-   * Reports progress and, at most once a second, writes a checkpoint. The file is fsynced first, so
-   * a checkpoint never counts items that are not on disk.
+   * Notes the progress and, at most once a second, writes a checkpoint. The file is fsynced first,
+   * so a checkpoint never counts items that are not on disk.
    */
-  private void recordProgress(Path checkpointFile, FileChannel channel, long count, String last)
+  private void recordProgress(Path checkpointFile, FileChannel channel, String last)
       throws IOException {
-    showProgress(count);
-    done = checkpoint(count, channel.position(), last);
+    done = checkpoint(items, channel.position(), last);
     if (System.nanoTime() - lastCheckpointNanos >= CHECKPOINT_INTERVAL_NANOS) {
       channel.force(true);
       done.write(checkpointFile);
@@ -142,19 +150,75 @@ public final class Export {
     }
   }
 
-  private void run(Exporter exporter, byte @Nullable [] after, ItemWriter writer)
+  /**
+   * Exports the keys in byte order, with all their versions, fields and metadata.
+   *
+   * @param after the key after which to start, or null to start at the first key
+   * @param written receives the percent-encoded last key of each batch that has been written
+   */
+  private void run(byte @Nullable [] after, ItemWriter writer, IOConsumer<String> written)
       throws IOException {
-    expected = expected();
-    try {
-      exporter.run(prefix, after, writer);
+    long expected = expected();
+    long before = items;
+    OrderedPipeline<Key, Fetched> batches =
+        new OrderedPipeline<>(
+            this::fetch,
+            fetched -> {
+              write(fetched, writer);
+              bar.update(items, items - before, expected - before);
+              written.accept(KeyText.encode(fetched.keys().get(fetched.keys().size() - 1).name()));
+            });
+    ListOptions options = ListOptions.DEFAULT.prefix(prefix).after(after).include(Include.META);
+    try (Stream<ListedKey> keys = client.buckets().keys(bucket, options)) {
+      for (Iterator<ListedKey> listed = keys.iterator(); listed.hasNext(); ) {
+        ListedKey next = listed.next();
+        batches.add(next.key(), next.size() == null ? FIELDS_BYTES : next.size());
+      }
+      batches.finish();
     } catch (IOException | RuntimeException e) {
       bar.endLine();
       throw e;
     }
-    items = exporter.items();
     bar.end(items);
   }
 
+  private CompletionStage<Fetched> fetch(List<Key> keys) {
+    return OrderedPipeline.inBackground(() -> new Fetched(keys, BulkReader.read(client, keys)));
+  }
+
+  private void write(Fetched fetched, ItemWriter writer) throws IOException {
+    for (int i = 0; i < fetched.keys().size(); i++) {
+      if (fetched.results().get(i) instanceof ReadResult.Fields first) {
+        write(fetched.keys().get(i), first, writer);
+        continue;
+      }
+      Item item = Item.of(fetched.keys().get(i).name(), fetched.results().get(i));
+      if (item != null) { // Null means that the key was deleted after it was listed.
+        writer.write(item);
+        items++;
+      }
+    }
+    writer.flush();
+  }
+
+  /** Writes all fields of a map or set, holding one page of fields in memory at a time. */
+  private void write(Key object, ReadResult.@Nullable Fields first, ItemWriter writer)
+      throws IOException {
+    for (ReadResult.Fields page = first; page != null; page = next(object, page)) {
+      for (Field field : page.fields()) {
+        writer.write(Item.of(field, page.expires()));
+        items++;
+      }
+    }
+  }
+
+  private ReadResult.@Nullable Fields next(Key object, ReadResult.Fields page) {
+    return page.next() == null
+        ? null
+        : client.page(object, FieldOptions.of(page.kind()).after(page));
+  }
+
+  /** Returns the estimated number of keys, or 0 if it is unknown. */
   private long expected() {
     try (Stream<BucketSize> sizes = client.buckets().sizes(bucket)) {
       return sizes

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.zip.CRC32;
 import java.util.zip.Checksum;
 import org.apache.commons.compress.compressors.gzip.GzipCompressorInputStream;
+import org.apache.commons.io.function.IOConsumer;
 import org.apache.commons.io.input.BoundedInputStream;
 import org.jspecify.annotations.Nullable;
 
@@ -103,13 +104,12 @@ public final class Import {
 
   /** Compares a file with the cluster without writing. */
   public void compare(@Nullable Path file, InputStream stdin) throws IOException {
-    processInput(
-        file,
-        stdin,
-        (reader, watcher) -> {
-          comparison.run(reader, watcher);
-          return null;
-        });
+    try (BoundedInputStream in = open(file, stdin)) {
+      comparison.run(reader(in), progress(file, in));
+      bar.end(items);
+    } finally {
+      bar.endLine();
+    }
   }
 
   /**
@@ -130,36 +130,28 @@ public final class Import {
     }
     Checkpoint earlier =
         found == null || isMissing(Objects.requireNonNull(found.last())) ? null : found;
-    String refusal =
-        processInput(
-            file,
-            stdin,
-            (reader, watcher) -> {
-              Importer importer =
-                  new Importer(
-                      client,
-                      bucket,
-                      format,
-                      verifies ? comparison : null,
-                      skipped,
-                      finished -> {
-                        watcher.done(finished);
-                        write(checkpointFile, finished);
-                      });
-              if (earlier != null && !skipImportedItems(earlier, reader, importer, watcher)) {
-                return "the input has changed since "
-                    + checkpointFile
-                    + " was written; --restart starts over";
-              }
-              importer.run(reader);
-              expired = importer.expired();
-              shortened = importer.shortened();
-              return null;
-            });
-    if (checkpointFile != null && refusal == null) {
+    try (BoundedInputStream in = open(file, stdin)) {
+      ItemReader reader = reader(in);
+      IOConsumer<List<Item>> progress = progress(file, in);
+      IOConsumer<List<Item>> watcher = progress.andThen(batch -> write(checkpointFile, batch));
+      Importer importer =
+          new Importer(client, bucket, format, verifies ? comparison : null, skipped, watcher);
+      if (earlier != null && !skipImportedItems(earlier, reader, importer, progress)) {
+        return "the input has changed since "
+            + checkpointFile
+            + " was written; --restart starts over";
+      }
+      importer.run(reader);
+      expired = importer.expired();
+      shortened = importer.shortened();
+      bar.end(items);
+    } finally {
+      bar.endLine();
+    }
+    if (checkpointFile != null) {
       Files.deleteIfExists(checkpointFile);
     }
-    return refusal;
+    return null;
   }
 
   /**
@@ -177,7 +169,7 @@ public final class Import {
    * @return whether the count and checksum of the skipped items match the checkpoint
    */
   private boolean skipImportedItems(
-      Checkpoint earlier, ItemReader reader, Importer importer, Importer.ProgressListener watcher)
+      Checkpoint earlier, ItemReader reader, Importer importer, IOConsumer<List<Item>> watcher)
       throws IOException {
     bar.resumeAt(earlier.items());
     long[] left = {earlier.items()};
@@ -193,41 +185,34 @@ public final class Import {
       comparison.run(before, watcher);
     } else {
       for (Item item = before.read(); item != null; item = before.read()) {
-        watcher.done(List.of(item));
+        watcher.accept(List.of(item));
       }
     }
     return items == earlier.items() && sum.getValue() == earlier.position();
   }
 
-  private interface Work {
-    /** Processes all items. Returns null on success, or the reason why processing did not start. */
-    @Nullable String run(ItemReader reader, Importer.ProgressListener watcher) throws IOException;
+  private static BoundedInputStream open(@Nullable Path file, InputStream stdin)
+      throws IOException {
+    InputStream in = file == null ? stdin : Files.newInputStream(file);
+    return BoundedInputStream.builder().setInputStream(in).get();
   }
 
-  private @Nullable String processInput(@Nullable Path file, InputStream stdin, Work work)
+  private ItemReader reader(InputStream in) throws IOException {
+    return format.reader(
+        decompressed(in), skipped, () -> client.buckets().properties(bucket).isStrong());
+  }
+
+  /**
+   * Returns a listener that counts finished items, and shows how much of the input has been read.
+   */
+  private IOConsumer<List<Item>> progress(@Nullable Path file, BoundedInputStream in)
       throws IOException {
     long total = file == null ? 0 : Files.size(file);
-    try (BoundedInputStream in =
-        BoundedInputStream.builder()
-            .setInputStream(file == null ? stdin : Files.newInputStream(file))
-            .get()) {
-      String refusal =
-          work.run(
-              format.reader(
-                  decompressed(in), skipped, () -> client.buckets().properties(bucket).isStrong()),
-              finished -> {
-                items += finished.size();
-                finished.forEach(item -> item.addTo(sum));
-                bar.update(items, in.getCount(), total);
-              });
-      if (refusal == null) {
-        bar.end(items);
-      }
-      return refusal;
-    } catch (IOException | RuntimeException e) {
-      bar.endLine();
-      throw e;
-    }
+    return finished -> {
+      items += finished.size();
+      finished.forEach(item -> item.addTo(sum));
+      bar.update(items, in.getCount(), total);
+    };
   }
 
   /** Decompresses the stream if it starts with the gzip magic number. */

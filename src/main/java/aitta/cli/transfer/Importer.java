@@ -14,15 +14,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.commons.io.function.IOConsumer;
+import org.apache.commons.io.function.Uncheck;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,22 +29,10 @@ import org.jspecify.annotations.Nullable;
  * imported.
  */
 public final class Importer {
-  /**
-   * A progress listener that is called after each batch has been acknowledged and, if requested,
-   * verified.
-   */
-  public interface ProgressListener {
-    /**
-     * Reports progress.
-     *
-     * @param finished the items of the batch, in input order
-     */
-    void done(List<Item> finished) throws IOException;
-  }
 
   private static final int MAX_ATTEMPTS = 3;
   private static final int MAX_TRACKED_KEYS =
-      2 * Exporter.MAX_BATCHES_IN_FLIGHT * Exporter.MAX_BATCH_KEYS;
+      2 * OrderedPipeline.MAX_BATCHES_IN_FLIGHT * OrderedPipeline.MAX_BATCH_KEYS;
 
   /**
    * The maximum number of objects that {@link SeenObjects} remembers. This many objects take about
@@ -60,13 +46,14 @@ public final class Importer {
   private final String bucket;
   private final @Nullable Comparison comparison;
   private final SkippedRecords skipped;
-  private final OrderedPipeline<List<Item>> inFlight;
+  private final OrderedPipeline<Item, List<Item>> batches;
   private final SeenObjects begun;
   // The objects that a batch in flight is deleting before it writes their first field. Later fields
   // of these objects must wait for that batch.
   private final Set<Key> clearing = new HashSet<>();
   private final AtomicLong recordsWritten = new AtomicLong();
-  private Group group = new Group();
+  // The items of the unsent batch that are the first field of their object.
+  private final List<Item> firstFields = new ArrayList<>();
   private long expired;
   private long shortened;
 
@@ -75,6 +62,7 @@ public final class Importer {
    *
    * @param format the format of the input
    * @param comparison verifies the written items by reading them back; null to skip verification
+   * @param watcher receives each batch, in input order, once it is acknowledged and verified
    */
   public Importer(
       AittaClient client,
@@ -82,13 +70,13 @@ public final class Importer {
       Format format,
       @Nullable Comparison comparison,
       SkippedRecords skipped,
-      ProgressListener watcher) {
+      IOConsumer<List<Item>> watcher) {
     this.begun = new SeenObjects(MAX_TRACKED_OBJECTS, format.isTable());
     this.client = client;
     this.bucket = bucket;
     this.comparison = comparison;
     this.skipped = skipped;
-    this.inFlight = new OrderedPipeline<>(Exporter.MAX_BATCHES_IN_FLIGHT, watcher::done);
+    this.batches = new OrderedPipeline<>(this::start, watcher);
   }
 
   /** Returns the number of items that were skipped because they had already expired. */
@@ -121,26 +109,25 @@ public final class Importer {
       }
       boolean begins = begun.isFirstField(key);
       boolean isDuplicate = keys.contains(key) || begins && keys.contains(key.object());
-      if (group.isFull(item) || isDuplicate || item.versions().size() > 1) {
-        send();
+      if (!batches.fits(item.size()) || isDuplicate || item.versions().size() > 1) {
+        batches.send();
       }
       if (isDuplicate || clearing.contains(key.object()) || keys.size() > MAX_TRACKED_KEYS) {
-        inFlight.drain(); // Wait, so that writes to the same key take effect in input order.
+        batches.drain(); // Wait, so that writes to the same key take effect in input order.
         clearing.clear();
         keys.clear();
-        group.items.forEach(waiting -> trackKey(waiting.in(bucket), keys));
+        batches.unsent().forEach(waiting -> trackKey(waiting.in(bucket), keys));
       }
       trackKey(key, keys);
       if (begins) {
-        group.begun.put(key.object(), item);
+        firstFields.add(item);
       }
-      group.add(item);
+      batches.add(item, item.size());
       if (item.versions().size() > 1) {
-        send();
+        batches.send();
       }
     }
-    send();
-    inFlight.drain();
+    batches.finish();
   }
 
   /**
@@ -151,8 +138,7 @@ public final class Importer {
    * value of the key, and its batch would also write later items.
    */
   private void requireStrongBucket(Item firstField) throws IOException {
-    send();
-    inFlight.drain();
+    batches.finish();
     try {
       // An eventual bucket rejects a read of any field, so the name is arbitrary. The item's own
       // key is not used, because it may name a list element, which has no URL.
@@ -165,102 +151,70 @@ public final class Importer {
     }
   }
 
-  private void send() throws IOException {
-    if (!group.items.isEmpty()) {
-      clearing.addAll(group.begun.keySet());
-      inFlight.add(write(group));
-      group = new Group();
-    }
-  }
-
   private static void trackKey(Key key, Set<Key> keys) {
     keys.add(key);
     keys.add(key.object());
   }
 
-  /** A batch of items that are written together. An item with siblings always has its own batch. */
-  private static final class Group {
-    private final List<Item> items = new ArrayList<>();
-
-    /** The objects whose first field is in this batch, each mapped to that field. */
-    private final Map<Key, Item> begun = new HashMap<>();
-
-    private long size;
-
-    boolean isFull(Item next) {
-      return items.size() == Exporter.MAX_BATCH_KEYS
-          || size + next.size() > Exporter.MAX_BATCH_BYTES;
-    }
-
-    void add(Item item) {
-      items.add(item);
-      size += item.size();
-    }
-  }
-
-  private CompletionStage<List<Item>> write(Group group) {
+  /** Starts to write a batch. An item with siblings is always alone in its batch. */
+  private CompletionStage<List<Item>> start(List<Item> items) {
     Instant now = Instant.now();
-    List<Item> items = group.items;
-    List<Item> alive =
-        items.stream()
-            .filter(item -> item.versions().stream().anyMatch(version -> isAlive(version, now)))
-            .toList();
+    List<Item> alive = alive(items, now);
     expired += items.size() - alive.size();
     shortened += alive.stream().filter(item -> exceedsMaxTtl(item, now)).count();
-    boolean needsOwnRequest =
-        items.get(0).versions().size() > 1 || group.size > Exporter.MAX_BATCH_BYTES;
-    if (needsOwnRequest && !alive.isEmpty() && !BulkReader.needsBatch(items.get(0).in(bucket))) {
-      // Use a single request, because a large value may not fit into a batch once it is
-      // base64-encoded.
-      return deleteReplacedObjects(group, now)
-          .thenCompose(done -> writeIndividually(items.get(0), 1))
-          .thenCompose(this::countAndCompare)
-          .thenApply(done -> items);
-    }
-    List<BatchOperation> puts = alive.stream().map(item -> put(item, now)).toList();
-    return deleteReplacedObjects(group, now)
-        .thenCompose(done -> client.async().batch(puts))
-        .thenCompose(
-            results -> {
-              List<Item> written = new ArrayList<>();
-              for (int i = 0; i < results.size(); i++) {
-                if (results.get(i) instanceof BatchResult.Failed failed) {
-                  skipOrFail(alive.get(i), failed.problem());
-                } else {
-                  written.add(alive.get(i));
-                }
-              }
-              return countAndCompare(written);
-            })
-        .thenApply(done -> items);
+    List<Item> replacing = alive(firstFields, now);
+    firstFields.forEach(field -> clearing.add(field.in(bucket).object()));
+    firstFields.clear();
+    return OrderedPipeline.inBackground(
+        () -> {
+          deleteObjectsOf(replacing);
+          List<Item> written =
+              alive.size() == 1 && needsOwnRequest(alive.get(0))
+                  ? writeIndividually(alive.get(0), 1)
+                  : writeTogether(alive, now);
+          recordsWritten.addAndGet(written.size());
+          if (comparison != null) {
+            comparison.of(written);
+          }
+          return items;
+        });
   }
 
-  /**
-   * Deletes the existing objects whose first field is in the batch, so that the imported fields
-   * replace them.
-   */
-  private CompletionStage<?> deleteReplacedObjects(Group group, Instant now) {
-    List<BatchOperation> deletes = new ArrayList<>();
-    group.begun.forEach(
-        (key, first) -> {
-          if (isAlive(first.versions().get(0), now)) {
-            deletes.add(BatchOperation.delete(key));
-          }
-        });
-    if (deletes.isEmpty()) {
-      return CompletableFuture.completedFuture(null);
+  private static List<Item> alive(List<Item> items, Instant now) {
+    return items.stream()
+        .filter(item -> item.versions().stream().anyMatch(version -> version.isAlive(now)))
+        .toList();
+  }
+
+  /** Siblings are written serially, and a large value may not fit into a batch as base64. */
+  private boolean needsOwnRequest(Item item) {
+    return (item.versions().size() > 1 || item.size() > OrderedPipeline.MAX_BATCH_BYTES)
+        && !BulkReader.needsBatch(item.in(bucket));
+  }
+
+  /** Writes items with one request, and returns those that were not skipped. */
+  private List<Item> writeTogether(List<Item> items, Instant now) {
+    List<BatchResult> results = client.batch(items.stream().map(item -> put(item, now)).toList());
+    List<Item> written = new ArrayList<>();
+    for (int i = 0; i < results.size(); i++) {
+      if (results.get(i) instanceof BatchResult.Failed failed) {
+        skipOrFail(items.get(i), failed.problem());
+      } else {
+        written.add(items.get(i));
+      }
     }
-    return client
-        .async()
-        .batch(deletes)
-        .thenAccept(
-            results -> {
-              for (int i = 0; i < results.size(); i++) {
-                if (results.get(i) instanceof BatchResult.Failed failed) {
-                  throw new TransferException(deletes.get(i).key().encodedName(), failed.problem());
-                }
-              }
-            });
+    return written;
+  }
+
+  /** Deletes the existing objects of these fields, so that the imported fields replace them. */
+  private void deleteObjectsOf(List<Item> fields) {
+    List<Key> objects = fields.stream().map(field -> field.in(bucket).object()).toList();
+    List<BatchResult> results = client.batch(objects.stream().map(BatchOperation::delete).toList());
+    for (int i = 0; i < results.size(); i++) {
+      if (results.get(i) instanceof BatchResult.Failed failed) {
+        throw new TransferException(objects.get(i).encodedName(), failed.problem());
+      }
+    }
   }
 
   /**
@@ -283,11 +237,7 @@ public final class Importer {
     if (!isInvalidItem || !skipped.isSkippingEnabled()) {
       throw new TransferException(item.name(), problem);
     }
-    try {
-      skipped.save(item);
-    } catch (IOException e) {
-      throw new CompletionException(e);
-    }
+    Uncheck.run(() -> skipped.save(item));
   }
 
   /**
@@ -299,48 +249,27 @@ public final class Importer {
    *
    * @return a list with the item, or an empty list if the item was skipped
    */
-  private CompletionStage<List<Item>> writeIndividually(Item item, int round) {
-    Key key = item.in(bucket);
+  private List<Item> writeIndividually(Item item, int round) {
     Instant now = Instant.now();
-    CompletionStage<?> stage = CompletableFuture.completedFuture(null);
-    WriteOptions basis = WriteOptions.DEFAULT;
-    for (Item.Version version : item.versions()) {
-      if (!isAlive(version, now)) {
-        continue;
+    try {
+      WriteOptions basis = WriteOptions.DEFAULT;
+      for (Item.Version version : item.versions()) {
+        if (version.isAlive(now)) {
+          client.put(item.in(bucket), version.value(), basis.ttl(left(version, now)));
+          basis = WriteOptions.DEFAULT.beside();
+        }
       }
-      WriteOptions options = basis.ttl(left(version, now));
-      stage = stage.thenCompose(before -> client.async().put(key, version.value(), options));
-      basis = WriteOptions.DEFAULT.beside();
+      return List.of(item);
+    } catch (AittaException e) {
+      if (e.mayHaveTakenEffect() && round < MAX_ATTEMPTS) {
+        return writeIndividually(item, round + 1);
+      }
+      if (!(e instanceof RefusedException refused)) {
+        throw e;
+      }
+      skipOrFail(item, refused);
+      return List.of();
     }
-    return stage
-        .handle(
-            (written, failure) -> {
-              Throwable cause = failure == null ? null : failure.getCause();
-              boolean mayBeApplied =
-                  cause instanceof AittaException known && known.mayHaveTakenEffect();
-              if (mayBeApplied && round < MAX_ATTEMPTS) {
-                return writeIndividually(item, round + 1);
-              }
-              if (cause instanceof RefusedException refused) {
-                skipOrFail(item, refused);
-                return CompletableFuture.completedFuture(List.<Item>of());
-              }
-              return failure == null
-                  ? CompletableFuture.completedFuture(List.of(item))
-                  : CompletableFuture.<List<Item>>failedFuture(failure);
-            })
-        .thenCompose(next -> next);
-  }
-
-  private CompletionStage<List<Item>> countAndCompare(List<Item> written) {
-    recordsWritten.addAndGet(written.size());
-    return comparison == null || written.isEmpty()
-        ? CompletableFuture.completedFuture(written)
-        : comparison.of(written);
-  }
-
-  private static boolean isAlive(Item.Version version, Instant now) {
-    return version.expires() == null || version.expires().isAfter(now);
   }
 
   private static boolean exceedsMaxTtl(Item item, Instant now) {

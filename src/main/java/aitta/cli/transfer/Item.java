@@ -69,6 +69,10 @@ public record Item(byte[] key, @Nullable PartKind kind, byte[] field, List<Versi
       return new Version(value, expires);
     }
 
+    boolean isAlive(Instant now) {
+      return expires == null || expires.isAfter(now);
+    }
+
     boolean isNumber() {
       return value.contentType().equals(NUMBER)
           && value.contentEncoding() == null

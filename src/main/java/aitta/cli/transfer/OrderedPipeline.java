@@ -1,58 +1,101 @@
 package aitta.cli.transfer;
 
+import aitta.client.transport.CompletionStages;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
-import java.util.concurrent.CompletionException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.commons.io.function.IOConsumer;
 
 /**
- * Keeps a bounded number of asynchronous tasks in flight and handles their results in submission
- * order.
+ * Groups items into batches, keeps a bounded number of batches in flight, and handles their results
+ * in order. Both functions run on the calling thread.
  */
-final class OrderedPipeline<T> {
+final class OrderedPipeline<T, R> {
+  static final int MAX_BATCHES_IN_FLIGHT = 4;
+  static final int MAX_BATCH_KEYS = 200;
+  static final long MAX_BATCH_BYTES = 2 * 1024 * 1024;
 
-  private final int maxInFlight;
-  private final IOConsumer<T> use;
-  private final Deque<CompletionStage<T>> inFlight = new ArrayDeque<>();
+  private final int maxItems;
+  private final long maxBytes;
+  private final Function<List<T>, CompletionStage<R>> start;
+  private final IOConsumer<R> use;
+  private final Deque<CompletionStage<R>> inFlight = new ArrayDeque<>();
+  private List<T> batch = new ArrayList<>();
+  private long batchBytes;
 
-  OrderedPipeline(int maxInFlight, IOConsumer<T> use) {
-    this.maxInFlight = maxInFlight;
+  OrderedPipeline(Function<List<T>, CompletionStage<R>> start, IOConsumer<R> use) {
+    this(MAX_BATCH_KEYS, MAX_BATCH_BYTES, start, use);
+  }
+
+  OrderedPipeline(
+      int maxItems, long maxBytes, Function<List<T>, CompletionStage<R>> start, IOConsumer<R> use) {
+    this.maxItems = maxItems;
+    this.maxBytes = maxBytes;
+    this.start = start;
     this.use = use;
   }
 
-  /**
-   * Adds a task. If the in-flight limit is reached, blocks until the oldest task completes and
-   * handles its result.
-   */
-  void add(CompletionStage<T> stage) throws IOException {
-    inFlight.add(stage);
-    while (inFlight.size() >= maxInFlight) {
+  /** Runs the blocking requests of a batch on a new thread. */
+  static <R> CompletionStage<R> inBackground(Supplier<R> requests) {
+    return CompletableFuture.supplyAsync(requests, task -> new Thread(task, "batch").start());
+  }
+
+  /** Adds an item of the given size. An item above the size limit gets a batch of its own. */
+  void add(T item, long bytes) throws IOException {
+    if (!fits(bytes)) {
+      send();
+    }
+    batch.add(item);
+    batchBytes += bytes;
+  }
+
+  boolean fits(long bytes) {
+    return batch.size() < maxItems && batchBytes + bytes <= maxBytes;
+  }
+
+  List<T> unsent() {
+    return List.copyOf(batch);
+  }
+
+  /** Starts the current batch, unless it is empty, and waits until another may be started. */
+  void send() throws IOException {
+    if (!batch.isEmpty()) {
+      inFlight.add(start.apply(batch));
+      batch = new ArrayList<>();
+      batchBytes = 0;
+    }
+    if (inFlight.size() == MAX_BATCHES_IN_FLIGHT) {
       handleOldest();
     }
   }
 
+  /** Waits for the batches in flight. */
   void drain() throws IOException {
     while (!inFlight.isEmpty()) {
       handleOldest();
     }
   }
 
+  /** Waits until all items that were added have been handled. */
+  void finish() throws IOException {
+    send();
+    drain();
+  }
+
   private void handleOldest() throws IOException {
-    T result;
     try {
-      // No timeout is needed, because every task completes by the client's deadline.
-      result = inFlight.poll().toCompletableFuture().join();
-    } catch (CompletionException e) {
-      if (e.getCause() instanceof RuntimeException cause) {
-        throw cause;
-      }
-      if (e.getCause() instanceof IOException cause) {
-        throw cause;
-      }
-      throw e;
+      // No timeout is needed, because every request completes by the client's deadline.
+      use.accept(CompletionStages.await(inFlight.remove()));
+    } catch (UncheckedIOException e) {
+      throw Objects.requireNonNull(e.getCause());
     }
-    use.accept(result);
   }
 }

@@ -26,26 +26,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Restores a backup by sending it to a cluster range by range. Not thread-safe. */
 public final class Restorer {
-  private static final int MAX_BATCHES_IN_FLIGHT = 4;
   private static final int MAX_BATCH_ENTRIES = 500;
   private static final int MAX_BATCH_BYTES = 1 << 20;
-
-  /** A progress listener that is called after each range has been restored. */
-  public interface ProgressListener {
-    /**
-     * Reports progress.
-     *
-     * @param range the range that has just been restored
-     * @param keys the number of live keys sent so far
-     */
-    void done(int range, long keys);
-  }
 
   /** The response to a batch, with the number of live keys that the batch contained. */
   private record Acknowledged(long keys, RestoreReport report) {}
@@ -56,8 +45,8 @@ public final class Restorer {
   private final boolean merge;
   private final List<byte[]> secrets;
   private final Consumer<String> warnings;
-  private List<RestoreBatch.Entry> group = new ArrayList<>();
-  private long groupBytes;
+  private final OrderedPipeline<RestoreBatch.Entry, Acknowledged> batches =
+      new OrderedPipeline<>(MAX_BATCH_ENTRIES, MAX_BATCH_BYTES, this::send, this::count);
   private @Nullable Key
       lastReplaced; // The fields of an object are consecutive, but can span batches.
   private final long nowMillis = System.currentTimeMillis();
@@ -218,21 +207,14 @@ public final class Restorer {
   }
 
   /**
-   * Restores all key ranges, starting with {@code fromRange}. After a failure, the restore can
-   * resume after the last range that was reported to {@code watcher}.
+   * Restores one key range completely. Ranges must be restored in ascending order.
    *
    * @throws AittaException if the cluster rejects a batch, or if a field, list or stream would have
    *     to be restored into an eventual bucket
    */
-  public void run(int fromRange, ProgressListener watcher) throws IOException {
-    OrderedPipeline<Acknowledged> inFlight =
-        new OrderedPipeline<>(MAX_BATCHES_IN_FLIGHT, this::count);
-    for (int range = fromRange; range < backup.ranges(); range++) {
-      backup.visit(range, warnings, entry -> add(entry, inFlight));
-      send(inFlight);
-      inFlight.drain();
-      watcher.done(range, keys);
-    }
+  public void run(int range) throws IOException {
+    backup.visit(range, warnings, this::add);
+    batches.finish();
   }
 
   private void count(Acknowledged batch) {
@@ -240,8 +222,7 @@ public final class Restorer {
     covered += batch.report().covered();
   }
 
-  private void add(RestoreBatch.Entry saved, OrderedPipeline<Acknowledged> inFlight)
-      throws IOException {
+  private void add(RestoreBatch.Entry saved) throws IOException {
     Key key = selection.target(saved.key());
     if (key == null) {
       return;
@@ -249,38 +230,26 @@ public final class Restorer {
     if (key.isPart() && eventualTargets.contains(key.bucket())) {
       // An eventual bucket cannot store fields, list elements or stream entries. Fail here, because
       // the node would reject the whole batch only after the existing object had been deleted.
-      send(inFlight);
-      inFlight.drain();
+      batches.finish();
       throw needsStrongBucket(key.bucket());
     }
     RestoreBatch.Entry entry = new RestoreBatch.Entry(key, saved.siblings());
-    int size = entry.sizeBound();
-    if (group.size() == MAX_BATCH_ENTRIES
-        || !group.isEmpty() && groupBytes + size > MAX_BATCH_BYTES) {
-      send(inFlight);
-    }
-    group.add(entry);
+    batches.add(entry, entry.sizeBound());
     if (entry.siblings().hasLive(nowMillis)) {
       buckets.add(entry.key().bucket());
       keys++;
       bytes += entry.siblings().valueBytes();
     }
-    groupBytes += size;
   }
 
-  private void send(OrderedPipeline<Acknowledged> inFlight) throws IOException {
-    if (!group.isEmpty()) {
-      deleteReplacedObjects();
-      long live = group.stream().filter(entry -> entry.siblings().hasLive(nowMillis)).count();
-      byte[] piece = new RestoreBatch(secrets, group).encode();
-      inFlight.add(
-          client
-              .cluster()
-              .restore(piece, merge)
-              .thenApply(report -> new Acknowledged(live, report)));
-      group = new ArrayList<>();
-      groupBytes = 0;
-    }
+  private CompletionStage<Acknowledged> send(List<RestoreBatch.Entry> group) {
+    deleteReplacedObjects(group);
+    long live = group.stream().filter(entry -> entry.siblings().hasLive(nowMillis)).count();
+    byte[] piece = new RestoreBatch(secrets, group).encode();
+    return client
+        .cluster()
+        .restore(piece, merge)
+        .thenApply(report -> new Acknowledged(live, report));
   }
 
   /**
@@ -288,7 +257,7 @@ public final class Restorer {
    * type remains. Without a merge, only an interrupted restore can have left an object, which
    * matters only for the indexes of a list.
    */
-  private void deleteReplacedObjects() {
+  private void deleteReplacedObjects(List<RestoreBatch.Entry> group) {
     List<BatchOperation> deletes = new ArrayList<>();
     for (RestoreBatch.Entry entry : group) {
       Key key = entry.key();

@@ -5,7 +5,6 @@ import aitta.client.Value;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import java.io.BufferedInputStream;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -200,44 +199,32 @@ final class TarReader implements ItemReader {
    * Counts the zero bytes at the end of the stream. A complete tar archive ends with two 512-byte
    * records of zeros, but the tar library does not check for them.
    */
-  private static final class Tail extends FilterInputStream {
+  private static final class Tail extends InputStream {
     private static final int EMPTY_RECORDS = 2 * 512;
 
+    private final InputStream in;
     private long zeros;
 
     Tail(InputStream in) {
-      super(in);
+      this.in = in;
     }
 
     @Override
     public int read() throws IOException {
-      int b = super.read();
+      int b = in.read();
       zeros = b == 0 ? zeros + 1 : b > 0 ? 0 : zeros;
       return b;
     }
 
     @Override
     public int read(byte[] buffer, int from, int length) throws IOException {
-      int read = super.read(buffer, from, length);
+      int read = in.read(buffer, from, length);
       int trailing = 0;
       while (trailing < read && buffer[from + read - 1 - trailing] == 0) {
         trailing++;
       }
       zeros = trailing < read ? trailing : zeros + trailing;
       return read;
-    }
-
-    @Override
-    public long skip(long bytes) throws IOException {
-      byte[] buffer = new byte[(int) Math.min(bytes, BUFFER)];
-      return Math.max(0, read(buffer, 0, buffer.length));
-    }
-
-    @Override
-    public boolean markSupported() {
-      // With mark support, the tar library would read some bytes twice, and zeros would be
-      // miscounted.
-      return false;
     }
 
     boolean isComplete() throws IOException {

@@ -2,6 +2,7 @@ package aitta.cli.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import aitta.cli.output.ProgressBar;
 import aitta.client.AittaClient;
 import aitta.core.model.Key;
 import aitta.core.strong.ConsumerGroup;
@@ -21,6 +22,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -102,7 +104,7 @@ class RedisObjectsTest {
     String url = "http://127.0.0.1:" + edge.server.address().getPort();
     ByteArrayOutputStream lines = new ByteArrayOutputStream();
     try (AittaClient client = TestClients.builder().node(url).followRing(false).build()) {
-      new Exporter(client, "old", (items, last) -> {}).run(null, null, new NdjsonWriter(lines));
+      export(client, Format.NDJSON, lines);
       new Importer(client, "new", Format.NDJSON, null, new SkippedRecords(null), done -> {})
           .run(new NdjsonReader(new ByteArrayInputStream(lines.toByteArray())));
       Comparison comparison = new Comparison(client, "new");
@@ -143,9 +145,7 @@ class RedisObjectsTest {
     String url = "http://127.0.0.1:" + edge.server.address().getPort();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try (AittaClient client = TestClients.builder().node(url).followRing(false).build()) {
-      ItemWriter writer = isTar ? new TarWriter(out) : new NdjsonWriter(out);
-      new Exporter(client, "old", (items, last) -> {}).run(null, null, writer);
-      writer.finish();
+      export(client, isTar ? Format.TAR : Format.NDJSON, out);
       InputStream in = new ByteArrayInputStream(out.toByteArray());
       Comparison comparison = new Comparison(client, "new");
       new Importer(
@@ -229,5 +229,12 @@ class RedisObjectsTest {
 
   private synchronized <T> T decide(Function<ObjectStore, T> work) {
     return rows.decide(work);
+  }
+
+  private static void export(AittaClient client, Format format, OutputStream out)
+      throws IOException {
+    ProgressBar bar =
+        new ProgressBar(System.err, ProgressBar.Style.NONE, "export", "keys", () -> 0);
+    new Export(client, "old", format, null, bar).to(out);
   }
 }
