@@ -1,170 +1,123 @@
 package aitta.cli.load;
 
-import aitta.cli.load.OperationSource.LoadOperation;
+import aitta.cli.load.LoadProtocol.Http;
+import aitta.cli.load.LoadProtocol.Redis;
+import aitta.cli.load.LoadProtocol.Response;
+import aitta.cli.load.OperationMix.Operation;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import java.util.Objects;
 import javax.net.ssl.SSLContext;
+import org.apache.commons.io.IOUtils;
 import org.jspecify.annotations.Nullable;
 
 /** A non-blocking connection with at most one request in flight. Not thread-safe. */
 final class LoadConnection {
-  final LoadOperation operation = new LoadOperation();
-  final ResponseParser parser;
-  long dueNanos;
-  long sentNanos;
-  boolean busy;
+  private static final long RETRY_NANOS = Duration.ofMillis(200).toNanos();
 
+  /** The state that is discarded when the connection closes. */
+  private record Session(SocketChannel channel, @Nullable TlsChannel tls, ResponseBuffer in) {}
+
+  private final Selector selector;
   private final InetSocketAddress address;
   private final @Nullable SSLContext encryption;
-  private final RequestWriter writer;
+  private final LoadProtocol protocol;
   private final ByteBuffer out;
-  private @Nullable SocketChannel channel;
-  private @Nullable TlsChannel tls; // Null if the connection does not use TLS.
-  private boolean ready;
-  private boolean needsSetup; // Whether AUTH and SELECT must be sent before the next Redis request.
-  private @Nullable SelectionKey key;
-  private long retryNanos;
+  private @Nullable Session session;
+  private long retryNanos = System.nanoTime();
 
   /** Creates a connection that is not yet connected. */
   LoadConnection(
-      InetSocketAddress address,
+      Selector selector,
+      URI url,
       @Nullable SSLContext encryption,
-      RequestWriter writer,
-      ResponseParser parser,
-      int valueBytes) {
-    this.address = address;
-    this.encryption = encryption;
-    this.writer = writer;
-    this.parser = parser;
-    this.out = ByteBuffer.allocateDirect(writer.maxRequestBytes(valueBytes));
+      LoadPlan plan,
+      TestValues values) {
+    this.selector = selector;
+    this.address = new InetSocketAddress(url.getHost(), url.getPort());
+    this.encryption = LoadPlan.isEncrypted(url) ? encryption : null;
+    this.protocol = plan.isRedis() ? new Redis(plan, values) : new Http(plan, url, values);
+    // The bucket, the key and the fixed parts of a request take less than 512 bytes.
+    this.out = ByteBuffer.allocateDirect(512 + (url + plan.token()).length() + plan.valueBytes);
   }
 
   /** Returns whether the connection is established, including any TLS handshake. */
   boolean isReady() {
-    return ready;
+    return session != null
+        && session.channel.isConnected()
+        && (session.tls == null || !session.tls.isHandshaking());
   }
 
-  /**
-   * Starts to connect, unless the channel is already open or the retry delay has not elapsed.
-   *
-   * @return whether this call established the connection
-   */
-  boolean connect(Selector selector, long nowNanos, long retryAfterNanos) throws IOException {
-    if (channel != null || nowNanos - retryNanos < 0 && retryNanos != 0) {
-      return false;
+  /** Starts to connect, unless the channel is already open or the retry delay has not elapsed. */
+  void connect(long nowNanos) throws IOException {
+    if (session != null || nowNanos - retryNanos < 0) {
+      return;
     }
-    retryNanos = nowNanos + retryAfterNanos;
-    needsSetup = true;
-    channel = SocketChannel.open();
-    channel.configureBlocking(false);
-    channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-    boolean at = channel.connect(address);
-    key = channel.register(selector, at ? SelectionKey.OP_READ : SelectionKey.OP_CONNECT, this);
-    if (encryption != null) {
-      tls = new TlsChannel(encryption, address.getHostString(), address.getPort());
-    }
-    return at && continueConnecting();
+    retryNanos = nowNanos + RETRY_NANOS;
+    out.limit(0);
+    protocol.reset();
+    TlsChannel tls = encryption == null ? null : new TlsChannel(encryption, address);
+    SocketChannel channel = SocketChannel.open();
+    session = new Session(channel, tls, new ResponseBuffer());
+    channel.setOption(StandardSocketOptions.TCP_NODELAY, true).configureBlocking(false);
+    int awaited = channel.connect(address) ? SelectionKey.OP_WRITE : SelectionKey.OP_CONNECT;
+    channel.register(selector, awaited, this);
   }
 
-  /**
-   * Advances the TCP connect and the TLS handshake.
-   *
-   * @return whether the connection is established
-   */
-  boolean continueConnecting() throws IOException {
-    if (!Objects.requireNonNull(channel).finishConnect()) {
-      return false;
-    }
-    ready = tls == null || tls.handshake(channel);
-    listen(tls != null && tls.hasToSend());
-    return ready;
-  }
-
-  /** Sends the request for {@link #operation}. */
-  void send(TestValues values) throws IOException {
-    out.clear();
-    parser.reset(needsSetup ? writer.writeSetupCommands(out) : 0);
-    needsSetup = false;
-    writer.write(out, operation, values);
+  void send(Operation operation) throws IOException {
+    protocol.write(operation, out.clear());
     out.flip();
-    busy = true;
-    flush();
-  }
-
-  void flush() throws IOException {
-    if (tls == null) {
-      Objects.requireNonNull(channel).write(out);
-      listen(out.hasRemaining());
-    } else {
-      listen(!tls.write(Objects.requireNonNull(channel), out));
-    }
-  }
-
-  private void listen(boolean forWriting) {
-    int wanted = forWriting ? SelectionKey.OP_READ | SelectionKey.OP_WRITE : SelectionKey.OP_READ;
-    if (Objects.requireNonNull(key).interestOps() != wanted) {
-      key.interestOps(wanted);
-    }
+    flush(Objects.requireNonNull(session));
   }
 
   /**
-   * Reads the available bytes.
+   * Connects, writes and reads as far as possible without blocking.
    *
-   * @return whether the response is complete
-   * @throws IOException if reading fails, the response is malformed, or the server closed the
+   * @return the response once it is complete, otherwise null
+   * @throws IOException if I/O fails, the response is malformed, or the server closed the
    *     connection
    */
-  boolean receive(ByteBuffer scratch) throws IOException {
-    while (true) {
-      scratch.clear();
-      int count =
-          tls == null
-              ? Objects.requireNonNull(channel).read(scratch)
-              : tls.read(Objects.requireNonNull(channel), scratch);
-      if (count < 0) {
+  @Nullable Response advance() throws IOException {
+    Session open = Objects.requireNonNull(session);
+    if (!open.channel.finishConnect()) {
+      return null;
+    }
+    boolean isOpen =
+        open.tls == null
+            ? open.channel.read(open.in.room(1)) >= 0
+            : open.tls.read(open.channel, open.in);
+    Response response = open.in.take(protocol);
+    if (response == null) {
+      if (!isOpen) {
         throw new IOException("the server closed the connection");
       }
-      if (count == 0) {
-        return false;
-      }
-      if (!busy) {
-        throw new IOException("received a response although no request was in flight");
-      }
-      if (taken(scratch.flip())) {
-        return true;
-      }
-      if (tls == null) {
-        return false; // The selector reports when more bytes arrive.
-      }
+      flush(open);
     }
+    return response;
   }
 
-  private boolean taken(ByteBuffer more) throws IOException {
-    try {
-      return parser.feed(more);
-    } catch (IllegalStateException e) {
-      throw new IOException(e.getMessage(), e);
+  private void flush(Session open) throws IOException {
+    if (open.tls != null) {
+      open.tls.write(open.channel, out);
+    } else if (out.hasRemaining()) {
+      open.channel.write(out);
     }
+    boolean hasMore = open.tls == null ? out.hasRemaining() : open.tls.hasToSend();
+    int awaited = hasMore ? SelectionKey.OP_READ | SelectionKey.OP_WRITE : SelectionKey.OP_READ;
+    open.channel.keyFor(selector).interestOps(awaited);
   }
 
   void close() {
-    busy = false;
-    ready = false;
-    tls = null;
-    if (channel != null) {
-      try {
-        channel.close();
-      } catch (IOException e) {
-        // The connection is discarded whether or not closing succeeded.
-      }
-      channel = null;
-      key = null;
+    if (session != null) {
+      IOUtils.closeQuietly(session.channel);
+      session = null;
     }
   }
 }

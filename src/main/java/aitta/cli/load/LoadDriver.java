@@ -1,27 +1,29 @@
 package aitta.cli.load;
 
-import aitta.cli.load.OperationSource.LoadOperation;
+import aitta.cli.load.LoadProtocol.Response;
+import aitta.cli.load.OperationMix.Operation;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.net.URI;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** The event loop of the load generator. It drives all connections on the calling thread. */
 final class LoadDriver implements AutoCloseable {
-  private static final int SCRATCH_BYTES = 256 * 1024;
   private static final long SWEEP_NANOS = Duration.ofMillis(100).toNanos();
   private static final long INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
-  private static final long RETRY_NANOS = Duration.ofMillis(200).toNanos();
   private static final long GIVE_UP_NANOS = Duration.ofSeconds(10).toNanos();
   private static final long PARK_NANOS = 50_000;
 
@@ -32,57 +34,54 @@ final class LoadDriver implements AutoCloseable {
   private static final int BURST = 256;
 
   private final Selector selector;
-  private final List<LoadConnection> connections;
-  private final Deque<LoadConnection> idle = new ArrayDeque<>();
-  private final Set<LoadConnection> inFlight = new LinkedHashSet<>(); // in the order of sending
-  private final ByteBuffer scratch = ByteBuffer.allocateDirect(SCRATCH_BYTES);
-  private @Nullable OperationSource source;
-  private LoadStatistics statistics = new LoadStatistics();
+  private final Duration timeout;
+  private final OperationMix mix;
+  private final List<LoadConnection> connections = new ArrayList<>();
+  private final Set<LoadConnection> idle = new LinkedHashSet<>();
+  private final Map<LoadConnection, Request> inFlight = new LinkedHashMap<>(); // oldest first
+  private LoadStatistics statistics = new LoadStatistics(0);
   private long aliveNanos; // The last time at which any connection was open.
   private @Nullable IOException lastConnectFailure; // The most recent failure to connect.
 
-  LoadDriver(List<LoadConnection> connections) throws IOException {
-    this.connections = List.copyOf(connections);
+  LoadDriver(LoadPlan plan, @Nullable SSLContext encryption, OperationMix mix) throws IOException {
     this.selector = Selector.open();
+    this.timeout = plan.timeout;
+    this.mix = mix;
+    TestValues values = new TestValues(plan.valueBytes);
+    for (int i = 0; i < plan.connections; i++) {
+      URI url = plan.urls().get(i % plan.urls().size());
+      connections.add(new LoadConnection(selector, url, encryption, plan, values));
+    }
   }
 
   /**
-   * Sends operations until a limit in {@code bounds} is reached or no operations are left. Then
-   * waits for the requests in flight.
+   * Sends operations until a limit of the phase is reached or no operations are left. Then waits
+   * for the requests in flight.
    *
    * @param progress receives the statistics of the past second, once per second
    */
-  LoadStatistics run(
-      OperationSource from,
-      RequestSchedule schedule,
-      PhaseBounds bounds,
-      Consumer<LoadStatistics.Interval> progress)
-      throws IOException {
-    source = from;
-    statistics = new LoadStatistics();
-    long now = System.nanoTime();
-    statistics.begin(now);
-    schedule.begin(now);
-    aliveNanos = now;
-    long end = now + bounds.duration().toNanos();
+  LoadStatistics run(Phase phase, Consumer<LoadStatistics.Interval> progress) throws IOException {
+    long start = System.nanoTime();
+    long end = start + phase.duration.toNanos();
+    long now = start;
     long sent = 0;
     boolean more = true;
-    long nextSweep = now + SWEEP_NANOS;
-    sweep(now);
-    long nextInterval = now + INTERVAL_NANOS;
+    long nextSweep = start + SWEEP_NANOS;
+    long nextInterval = start + INTERVAL_NANOS;
+    statistics = new LoadStatistics(start);
+    aliveNanos = start;
+    sweep(start);
     while (more || !inFlight.isEmpty()) {
-      more = more && now - end < 0 && sent < bounds.operations();
-      for (int i = 0;
-          i < BURST && more && !idle.isEmpty() && now - schedule.dueNanos(now) >= 0;
-          i++) {
-        more = send(schedule, now);
-        sent += more ? 1 : 0;
-        more = more && sent < bounds.operations();
+      more = more && now - end < 0;
+      long due = phase.due(sent, start, now);
+      for (int i = 0; i < BURST && more && !idle.isEmpty() && now - due >= 0; i++) {
+        more = send(phase.operations.get(), due) && ++sent < phase.limit;
+        due = phase.due(sent, start, now);
       }
-      boolean maySend = more && (schedule.isOpen() || !idle.isEmpty());
-      await(maySend ? Math.min(end, schedule.dueNanos(now)) : end, now);
+      boolean maySend = more && (phase.rate > 0 || !idle.isEmpty());
+      await(maySend ? Math.min(end, due) : end, now);
       now = System.nanoTime();
-      giveUpOnOverdue(now, bounds.timeout().toNanos());
+      giveUpOnOverdue(now);
       if (now - nextSweep >= 0) {
         sweep(now);
         nextSweep = now + SWEEP_NANOS;
@@ -92,25 +91,25 @@ final class LoadDriver implements AutoCloseable {
         nextInterval += INTERVAL_NANOS;
       }
     }
-    countUnsent(schedule, Math.min(now, end), bounds.operations() - sent);
+    // The wait of operations that were never sent counts as latency, to avoid coordinated omission.
+    for (; sent < phase.limit && end - phase.due(sent, start, end) > 0; sent++) {
+      statistics.unsent(mix.next().isRead(), end - phase.due(sent, start, end));
+    }
     statistics.end(now);
     return statistics;
   }
 
-  private boolean send(RequestSchedule schedule, long now) {
-    LoadConnection connection = idle.peek();
-    if (!Objects.requireNonNull(source).next(connection.operation)) {
+  /** Sends an operation on the connection that has been idle longest, or returns false for null. */
+  private boolean send(@Nullable Operation operation, long dueNanos) {
+    if (operation == null) {
       return false;
     }
-    idle.poll();
-    connection.dueNanos = schedule.dueNanos(now);
-    connection.sentNanos = System.nanoTime();
-    schedule.take();
-    inFlight.add(connection);
+    LoadConnection connection = idle.iterator().next();
+    idle.remove(connection);
+    inFlight.put(connection, new Request(operation, dueNanos, System.nanoTime()));
     try {
-      connection.send(source.values());
+      connection.send(operation);
     } catch (IOException e) {
-      connection.busy = true;
       broken(connection, e);
     }
     return true;
@@ -118,101 +117,67 @@ final class LoadDriver implements AutoCloseable {
 
   /** Handles I/O events, waiting for them at most until {@code dueNanos}. */
   private void await(long dueNanos, long now) throws IOException {
+    Consumer<SelectionKey> onReady = key -> advance((LoadConnection) key.attachment());
     long wait = dueNanos - now;
     if (wait > 2_000_000 || inFlight.isEmpty() && idle.isEmpty()) {
-      selector.select(this::onReady, Math.max(1, Math.min(100, wait / 2_000_000)));
-    } else if (selector.selectNow(this::onReady) == 0 && wait > 0) {
+      selector.select(onReady, Math.max(1, Math.min(100, wait / 2_000_000)));
+    } else if (selector.selectNow(onReady) == 0 && wait > 0) {
       // The wait is too short for the selector, whose timeout is at least 1 ms, so park the thread
       // instead.
       LockSupport.parkNanos(Math.min(wait, PARK_NANOS));
     }
   }
 
-  private void onReady(SelectionKey key) {
-    LoadConnection connection = (LoadConnection) key.attachment();
+  private void advance(LoadConnection connection) {
     try {
-      if (!connection.isReady()) {
-        if (connection.continueConnecting()) {
-          idle.add(connection);
-        }
-        return;
+      Response response = connection.advance();
+      if (response != null && !complete(connection, response, "status " + response.status())) {
+        throw new IOException("received a response although no request was in flight");
       }
-      if (key.isWritable()) {
-        connection.flush();
-      }
-      if (key.isReadable()) {
-        receive(connection);
+      if (connection.isReady() && !inFlight.containsKey(connection)) {
+        idle.add(connection);
       }
     } catch (IOException e) {
       broken(connection, e);
-    }
-  }
-
-  private void receive(LoadConnection connection) {
-    try {
-      if (connection.receive(scratch)) {
-        answered(connection);
-      }
-    } catch (IOException e) {
-      broken(connection, e);
-    }
-  }
-
-  private void answered(LoadConnection connection) {
-    ResponseParser response = connection.parser;
-    LoadOperation operation = connection.operation;
-    OperationSource.Verdict verdict =
-        Objects.requireNonNull(source)
-            .onResponse(
-                operation,
-                response.status(),
-                response.bytes(),
-                response.bodyOffset(),
-                response.bodyLength());
-    String failure =
-        verdict == OperationSource.Verdict.FAILED ? "status " + response.status() : null;
-    statistics.done(operation.read, verdict, failure, System.nanoTime() - connection.dueNanos);
-    inFlight.remove(connection);
-    connection.busy = false;
-    if (response.closes()) {
-      connection.close();
-    } else {
-      idle.add(connection);
     }
   }
 
   /** Closes a failed connection. The next periodic {@link #sweep} reconnects it. */
   private void broken(LoadConnection connection, IOException why) {
-    if (connection.busy) {
-      failed(connection, "connection lost");
-    } else {
+    if (!complete(connection, Response.NONE, "connection lost")) {
       idle.remove(connection);
       lastConnectFailure = why;
     }
-    connection.close();
   }
 
-  private void failed(LoadConnection connection, String failure) {
-    Objects.requireNonNull(source).onResponse(connection.operation, 0, new byte[0], 0, 0);
-    statistics.done(connection.operation.read, OperationSource.Verdict.FAILED, failure, 0);
-    inFlight.remove(connection);
+  /** Records the outcome of the request in flight, or returns false if there is none. */
+  private boolean complete(LoadConnection connection, Response response, String outcome) {
+    Request request = inFlight.remove(connection);
+    if (request != null) {
+      long latency = System.nanoTime() - request.dueNanos;
+      statistics.done(
+          request.operation.isRead(), mix.verify(request.operation, response), outcome, latency);
+    }
+    if (response.closes()) {
+      connection.close();
+    }
+    return request != null;
   }
 
   /**
    * Closes the connections whose requests have timed out, and reconnects them at once, as a client
    * that retries does.
    */
-  private void giveUpOnOverdue(long now, long timeoutNanos) {
+  private void giveUpOnOverdue(long now) {
     while (!inFlight.isEmpty()) {
-      LoadConnection oldest = inFlight.iterator().next();
-      if (now - oldest.sentNanos <= timeoutNanos) {
+      LoadConnection oldest = inFlight.keySet().iterator().next();
+      if (now - Objects.requireNonNull(inFlight.get(oldest)).sentNanos <= timeout.toNanos()) {
         return;
       }
       // On a busy machine, a response may be waiting that the selector has not reported yet.
-      receive(oldest);
-      if (oldest.busy) {
-        failed(oldest, "timed out");
-        oldest.close();
+      advance(oldest);
+      if (inFlight.containsKey(oldest)) {
+        complete(oldest, Response.NONE, "timed out");
       }
       connect(oldest, now);
     }
@@ -232,27 +197,9 @@ final class LoadDriver implements AutoCloseable {
 
   private void connect(LoadConnection connection, long now) {
     try {
-      if (connection.connect(selector, now, RETRY_NANOS)) {
-        idle.add(connection);
-      }
+      connection.connect(now);
     } catch (IOException e) {
       broken(connection, e);
-    }
-  }
-
-  /**
-   * Records the operations of an open-loop run that were due but never sent. Their waiting time
-   * counts as latency, which avoids coordinated omission.
-   */
-  private void countUnsent(RequestSchedule schedule, long end, long most) {
-    LoadOperation drawn = new LoadOperation();
-    for (long left = most; schedule.isOpen() && left > 0; left--) {
-      long due = schedule.dueNanos(end);
-      if (end - due <= 0 || !Objects.requireNonNull(source).next(drawn)) {
-        return;
-      }
-      statistics.unsent(drawn.read, end - due);
-      schedule.take();
     }
   }
 
@@ -263,11 +210,20 @@ final class LoadDriver implements AutoCloseable {
   }
 
   /**
-   * The limits of one phase of a run.
+   * One phase of a run.
    *
+   * @param operations returns the next operation, or null if none is left
+   * @param rate the operations per second, or 0 if one is due whenever a connection is free
    * @param duration the time after which no more operations are sent
-   * @param operations the maximum number of operations to send
-   * @param timeout the time after which an operation in flight counts as failed
+   * @param limit the maximum number of operations to send, at least 1
    */
-  record PhaseBounds(Duration duration, long operations, Duration timeout) {}
+  record Phase(
+      Supplier<@Nullable Operation> operations, double rate, Duration duration, long limit) {
+    /** Returns the {@link System#nanoTime} at which the operation with this index is due. */
+    long due(long index, long start, long now) {
+      return rate == 0 ? now : start + (long) (index * 1e9 / rate);
+    }
+  }
+
+  private record Request(Operation operation, long dueNanos, long sentNanos) {}
 }

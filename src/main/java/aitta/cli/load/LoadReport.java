@@ -1,5 +1,6 @@
 package aitta.cli.load;
 
+import aitta.cli.load.ServerCpu.ResourceUsage;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,19 +84,15 @@ public record LoadReport(
       Map<Long, Double> cpuMicrosEach) {
 
     static @Nullable Servers of(
-        Map<Long, ServerCpu.ResourceUsage> before,
-        Map<Long, ServerCpu.ResourceUsage> after,
-        long operations) {
+        Map<Long, ResourceUsage> before, Map<Long, ResourceUsage> after, long operations) {
       if (after.isEmpty() || operations == 0) {
         return null;
       }
-      ServerCpu.ResourceUsage all = ServerCpu.ResourceUsage.NOTHING;
+      ResourceUsage all = ResourceUsage.NOTHING;
       Map<Long, Double> each = new TreeMap<>();
-      for (Map.Entry<Long, ServerCpu.ResourceUsage> server : after.entrySet()) {
-        ServerCpu.ResourceUsage used =
-            server
-                .getValue()
-                .minus(before.getOrDefault(server.getKey(), ServerCpu.ResourceUsage.NOTHING));
+      for (Map.Entry<Long, ResourceUsage> server : after.entrySet()) {
+        ResourceUsage used =
+            server.getValue().minus(before.getOrDefault(server.getKey(), ResourceUsage.NOTHING));
         all = all.plus(used);
         each.put(server.getKey(), round(used.seconds() * 1e6 / operations));
       }
@@ -109,33 +106,7 @@ public record LoadReport(
     }
   }
 
-  static LoadReport of(
-      LoadPlan plan,
-      LoadStatistics statistics,
-      Map<Long, ServerCpu.ResourceUsage> before,
-      Map<Long, ServerCpu.ResourceUsage> after,
-      ServerCpu.ResourceUsage client) {
-    long operations = statistics.operations();
-    return new LoadReport(
-        plan.describe(),
-        round(statistics.seconds()),
-        operations,
-        round(statistics.good() / Math.max(1e-9, statistics.seconds())),
-        statistics.count(OperationSource.Verdict.FAILED),
-        statistics.failures(),
-        statistics.count(OperationSource.Verdict.SIBLINGS),
-        statistics.count(OperationSource.Verdict.CORRUPT),
-        statistics.count(OperationSource.Verdict.MISSING),
-        statistics.count(OperationSource.Verdict.STALE),
-        statistics.unsent(),
-        Latency.of(statistics.reads()),
-        Latency.of(statistics.writes()),
-        Servers.of(before, after, operations),
-        round(client.seconds() * 1e6 / Math.max(1, operations)),
-        statistics.intervals());
-  }
-
-  private static double round(double value) {
+  static double round(double value) {
     return Math.round(value * 10) / 10.0;
   }
 

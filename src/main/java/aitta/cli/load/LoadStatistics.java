@@ -1,5 +1,7 @@
 package aitta.cli.load;
 
+import aitta.cli.load.OperationMix.Verdict;
+import aitta.cli.load.ServerCpu.ResourceUsage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,33 +33,31 @@ public final class LoadStatistics {
   private final Histogram reads = new Histogram(MAX_NANOS, 3);
   private final Histogram writes = new Histogram(MAX_NANOS, 3);
   private final Histogram current = new Histogram(MAX_NANOS, 3);
-  private final long[] verdicts = new long[OperationSource.Verdict.values().length];
+  private final long[] verdicts = new long[Verdict.values().length];
   private final Map<String, Long> failures = new TreeMap<>();
   private final List<Interval> intervals = new ArrayList<>();
   private long operations;
   private long failedAtInterval;
   private @Nullable String lastFailure;
   private long unsent;
-  private long startNanos;
-  private long endNanos;
+  private final long startNanos;
+  private double seconds;
 
-  void begin(long nowNanos) {
-    startNanos = nowNanos;
-    endNanos = nowNanos;
+  LoadStatistics(long startNanos) {
+    this.startNanos = startNanos;
   }
 
   void end(long nowNanos) {
-    endNanos = nowNanos;
+    seconds = (nowNanos - startNanos) / 1e9;
   }
 
-  /** Records a completed operation. A failure is counted by its kind and records no latency. */
-  void done(
-      boolean read, OperationSource.Verdict verdict, @Nullable String failure, long latencyNanos) {
+  /** Records a completed operation. A failure is counted by its outcome and records no latency. */
+  void done(boolean read, Verdict verdict, String outcome, long latencyNanos) {
     operations++;
     verdicts[verdict.ordinal()]++;
-    if (verdict == OperationSource.Verdict.FAILED) {
-      failures.merge(failure, 1L, Long::sum);
-      lastFailure = failure;
+    if (verdict == Verdict.FAILED) {
+      failures.merge(outcome, 1L, Long::sum);
+      lastFailure = outcome;
     } else {
       latency(read, latencyNanos);
     }
@@ -77,7 +77,7 @@ public final class LoadStatistics {
 
   /** Returns the statistics of the current interval and starts the next one. */
   Interval interval(long nowNanos) {
-    long failed = count(OperationSource.Verdict.FAILED);
+    long failed = count(Verdict.FAILED);
     Interval ended =
         new Interval(
             (nowNanos - startNanos) / 1_000_000,
@@ -94,29 +94,12 @@ public final class LoadStatistics {
     return ended;
   }
 
-  long operations() {
-    return operations;
-  }
-
-  /** Returns the number of operations that did not fail with an error or a timeout. */
-  long good() {
-    return operations - count(OperationSource.Verdict.FAILED);
-  }
-
-  long unsent() {
-    return unsent;
-  }
-
-  long count(OperationSource.Verdict verdict) {
+  private long count(Verdict verdict) {
     return verdicts[verdict.ordinal()];
   }
 
   Map<String, Long> failures() {
     return new TreeMap<>(failures);
-  }
-
-  List<Interval> intervals() {
-    return List.copyOf(intervals);
   }
 
   /** Writes the two latency histograms, tagged "read" and "write", to an HdrHistogram log. */
@@ -126,21 +109,37 @@ public final class LoadStatistics {
     long now = System.currentTimeMillis();
     for (Histogram histogram : List.of(reads, writes)) {
       histogram.setTag(histogram == reads ? "read" : "write");
-      histogram.setStartTimeStamp(now - (long) (seconds() * 1000));
+      histogram.setStartTimeStamp(now - (long) (seconds * 1000));
       histogram.setEndTimeStamp(now);
       log.outputIntervalHistogram(histogram);
     }
   }
 
-  Histogram reads() {
-    return reads;
-  }
-
-  Histogram writes() {
-    return writes;
-  }
-
-  double seconds() {
-    return (endNanos - startNanos) / 1e9;
+  /**
+   * Creates the report, from the servers' usage before and after the phase and the generator's
+   * during it.
+   */
+  LoadReport report(
+      String what,
+      Map<Long, ResourceUsage> before,
+      Map<Long, ResourceUsage> after,
+      ResourceUsage client) {
+    return new LoadReport(
+        what,
+        LoadReport.round(seconds),
+        operations,
+        LoadReport.round((operations - count(Verdict.FAILED)) / Math.max(1e-9, seconds)),
+        count(Verdict.FAILED),
+        failures(),
+        count(Verdict.SIBLINGS),
+        count(Verdict.CORRUPT),
+        count(Verdict.MISSING),
+        count(Verdict.STALE),
+        unsent,
+        LoadReport.Latency.of(reads),
+        LoadReport.Latency.of(writes),
+        LoadReport.Servers.of(before, after, operations),
+        LoadReport.round(client.seconds() * 1e6 / Math.max(1, operations)),
+        List.copyOf(intervals));
   }
 }

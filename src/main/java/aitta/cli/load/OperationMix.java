@@ -1,90 +1,124 @@
 package aitta.cli.load;
 
-import aitta.cli.load.OperationSource.LoadOperation;
+import aitta.cli.load.LoadProtocol.Response;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
-/** Generates reads and writes in a given ratio, and verifies the result of each read. */
-final class OperationMix implements OperationSource {
+/** Generates reads and writes, and verifies their responses. This class is not thread-safe. */
+final class OperationMix {
   private static final int NEVER_WRITTEN = 0;
   private static final int TRIES = 64;
 
+  /**
+   * A read or a write of the key with the index {@code key}.
+   *
+   * @param number for a write, its sequence number among the writes to its key; for a read, the
+   *     lowest sequence number that the returned value may have without being stale
+   */
+  record Operation(boolean isRead, int key, int number) {
+    /** Returns the name of the key, such as {@code key0000000042}. */
+    String name() {
+      String digits = Integer.toString(key);
+      return "key" + "0".repeat(10 - digits.length()) + digits;
+    }
+  }
+
+  /** The outcome of verifying a response. */
+  enum Verdict {
+    /** The response is correct. */
+    FINE,
+    /** The read returned siblings, whose values are not checked. */
+    SIBLINGS,
+    /** The read returned a value that was never written to this key. */
+    CORRUPT,
+    /** The read found no value, although a write had been acknowledged. */
+    MISSING,
+    /** The read returned an older write than the last one acknowledged before the read began. */
+    STALE,
+    /** The response had an error status, or no response arrived. */
+    FAILED
+  }
+
   private final KeyChooser chooser;
   private final int readPercent;
-  private final TestValues values;
   // The sequence number of the latest acknowledged write, by key index.
   private final int[] acknowledged;
   // The sequence number of the latest write that was sent, by key index.
   private final int[] started;
-  private final BitSet beingWritten;
+  private final BitSet beingWritten = new BitSet();
   private final SplittableRandom random;
   // Whether two writes to the same key have ever been in flight together. If so, their order is
   // unknown and stale reads are no longer detected.
   private boolean overlaps;
+  private int fillPosition;
 
-  /**
-   * Creates the generator.
-   *
-   * @param acknowledged the sequence number of the latest acknowledged write, by key index, or 0 if
-   *     the key was never written; updated in place
-   */
-  OperationMix(
-      KeyChooser chooser, int readPercent, TestValues values, int[] acknowledged, long seed) {
-    this.chooser = chooser;
-    this.readPercent = readPercent;
-    this.values = values;
-    this.acknowledged = acknowledged;
-    this.started = acknowledged.clone();
-    this.beingWritten = new BitSet(acknowledged.length);
-    this.random = new SplittableRandom(seed);
+  OperationMix(LoadPlan plan) {
+    chooser =
+        plan.theta == 0 ? KeyChooser.uniform(plan.keys) : KeyChooser.zipf(plan.keys, plan.theta);
+    readPercent = plan.workload.readPercent();
+    acknowledged = new int[plan.keys];
+    started = new int[plan.keys];
+    random = new SplittableRandom(plan.seed);
   }
 
-  @Override
-  public boolean next(LoadOperation into) {
-    into.read = random.nextInt(100) < readPercent;
-    into.key = chooser.next(random);
-    if (into.read) {
-      into.number = acknowledged[into.key];
-      return true;
+  /**
+   * Returns the first write of a key that has no value yet, or null after two passes over the keys.
+   * The second pass retries the writes that have failed.
+   */
+  @Nullable Operation nextFill() {
+    while (fillPosition < 2 * acknowledged.length) {
+      int key = fillPosition++ % acknowledged.length;
+      if (acknowledged[key] == NEVER_WRITTEN) {
+        started[key] = 1;
+        return new Operation(false, key, 1);
+      }
+    }
+    return null;
+  }
+
+  long unwrittenKeys() {
+    return Arrays.stream(acknowledged).filter(number -> number == NEVER_WRITTEN).count();
+  }
+
+  /** Returns a random operation of the workload. */
+  Operation next() {
+    boolean isRead = random.nextInt(100) < readPercent;
+    int key = chooser.next(random);
+    if (isRead) {
+      return new Operation(true, key, acknowledged[key]);
     }
     // Skip keys that already have a write in flight, because the order of concurrent writes cannot
     // be checked.
-    for (int i = 0; beingWritten.get(into.key) && i < TRIES; i++) {
-      into.key = (into.key + 1) % acknowledged.length;
+    for (int i = 0; beingWritten.get(key) && i < TRIES; i++) {
+      key = (key + 1) % acknowledged.length;
     }
     // All tried keys can be busy if there are fewer keys than connections.
-    overlaps |= beingWritten.get(into.key);
-    beingWritten.set(into.key);
-    into.number = ++started[into.key];
-    return true;
+    overlaps |= beingWritten.get(key);
+    beingWritten.set(key);
+    return new Operation(false, key, ++started[key]);
   }
 
-  @Override
-  public TestValues values() {
-    return values;
-  }
-
-  @Override
-  public Verdict onResponse(
-      LoadOperation operation, int status, byte[] body, int offset, int length) {
-    if (!operation.read) {
+  Verdict verify(Operation operation, Response response) {
+    if (!operation.isRead) {
       beingWritten.clear(operation.key);
-      if (status != 204) {
+      if (response.status() != 204) {
         return Verdict.FAILED;
       }
       acknowledged[operation.key] = Math.max(acknowledged[operation.key], operation.number);
       return Verdict.FINE;
     }
-    if (status == 200) {
-      if (values.check(body, offset, length, operation.key) != TestValues.Finding.GOOD) {
+    if (response.status() == 200) {
+      if (!TestValues.isIntact(response.body(), operation.key)) {
         return Verdict.CORRUPT;
       }
-      boolean stale = !overlaps && TestValues.numberOf(body, offset) < operation.number;
+      boolean stale = !overlaps && TestValues.numberOf(response.body()) < operation.number;
       return stale ? Verdict.STALE : Verdict.FINE;
     }
-    if (status == 404) {
+    if (response.status() == 404) {
       return operation.number == NEVER_WRITTEN ? Verdict.FINE : Verdict.MISSING;
     }
-    return status == 300 ? Verdict.SIBLINGS : Verdict.FAILED;
+    return response.status() == 300 ? Verdict.SIBLINGS : Verdict.FAILED;
   }
 }

@@ -1,19 +1,20 @@
 package aitta.cli.load;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.URI;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.commons.io.function.IOSupplier;
 
 /**
  * Measures the CPU time of the server processes on this machine. It finds the processes in {@code
@@ -53,15 +54,35 @@ record ServerCpu(Path proc, List<Long> pids) {
   }
 
   static ServerCpu of(Path proc, List<URI> urls) {
-    Set<String> sockets = new HashSet<>();
-    for (URI url : urls) {
-      if (isHere(url)) {
-        for (String table : List.of("net/tcp", "net/tcp6")) {
-          sockets.addAll(listening(proc.resolve(table), url.getPort()));
-        }
-      }
-    }
+    List<String> ports =
+        urls.stream()
+            .filter(ServerCpu::isHere)
+            .map(url -> ":%04X".formatted(url.getPort()))
+            .toList();
+    Set<String> sockets =
+        Stream.of("net/tcp", "net/tcp6")
+            .flatMap(table -> orNone(() -> Files.lines(proc.resolve(table))))
+            .map(line -> line.trim().split("\\s+"))
+            .filter(cells -> cells.length > 9 && cells[3].equals(LISTENING))
+            .filter(cells -> ports.stream().anyMatch(cells[1]::endsWith))
+            .map(cells -> "socket:[" + cells[9] + "]")
+            .collect(Collectors.toSet());
     return new ServerCpu(proc, sockets.isEmpty() ? List.of() : holders(proc, sockets));
+  }
+
+  private static List<Long> holders(Path proc, Set<String> sockets) {
+    return orNone(() -> Files.list(proc))
+        .map(process -> process.getFileName().toString())
+        .filter(pid -> pid.matches("[0-9]+"))
+        .filter(pid -> holdsAny(proc.resolve(pid), sockets))
+        .map(Long::valueOf)
+        .toList();
+  }
+
+  private static boolean holdsAny(Path process, Set<String> sockets) {
+    return orNone(() -> Files.list(process.resolve("fd")))
+        .flatMap(file -> orNone(() -> Stream.of(Files.readSymbolicLink(file))))
+        .anyMatch(target -> sockets.contains(target.toString()));
   }
 
   private static boolean isHere(URI url) {
@@ -73,54 +94,14 @@ record ServerCpu(Path proc, List<Long> pids) {
     }
   }
 
-  private static Set<String> listening(Path table, int port) {
-    Set<String> sockets = new HashSet<>();
-    String suffix = String.format(":%04X", port);
-    try (Stream<String> lines = Files.lines(table)) {
-      lines
-          .map(line -> line.trim().split("\\s+"))
-          .filter(cells -> cells.length > 9 && cells[1].endsWith(suffix))
-          .filter(cells -> cells[3].equals(LISTENING))
-          .forEach(cells -> sockets.add("socket:[" + cells[9] + "]"));
-    } catch (IOException | java.io.UncheckedIOException e) {
-      return Set.of();
-    }
-    return sockets;
-  }
-
-  private static List<Long> holders(Path proc, Set<String> sockets) {
-    List<Long> holders = new ArrayList<>();
-    try (DirectoryStream<Path> processes = Files.newDirectoryStream(proc, "[0-9]*")) {
-      for (Path process : processes) {
-        if (holdsAny(process, sockets)) {
-          holders.add(Long.parseLong(process.getFileName().toString()));
-        }
-      }
-    } catch (IOException e) {
-      return List.of();
-    }
-    holders.sort(null);
-    return List.copyOf(holders);
-  }
-
-  private static boolean holdsAny(Path process, Set<String> sockets) {
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(process.resolve("fd"))) {
-      for (Path file : files) {
-        if (isOneOf(file, sockets)) {
-          return true;
-        }
-      }
-    } catch (IOException e) {
-      return false; // The process has exited or belongs to another user.
-    }
-    return false;
-  }
-
-  private static boolean isOneOf(Path file, Set<String> sockets) {
-    try {
-      return sockets.contains(Files.readSymbolicLink(file).toString());
-    } catch (IOException e) {
-      return false;
+  /**
+   * Reads from {@code /proc}. A process that has exited or belongs to another user yields nothing.
+   */
+  private static <T> Stream<T> orNone(IOSupplier<Stream<T>> source) {
+    try (Stream<T> items = source.get()) {
+      return items.toList().stream();
+    } catch (IOException | UncheckedIOException e) {
+      return Stream.empty();
     }
   }
 
@@ -128,42 +109,30 @@ record ServerCpu(Path proc, List<Long> pids) {
   Map<Long, ResourceUsage> read() {
     Map<Long, ResourceUsage> used = new TreeMap<>();
     for (long pid : pids) {
-      try {
-        used.put(pid, read(proc.resolve(Long.toString(pid))));
-      } catch (IOException e) {
-        continue; // The process has exited.
-      }
+      read(proc.resolve(Long.toString(pid))).ifPresent(usage -> used.put(pid, usage));
     }
     return used;
   }
 
   /** Returns the cumulative usage of this process, or zeros if it is unavailable. */
   static ResourceUsage self() {
-    try {
-      return read(Path.of("/proc/self"));
-    } catch (IOException e) {
-      return ResourceUsage.NOTHING;
-    }
+    return read(Path.of("/proc/self")).orElse(ResourceUsage.NOTHING);
   }
 
-  private static ResourceUsage read(Path process) throws IOException {
-    String stat = Files.readString(process.resolve("stat"));
+  private static Optional<ResourceUsage> read(Path process) {
+    long written =
+        orNone(() -> Files.lines(process.resolve("io")))
+            .filter(line -> line.startsWith("write_bytes: "))
+            .mapToLong(line -> Long.parseLong(line.split(" ")[1]))
+            .sum();
     // The process name is in parentheses and may contain spaces, so count fields after it.
-    String[] cells = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-    return new ResourceUsage(
-        Long.parseLong(cells[11]) / TICKS_A_SECOND,
-        Long.parseLong(cells[12]) / TICKS_A_SECOND,
-        writtenBytes(process.resolve("io")));
+    return orNone(() -> Stream.of(Files.readString(process.resolve("stat"))))
+        .map(stat -> stat.substring(stat.lastIndexOf(')') + 2).split(" "))
+        .map(cells -> new ResourceUsage(seconds(cells[11]), seconds(cells[12]), written))
+        .findAny();
   }
 
-  private static long writtenBytes(Path io) {
-    try (Stream<String> lines = Files.lines(io)) {
-      return lines
-          .filter(line -> line.startsWith("write_bytes: "))
-          .mapToLong(line -> Long.parseLong(line.substring("write_bytes: ".length())))
-          .sum();
-    } catch (IOException | java.io.UncheckedIOException e) {
-      return 0; // The I/O counters are not readable.
-    }
+  private static double seconds(String ticks) {
+    return Long.parseLong(ticks) / TICKS_A_SECOND;
   }
 }

@@ -3,10 +3,11 @@
  * SoCC 2010) over HTTP/1.1 or the Redis protocol, with or without TLS.
  *
  * <p>One thread drives all connections with one selector, and each connection has one request in
- * flight. The generator therefore needs little CPU and can share a machine with the servers. An
- * {@link aitta.cli.load.OperationSource} supplies the operations, a {@link
- * aitta.cli.load.RequestSchedule} decides when they are due, {@link aitta.cli.load.LoadDriver}
- * sends them, and {@link aitta.cli.load.LoadStatistics} records the results.
+ * flight. The generator therefore needs little CPU time and can share a machine with the servers;
+ * with a thread per connection, it could not keep to its schedule on thousands of connections.
+ * {@link aitta.cli.load.OperationMix} supplies and verifies the operations, {@link
+ * aitta.cli.load.LoadDriver} sends them, and {@link aitta.cli.load.LoadStatistics} records the
+ * results.
  *
  * <p>Invariants:
  *

@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.server.support.security.TestAuthority;
-import aitta.testing.TestLimits;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -20,25 +18,10 @@ class EncryptedLoadTest {
   private final List<String> progress = new ArrayList<>();
 
   private LoadPlan plan(FakeStore store, Path authorities, int valueBytes) {
-    return new LoadPlan(
-        List.of(store.url()),
-        Workload.A,
-        "load",
-        4,
-        valueBytes,
-        0,
-        4,
-        0,
-        "",
-        "",
-        "latest",
-        true,
-        Duration.ZERO,
-        TestLimits.WAIT,
-        OPERATIONS,
-        TestLimits.REQUEST,
-        1,
-        new LoadPlan.Access("", authorities));
+    return TestPlans.of(
+        store.url(),
+        "--keys 4 --value-size %d --operations %d --ca %s"
+            .formatted(valueBytes, OPERATIONS, authorities));
   }
 
   @Test

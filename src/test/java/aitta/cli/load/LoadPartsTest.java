@@ -3,6 +3,11 @@ package aitta.cli.load;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import aitta.cli.load.LoadProtocol.Http;
+import aitta.cli.load.LoadProtocol.Redis;
+import aitta.cli.load.LoadProtocol.Response;
+import aitta.cli.load.OperationMix.Operation;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -12,11 +17,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.apache.commons.io.function.Uncheck;
 import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LoadPartsTest {
+  private static final LoadPlan PLAN = TestPlans.of("redis://node:1", "--token secret");
+  private static final TestValues VALUES = new TestValues(PLAN.valueBytes);
+
   @Test
   void zipfKeyGeneratorFollowsTheZipfDistribution() {
     int keys = 1_000;
@@ -54,18 +63,15 @@ class LoadPartsTest {
 
   @Test
   void corruptionOfAnyByteOfAValueIsDetected() {
-    TestValues values = new TestValues(100);
-    ByteBuffer out = ByteBuffer.allocate(100);
-    values.put(out, 42, 7);
-    byte[] value = out.array();
-    assertThat(values.check(value, 0, 100, 42)).isEqualTo(TestValues.Finding.GOOD);
-    assertThat(values.check(value, 0, 100, 43)).isEqualTo(TestValues.Finding.MISPLACED);
-    assertThat(values.check(value, 0, 99, 42)).isEqualTo(TestValues.Finding.DAMAGED);
-    assertThat(TestValues.numberOf(value, 0)).isEqualTo(7);
+    byte[] value = TestPlans.value(100, 42, 7);
+    assertThat(TestValues.isIntact(value, 42)).isTrue();
+    assertThat(TestValues.isIntact(value, 43)).isFalse();
+    assertThat(TestValues.isIntact(Arrays.copyOf(value, 99), 42)).isFalse();
+    assertThat(TestValues.numberOf(value)).isEqualTo(7);
     for (int i = 0; i < value.length; i++) {
       byte[] changed = value.clone();
       changed[i] ^= 4;
-      assertThat(values.check(changed, 0, 100, 42)).isEqualTo(TestValues.Finding.DAMAGED);
+      assertThat(TestValues.isIntact(changed, 42)).isFalse();
     }
   }
 
@@ -74,13 +80,10 @@ class LoadPartsTest {
     byte[] whole =
         ascii("HTTP/1.1 200 OK\r\nX: y\r\nCONTENT-Length: 5\r\nConnection: close\r\n\r\nhello");
     for (int cut = 1; cut < whole.length; cut++) {
-      ResponseParser parser = new HttpResponseParser();
-      assertThat(parser.feed(ByteBuffer.wrap(whole, 0, cut))).isFalse();
-      assertThat(parser.feed(ByteBuffer.wrap(whole, cut, whole.length - cut))).isTrue();
-      assertThat(parser.status()).isEqualTo(200);
-      assertThat(parser.closes()).isTrue();
-      assertThat(new String(parser.bytes(), parser.bodyOffset(), parser.bodyLength()))
-          .isEqualTo("hello");
+      Response response = parse(http(), whole, cut);
+      assertThat(response.status()).isEqualTo(200);
+      assertThat(response.closes()).isTrue();
+      assertThat(response.body()).asString().isEqualTo("hello");
     }
   }
 
@@ -92,23 +95,17 @@ class LoadPartsTest {
         (reply, status) -> {
           byte[] whole = ascii("+OK\r\n+OK\r\n" + reply);
           for (int cut = 1; cut < whole.length; cut++) {
-            ResponseParser parser = new RedisReplyParser();
-            parser.reset(2);
-            assertThat(parser.feed(ByteBuffer.wrap(whole, 0, cut))).isFalse();
-            assertThat(parser.feed(ByteBuffer.wrap(whole, cut, whole.length - cut))).isTrue();
-            assertThat(parser.status()).isEqualTo(status);
-            assertThat(new String(parser.bytes(), parser.bodyOffset(), parser.bodyLength()))
-                .isEqualTo(status == 200 ? "r\r\ny" : "");
+            Response response = parse(redis(), whole, cut);
+            assertThat(response.status()).isEqualTo(status);
+            assertThat(response.body()).asString().isEqualTo(status == 200 ? "r\r\ny" : "");
           }
         });
   }
 
   @Test
   void authenticationFailureIncludesTheRedisErrorText() {
-    ResponseParser parser = new RedisReplyParser();
-    parser.reset(1);
-    assertThatThrownBy(() -> parser.feed(ByteBuffer.wrap(ascii("-WRONGPASS no such token\r\n"))))
-        .hasMessage("the node rejected AUTH or SELECT: -WRONGPASS no such token");
+    assertThatThrownBy(() -> parse(redis(), ascii("-WRONGPASS no such token\r\n"), 0))
+        .hasRootCauseMessage("the node rejected AUTH or SELECT: -WRONGPASS no such token");
   }
 
   @Test
@@ -119,9 +116,9 @@ class LoadPartsTest {
             "ICY 200 whatever there is\r\n\r\n",
             "HTTP/1.1 204 No Content\r\n\r\nmore",
             "HTTP/1.1 200 OK\r\nContent-Length: 99999999999\r\n\r\n")) {
-      assertThatThrownBy(() -> new HttpResponseParser().feed(ByteBuffer.wrap(ascii(response))))
+      assertThatThrownBy(() -> parse(http(), ascii(response), 0))
           .as(response)
-          .isInstanceOf(IllegalStateException.class);
+          .isInstanceOf(UncheckedIOException.class);
     }
   }
 
@@ -148,6 +145,28 @@ class LoadPartsTest {
             List.of(URI.create("http://127.0.0.1:8080"), URI.create("http://127.0.0.1:8081")));
     assertThat(servers.read()).containsOnlyKeys(10L);
     assertThat(servers.read().get(10L)).isEqualTo(new ServerCpu.ResourceUsage(1.5, 0.5, 4096));
+  }
+
+  private static LoadProtocol http() {
+    return new Http(PLAN, PLAN.urls().get(0), VALUES);
+  }
+
+  private static LoadProtocol redis() {
+    LoadProtocol redis = new Redis(PLAN, VALUES);
+    redis.write(new Operation(true, 1, 0), ByteBuffer.allocate(512));
+    return redis;
+  }
+
+  /** Parses a response that arrives in two pieces. */
+  private static Response parse(LoadProtocol protocol, byte[] whole, int cut) {
+    ResponseBuffer in = new ResponseBuffer();
+    return Uncheck.get(
+        () -> {
+          in.room(cut).put(whole, 0, cut);
+          assertThat(in.take(protocol)).isNull();
+          in.room(whole.length).put(whole, cut, whole.length - cut);
+          return in.take(protocol);
+        });
   }
 
   private static byte[] ascii(String text) {

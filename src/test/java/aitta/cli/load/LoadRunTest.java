@@ -5,13 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.api.text.Json;
 import aitta.cli.CommandLineRun;
-import aitta.testing.TestLimits;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -60,10 +61,8 @@ class LoadRunTest {
 
   @Test
   void loadGeneratorDetectsAReadThatReturnsTheValueOfAnotherKey() throws Exception {
-    TestValues values = new TestValues(64);
-    ByteBuffer other = ByteBuffer.allocate(64);
-    values.put(other, 1_000_000, 1);
-    store.onWrite = value -> other.array();
+    byte[] other = TestPlans.value(64, 1_000_000, 1);
+    store.onWrite = value -> other;
     assertThat(run(plan(Workload.C, 100, 0)).report().corrupt()).isEqualTo(100);
   }
 
@@ -108,25 +107,9 @@ class LoadRunTest {
     // One connection at 50 ms per write can send only 20 of the 100 operations due per second.
     store.onWrite = FakeStoreFaults.taking(Duration.ofMillis(50));
     LoadPlan plan =
-        new LoadPlan(
-            List.of(store.url()),
-            Workload.W,
-            "load",
-            50,
-            64,
-            0,
-            1,
-            100,
-            "",
-            "",
-            "",
-            false,
-            Duration.ZERO,
-            Duration.ofSeconds(1),
-            1_000,
-            TestLimits.REQUEST,
-            1,
-            new LoadPlan.Access("", null));
+        TestPlans.of(
+            store.url(),
+            "--workload W --connections 1 --rate 100 --conflicts keep --no-fill --duration 1s");
     LoadReport report = run(plan).report();
     assertThat(report.unsent()).isGreaterThan(50);
     assertThat(report.writes().count()).isEqualTo(report.operations() + report.unsent());
@@ -165,30 +148,15 @@ class LoadRunTest {
   }
 
   private LoadPlan unfilled(Workload workload, long operations, double theta) {
-    return plan(workload, operations, theta, "", false);
+    return plan(workload, operations, theta, "keep", false);
   }
 
   private LoadPlan plan(
       Workload workload, long operations, double theta, String conflicts, boolean fill) {
-    return new LoadPlan(
-        List.of(store.url()),
-        workload,
-        "load",
-        50,
-        64,
-        theta,
-        4,
-        0,
-        "",
-        "",
-        conflicts,
-        fill,
-        Duration.ZERO,
-        TestLimits.WAIT,
-        operations,
-        TestLimits.REQUEST,
-        1,
-        new LoadPlan.Access("", null));
+    return TestPlans.of(
+        store.url(),
+        "--workload %s --operations %d --zipf %s --conflicts %s --no-fill=%s"
+            .formatted(workload, operations, theta, conflicts, !fill));
   }
 
   @Test
@@ -200,5 +168,17 @@ class LoadRunTest {
     assertThat(store.policy).isEqualTo("siblings");
     assertThat(aitta.run(line + " --conflicts latest")).isZero();
     assertThat(aitta.err()).contains("conflicts: siblings -> latest");
+  }
+
+  @Test
+  void givesUpOnAFrozenServerAndReconnectsWhetherReadingOrWritingBlocks() throws Exception {
+    try (ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      for (int bytes : new int[] {64, 16 << 20}) {
+        String options =
+            "--workload W --connections 1 --operations 2 --timeout 50ms --no-fill --value-size ";
+        LoadPlan plan = TestPlans.of("redis://127.0.0.1:" + frozen.getLocalPort(), options + bytes);
+        assertThat(run(plan).report().failures()).isEqualTo(Map.of("timed out", 2L));
+      }
+    }
   }
 }
