@@ -39,11 +39,11 @@ import aitta.client.error.AittaException;
 import aitta.core.model.ExplainedFailure;
 import aitta.core.model.NearestName;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -289,38 +289,28 @@ public final class AittaCommand implements Runnable, Subcommand.Root {
    */
   private static int onException(Exception exception, CommandLine command, ParseResult parsed)
       throws Exception {
+    PrintWriter err = command.getErr();
     if (exception instanceof ExplainedFailure failure) {
-      command.getErr().println("aitta: " + exception.getMessage());
+      err.println("aitta: " + exception.getMessage());
       return failure.isWrongUse()
           ? command.getCommandSpec().exitCodeOnInvalidInput()
           : ExitCodes.FAILED;
     }
     if (exception instanceof TransferException failure) {
-      command
-          .getErr()
-          .println(
-              "aitta: "
-                  + FlagNames.in(String.valueOf(failure.getMessage()), command.getCommandSpec()));
+      err.println("aitta: " + withFlagNames(failure, command.getCommandSpec()));
       return ExitCodes.of(failure.reason());
     }
     if (exception instanceof AittaException failure) {
       String uncertainty =
           failure.mayHaveTakenEffect() ? " (an attempt may have taken effect)" : "";
-      command
-          .getErr()
-          .println(
-              "aitta: "
-                  + FlagNames.in(String.valueOf(failure.getMessage()), command.getCommandSpec())
-                  + uncertainty);
+      err.println("aitta: " + withFlagNames(failure, command.getCommandSpec()) + uncertainty);
       if (failure.getCause() instanceof ConnectException) {
-        command
-            .getErr()
-            .println("Is a node running there? Use --url or AITTA_URL to set the address.");
+        err.println("Is a node running there? Use --url or AITTA_URL to set the address.");
       }
       return ExitCodes.of(failure);
     }
     if (exception instanceof IOException failure) {
-      command.getErr().println("aitta: " + ExplainedFailure.describe(failure));
+      err.println("aitta: " + ExplainedFailure.describe(failure));
       return ExitCodes.FAILED;
     }
 
@@ -342,23 +332,13 @@ public final class AittaCommand implements Runnable, Subcommand.Root {
    * Rewrites a node's error message so that it names command-line flags instead of HTTP parameters
    * and headers. For example, {@code force=true} becomes {@code --force}.
    */
-  private static final class FlagNames {
-    private static final Pattern PARAMETER = Pattern.compile("parameter '([a-z-]+)'");
-    private static final Pattern SWITCH = Pattern.compile("\\b(accept-loss|dry-run|force)=true\\b");
-
-    private FlagNames() {}
-
-    /** Returns {@code text} with HTTP parameter and header names replaced by the matching flags. */
-    static String in(String text, CommandSpec subcommand) {
-      String switches = SWITCH.matcher(text).replaceAll("--$1");
-      return PARAMETER
-          .matcher(switches.replace("header Aitta-Context", "--context"))
-          .replaceAll(
-              found ->
-                  Matcher.quoteReplacement(
-                      subcommand.findOption("--" + found.group(1)) == null
-                          ? found.group()
-                          : "--" + found.group(1)));
-    }
+  private static String withFlagNames(Exception failure, CommandSpec subcommand) {
+    String text =
+        String.valueOf(failure.getMessage())
+            .replaceAll("\\b(accept-loss|dry-run|force)=true\\b", "--$1")
+            .replace("header Aitta-Context", "--context");
+    return Pattern.compile("parameter '([a-z-]+)'")
+        .matcher(text)
+        .replaceAll(found -> subcommand.findOption("--" + found.group(1)) == null ? "$0" : "--$1");
   }
 }

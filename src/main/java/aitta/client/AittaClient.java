@@ -248,11 +248,12 @@ public final class AittaClient implements AutoCloseable {
           "the object has a value instead of fields; read it with get()");
     }
     FieldOptions options = FieldOptions.of(first.kind());
-    Listing<ReadResult.Fields, Field> others =
+    Listing<Field> others =
         new Listing<>(
-            cursor -> async.page(object, options.after(cursor == null ? first.next() : cursor)),
-            ReadResult.Fields::fields,
-            ReadResult.Fields::next);
+            cursor ->
+                async
+                    .page(object, options.after(cursor == null ? first.next() : cursor))
+                    .thenApply(page -> new Listing.Page<>(page.fields(), page.next())));
     return first.next() == null
         ? first.fields().stream()
         : Stream.concat(first.fields().stream(), StreamSupport.stream(others, false));

@@ -120,7 +120,8 @@ public final class AsyncAittaClient {
    */
   public CompletionStage<WriteResult> compareAndUpdate(
       Key key, Function<List<Value>, @Nullable Value> change) {
-    return new CompareAndSet(this, key, change).run();
+    return new ReadMergeWrite(this, key, change, ReadOptions.DEFAULT, WriteOptions.DEFAULT)
+        .compareAndSet(1);
   }
 
   /** Sends many operations in one request; see {@link AittaClient#batch}. */

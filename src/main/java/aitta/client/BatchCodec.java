@@ -17,7 +17,6 @@ import aitta.client.transport.HttpReply;
 import aitta.client.transport.TargetBuilder;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -160,15 +159,12 @@ final class BatchCodec {
           "has " + results.size() + " results for " + operations.size() + " operations",
           null);
     }
-    try {
-      List<BatchResult> read = new ArrayList<>(results.size());
-      for (int i = 0; i < results.size(); i++) {
-        read.add(result(call, operations.get(i), results.get(i)));
-      }
-      return read;
-    } catch (DateTimeException e) {
-      throw Failures.bad(call, reply, "has an invalid time", e);
+
+    List<BatchResult> read = new ArrayList<>(results.size());
+    for (int i = 0; i < results.size(); i++) {
+      read.add(result(call, operations.get(i), results.get(i)));
     }
+    return read;
   }
 
   private static BatchResult result(

@@ -13,7 +13,7 @@ import aitta.client.transport.HttpCall;
 import aitta.client.transport.HttpCall.RetrySafety;
 import aitta.client.transport.HttpReply;
 import aitta.client.transport.TargetBuilder;
-import java.time.Duration;
+import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -25,18 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Buckets {
   private static final int PAGE_SIZE = 1000;
-
-  /**
-   * The timeout for changing properties. A node may need 10 s to store a change durably in the
-   * cluster.
-   */
-  private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(10);
-
-  /**
-   * The timeout for status reports. It exceeds the default because the contacted node may have to
-   * query other nodes.
-   */
-  private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(5);
 
   private final Dispatcher dispatcher;
 
@@ -77,19 +65,15 @@ public final class Buckets {
   }
 
   private <P, T> Stream<T> pages(
-      TargetBuilder target,
-      Class<P> type,
-      Function<P, Iterable<T>> entries,
-      Function<P, String> next) {
+      TargetBuilder target, Class<P> type, Function<P, List<T>> entries, Function<P, String> next) {
     String first = target.with("limit", PAGE_SIZE).toString();
     return stream(
-        new Listing<P, T>(
+        new Listing<T>(
             cursor -> {
               HttpCall call = HttpCall.read(cursor == null ? first : first + "&cursor=" + cursor);
-              return ResultParser.fetch(dispatcher, call, type);
-            },
-            entries,
-            next));
+              return ResultParser.fetch(dispatcher, call, type)
+                  .thenApply(page -> new Listing.Page<>(entries.apply(page), next.apply(page)));
+            }));
   }
 
   /** Returns the properties of a bucket, or the default properties if the bucket was never used. */
@@ -120,7 +104,7 @@ public final class Buckets {
   public BucketDocument change(String bucket, BucketChange change) {
     return document(
         HttpCall.change("PUT", TargetBuilder.bucket(bucket).toString(), RetrySafety.HARMLESS)
-            .withDefaultTimeout(CHANGE_TIMEOUT)
+            .withDefaultTimeout(Cluster.CHANGE_TIMEOUT)
             .withJson(change.properties()));
   }
 
@@ -132,7 +116,7 @@ public final class Buckets {
   public void reset(String bucket) {
     HttpCall call =
         HttpCall.change("DELETE", TargetBuilder.bucket(bucket).toString(), RetrySafety.HARMLESS)
-            .withDefaultTimeout(CHANGE_TIMEOUT);
+            .withDefaultTimeout(Cluster.CHANGE_TIMEOUT);
     CompletionStages.await(
         dispatcher.send(call).thenAccept(reply -> ResultParser.expect(call, reply, 204)));
   }
@@ -155,15 +139,12 @@ public final class Buckets {
   }
 
   /** Creates a paginated listing of the keys of a bucket. */
-  static Listing<ListingPage, ListedKey> listing(
-      Dispatcher dispatcher, String bucket, ListOptions options) {
+  static Listing<ListedKey> listing(Dispatcher dispatcher, String bucket, ListOptions options) {
     return new Listing<>(
         cursor -> {
           HttpCall call = options.call(bucket, cursor);
-          return dispatcher.send(call).thenApply(reply -> ListingPage.of(bucket, call, reply));
-        },
-        ListingPage::keys,
-        ListingPage::next);
+          return dispatcher.send(call).thenApply(reply -> ResultParser.toKeys(bucket, call, reply));
+        });
   }
 
   /**
@@ -218,11 +199,11 @@ public final class Buckets {
       throw new IllegalArgumentException(
           "'" + location + "' is not the path of a deletion; pass the result of deleteKeys");
     }
-    HttpCall call = HttpCall.read(location).withDefaultTimeout(REPORT_TIMEOUT);
+    HttpCall call = HttpCall.read(location).withDefaultTimeout(Cluster.REPORT_TIMEOUT);
     return CompletionStages.await(ResultParser.fetch(dispatcher, call, DeletionReport.class));
   }
 
-  private static <T> Stream<T> stream(Listing<?, T> listing) {
+  private static <T> Stream<T> stream(Listing<T> listing) {
     return StreamSupport.stream(listing, false).onClose(listing::close);
   }
 }

@@ -40,9 +40,10 @@ public final class Cluster {
    * The timeout for status reports. It exceeds the default because the contacted node may have to
    * query other nodes.
    */
-  private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(5);
+  static final Duration REPORT_TIMEOUT = Duration.ofSeconds(5);
 
-  private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(10);
+  /** The timeout for changes. A node may need 10 s to store one durably in the cluster. */
+  static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(10);
 
   private final Dispatcher dispatcher;
 

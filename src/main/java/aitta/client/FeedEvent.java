@@ -8,7 +8,6 @@ import aitta.core.model.Key;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An event in the change feed of a bucket: either a changed key or a cursor. See {@link
@@ -34,16 +33,12 @@ public sealed interface FeedEvent {
       if (line.siblings() != null) {
         return line.siblings().stream()
             .filter(sibling -> sibling.value() != null)
-            .map(one -> value(one.value(), one.contentType(), one.contentEncoding()))
+            .map(one -> Value.received(one.value(), one.contentType(), one.contentEncoding()))
             .toList();
       }
       return line.value() == null
           ? List.of()
-          : List.of(value(line.value(), line.contentType(), line.contentEncoding()));
-    }
-
-    private static Value value(byte[] bytes, @Nullable String type, @Nullable String encoding) {
-      return new Value(bytes, type == null ? Value.OCTET_STREAM : type, encoding);
+          : List.of(Value.received(line.value(), line.contentType(), line.contentEncoding()));
     }
   }
 

@@ -44,7 +44,7 @@ final class KeyStreamReader extends Spliterators.AbstractSpliterator<ListedKey> 
   private byte @Nullable [] last;
   private @Nullable LineBody lines;
   // Null unless the reader has fallen back to pagination.
-  private @Nullable Listing<ListingPage, ListedKey> pages;
+  private @Nullable Listing<ListedKey> pages;
   private int interruptions;
   private boolean finished;
 
@@ -78,7 +78,7 @@ final class KeyStreamReader extends Spliterators.AbstractSpliterator<ListedKey> 
 
   private ListedKey key(byte[] line) {
     try {
-      return ListingPage.listed(bucket, Json.MAPPER.readTree(line));
+      return ResultParser.listed(bucket, Json.MAPPER.readTree(line));
     } catch (IOException | IllegalArgumentException e) {
       throw new BadAnswerException(
           "the listing of bucket " + bucket + " contains a line that is not a valid key", false, e);

@@ -77,13 +77,17 @@ public record ListOptions(
   }
 
   HttpCall call(String bucket, @Nullable String cursor) {
+    return call(bucket, cursor, pageSize);
+  }
+
+  private HttpCall call(String bucket, @Nullable String cursor, @Nullable Integer limit) {
     TargetBuilder target =
         TargetBuilder.bucket(bucket)
             .then("/keys")
             .with("prefix", prefix)
             .with("after", cursor == null ? after : null)
             .with("cursor", cursor)
-            .with("limit", pageSize)
+            .with("limit", limit)
             .with("include", include.word)
             .with("strict", strict ? true : null)
             .with("timeout", ObjectRequests.text(timeout));
@@ -92,16 +96,6 @@ public record ListOptions(
 
   /** Builds the request that streams all keys in one response, one key per line. */
   HttpCall scan(String bucket) {
-    TargetBuilder target =
-        TargetBuilder.bucket(bucket)
-            .then("/keys")
-            .with("prefix", prefix)
-            .with("after", after)
-            .with("include", include.word)
-            .with("strict", strict ? true : null)
-            .with("timeout", ObjectRequests.text(timeout));
-    return HttpCall.read(target.toString())
-        .withExplicitTimeout(timeout)
-        .with("Accept", HttpCall.LINES);
+    return call(bucket, null, null).with("Accept", HttpCall.LINES);
   }
 }

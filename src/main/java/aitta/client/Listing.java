@@ -3,6 +3,7 @@ package aitta.client;
 import aitta.client.transport.CompletionStages;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.concurrent.CompletionStage;
@@ -14,11 +15,12 @@ import org.jspecify.annotations.Nullable;
  * Iterates over the entries of a paginated listing. It prefetches the next page while the current
  * one is consumed, and never holds more than two pages in memory.
  */
-final class Listing<P, T> extends Spliterators.AbstractSpliterator<T> {
-  private final Function<@Nullable String, CompletionStage<P>> fetch;
-  private final Function<P, Iterable<T>> entries;
-  private final Function<P, String> next;
-  private @Nullable CompletionStage<P> coming;
+final class Listing<T> extends Spliterators.AbstractSpliterator<T> {
+  /** One page, with the cursor of the next page unless it is the last. */
+  record Page<T>(List<T> entries, @Nullable String next) {}
+
+  private final Function<@Nullable String, CompletionStage<Page<T>>> fetch;
+  private @Nullable CompletionStage<Page<T>> coming;
   private Iterator<T> page = Collections.emptyIterator();
   private boolean started;
   private boolean closed;
@@ -28,14 +30,9 @@ final class Listing<P, T> extends Spliterators.AbstractSpliterator<T> {
    *
    * @param fetch fetches the page at a cursor; the cursor of the first page is null
    */
-  Listing(
-      Function<@Nullable String, CompletionStage<P>> fetch,
-      Function<P, Iterable<T>> entries,
-      Function<P, String> next) {
+  Listing(Function<@Nullable String, CompletionStage<Page<T>>> fetch) {
     super(Long.MAX_VALUE, Spliterator.ORDERED | Spliterator.NONNULL);
     this.fetch = fetch;
-    this.entries = entries;
-    this.next = next;
   }
 
   @Override
@@ -61,10 +58,10 @@ final class Listing<P, T> extends Spliterators.AbstractSpliterator<T> {
     if (coming == null) {
       return false;
     }
-    P arrived = CompletionStages.await(coming);
-    String cursor = next.apply(arrived);
+    Page<T> arrived = CompletionStages.await(coming);
+    String cursor = arrived.next();
     coming = cursor == null ? null : fetch.apply(cursor);
-    page = entries.apply(arrived).iterator();
+    page = arrived.entries().iterator();
     return true;
   }
 

@@ -11,6 +11,8 @@ import aitta.client.transport.HttpCall;
 import aitta.client.transport.HttpReply;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
@@ -74,9 +76,51 @@ final class ResultParser {
     if (field.number() != null) {
       return Value.of(field.number().getBytes(StandardCharsets.US_ASCII), "text/plain");
     }
-    String type = field.contentType() == null ? Value.OCTET_STREAM : field.contentType();
     byte[] value = field.value() == null ? new byte[0] : field.value();
-    return new Value(value, type, field.contentEncoding());
+    return Value.received(value, field.contentType(), field.contentEncoding());
+  }
+
+  static Listing.Page<ListedKey> toKeys(String bucket, HttpCall call, HttpReply reply) {
+    JsonNode page = json(call, reply, JsonNode.class);
+    JsonNode keys = page.path("keys");
+    if (!keys.isArray()) {
+      throw Failures.bad(call, reply, "is not a page of keys", null);
+    }
+    try {
+      List<ListedKey> found = new ArrayList<>(keys.size());
+      for (JsonNode entry : keys) {
+        found.add(listed(bucket, entry));
+      }
+      return new Listing.Page<>(found, page.path("next").asText(null));
+    } catch (IOException | IllegalArgumentException e) {
+      throw Failures.bad(call, reply, "is not a page of keys", e);
+    }
+  }
+
+  /**
+   * Parses a listing entry, which is either a percent-encoded key or a JSON object with metadata.
+   */
+  static ListedKey listed(String bucket, JsonNode entry) throws JsonProcessingException {
+    if (entry.isTextual()) {
+      return new ListedKey(
+          new Key(bucket, KeyText.decode(entry.asText())), null, null, null, List.of());
+    }
+    Key key = new Key(bucket, KeyText.decode(entry.path("key").asText()));
+    List<ListedKey.Listed> versions = new ArrayList<>();
+    if (entry.has("siblings")) {
+      for (JsonNode sibling : entry.path("siblings")) {
+        versions.add(Json.MAPPER.treeToValue(sibling, ListedKey.Listed.class));
+      }
+    } else if (entry.has("etag")) {
+      versions.add(Json.MAPPER.treeToValue(entry, ListedKey.Listed.class));
+    }
+    Long size = entry.has("size") ? (Long) entry.path("size").asLong() : null;
+    PartKind kind =
+        entry.has("kind")
+            ? PartKind.valueOf(entry.path("kind").asText().toUpperCase(Locale.ROOT))
+            : null;
+    String expires = kind == null ? null : entry.path("expires").asText(null);
+    return new ListedKey(key, kind, size, expires, versions);
   }
 
   /** Parses the response to an increment, which contains the new value of the counter. */
@@ -112,12 +156,9 @@ final class ResultParser {
   }
 
   private static StoredVersion version(HttpCall call, HttpReply reply) {
-    String type = reply.header("Content-Type");
     Value value =
-        new Value(
-            reply.body(),
-            type == null ? Value.OCTET_STREAM : type,
-            reply.header("Content-Encoding"));
+        Value.received(
+            reply.body(), reply.header("Content-Type"), reply.header("Content-Encoding"));
     return new StoredVersion(
         value,
         reply.etag(),
@@ -136,12 +177,11 @@ final class ResultParser {
 
   static StoredVersion version(HttpCall call, SiblingList.Sibling sibling) {
     boolean deleted = Boolean.TRUE.equals(sibling.deleted());
-    String type = sibling.contentType() == null ? Value.OCTET_STREAM : sibling.contentType();
     try {
       return new StoredVersion(
           deleted || sibling.value() == null
               ? null
-              : new Value(sibling.value(), type, sibling.contentEncoding()),
+              : Value.received(sibling.value(), sibling.contentType(), sibling.contentEncoding()),
           sibling.etag(),
           instant(sibling.lastModified()),
           instant(sibling.expires()));
@@ -161,15 +201,11 @@ final class ResultParser {
       throw Failures.failure(call, reply, false);
     }
     try {
-      T document = Json.MAPPER.readValue(reply.body(), type);
-      if (document != null) {
-        return document;
-      }
+      return Objects.requireNonNull(Json.MAPPER.readValue(reply.body(), type));
       // Record constructors throw a RuntimeException for invalid fields.
     } catch (IOException | RuntimeException e) {
       throw Failures.bad(call, reply, "is not a " + type.getSimpleName(), e);
     }
-    throw Failures.bad(call, reply, "is not a " + type.getSimpleName(), null);
   }
 
   /** Sends a request whose response is a JSON document. */

@@ -33,6 +33,11 @@ public record Value(byte[] bytes, String contentType, @Nullable String contentEn
     return new Value(bytes, contentType, null);
   }
 
+  /** Creates a value from a response, which may omit the media type. */
+  static Value received(byte[] bytes, @Nullable String type, @Nullable String encoding) {
+    return new Value(bytes, type == null ? OCTET_STREAM : type, encoding);
+  }
+
   /** Creates a {@code text/plain} value encoded in UTF-8. */
   public static Value text(String text) {
     return of(text.getBytes(StandardCharsets.UTF_8), TEXT);

@@ -14,8 +14,6 @@ import java.util.stream.Collectors;
 
 /** Prints the status messages of a local cluster. This class is thread-safe. */
 final class ClusterStatusPrinter {
-  /** A node with the reason why it is not ready. */
-  record UnreadyNode(String node, String reason) {}
 
   /**
    * How often an unchanged "waiting for" message is repeated, to show that the command is still
@@ -60,21 +58,14 @@ final class ClusterStatusPrinter {
    * Prints why nodes are not ready yet, grouping nodes with the same reason. An unchanged message
    * is repeated only every 10 seconds.
    */
-  synchronized void waiting(List<UnreadyNode> nodes) {
-    Map<String, List<String>> byReason =
-        nodes.stream()
-            .collect(
-                Collectors.groupingBy(
-                    UnreadyNode::reason,
-                    LinkedHashMap::new,
-                    Collectors.mapping(UnreadyNode::node, Collectors.toList())));
+  synchronized void waiting(Map<String, List<String>> byReason) {
     String text =
         byReason.entrySet().stream()
             .map(entry -> String.join(", ", entry.getValue()) + ": " + entry.getKey())
             .collect(Collectors.joining("; ", "waiting for ", ""));
     long now = System.nanoTime();
     boolean due = now - lastWaitingAt >= REPEAT.toNanos();
-    if (!nodes.isEmpty() && (due || !text.equals(lastWaiting))) {
+    if (!byReason.isEmpty() && (due || !text.equals(lastWaiting))) {
       print(text);
       lastWaiting = text;
       lastWaitingAt = now;

@@ -10,7 +10,9 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -131,14 +133,14 @@ public final class LocalCluster {
         }
         return false;
       }
-      List<ClusterStatusPrinter.UnreadyNode> reasons = new ArrayList<>();
+      Map<String, List<String>> reasons = new LinkedHashMap<>();
       for (NodePlan node : List.copyOf(waiting)) {
         ReadyProbe.ProbeResult result = probe.probe(node);
         if (result.ready()) {
           waiting.remove(node);
           status.ready(node);
         } else {
-          reasons.add(new ClusterStatusPrinter.UnreadyNode(node.id(), result.detail()));
+          reasons.computeIfAbsent(result.detail(), reason -> new ArrayList<>()).add(node.id());
         }
       }
       status.waiting(reasons);

@@ -7,7 +7,6 @@ import java.net.http.HttpResponse.ResponseInfo;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.function.Supplier;
@@ -18,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * connection is closed and the request fails.
  */
 final class BoundedBody implements BodySubscriber<byte[]> {
-  private final CompletableFuture<byte[]> whole = new CompletableFuture<>();
   private final BodySubscriber<byte[]> body = BodySubscribers.ofByteArray();
   private final long announced;
   private final int limit;
@@ -35,15 +33,6 @@ final class BoundedBody implements BodySubscriber<byte[]> {
     this.announced = announced(info.headers());
     this.limit = limit;
     this.refusal = refusal;
-    body.getBody()
-        .whenComplete(
-            (bytes, failure) -> {
-              if (failure == null) {
-                whole.complete(bytes);
-              } else {
-                whole.completeExceptionally(failure);
-              }
-            });
   }
 
   private static long announced(HttpHeaders headers) {
@@ -56,16 +45,15 @@ final class BoundedBody implements BodySubscriber<byte[]> {
 
   @Override
   public CompletionStage<byte[]> getBody() {
-    return whole;
+    return body.getBody();
   }
 
   @Override
   public void onSubscribe(Flow.Subscription given) {
     subscription = given;
+    body.onSubscribe(given);
     if (announced > limit) {
       refuse();
-    } else {
-      body.onSubscribe(given);
     }
   }
 
@@ -83,12 +71,12 @@ final class BoundedBody implements BodySubscriber<byte[]> {
 
   private void refuse() {
     Objects.requireNonNull(subscription).cancel();
-    whole.completeExceptionally(refusal.get());
+    body.onError(refusal.get());
   }
 
   @Override
   public void onError(Throwable failure) {
-    whole.completeExceptionally(failure);
+    body.onError(failure);
   }
 
   @Override

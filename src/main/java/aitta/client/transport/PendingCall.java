@@ -209,20 +209,15 @@ final class PendingCall {
       return new NoAnswerException(text.toString(), mayHaveTakenEffect, null);
     }
     text.append(", the last at ").append(last.node()).append(": ").append(describe(last));
-    NoAnswerException none;
-    if (best == last) {
-      none = new NoAnswerException(text.toString(), mayHaveTakenEffect, last.failure());
-    } else {
-      text.append("; before that ")
-          .append(Objects.requireNonNull(best).node())
-          .append(": ")
-          .append(describe(best));
-      none = new NoAnswerException(text.toString(), mayHaveTakenEffect, last.failure());
-      none.addSuppressed(
-          best.reply() == null
-              ? best.failure()
-              : Failures.failure(call, best.reply(), mayHaveTakenEffect));
+    if (best == null || best == last) {
+      return new NoAnswerException(text.toString(), mayHaveTakenEffect, last.failure());
     }
+    text.append("; before that ").append(best.node()).append(": ").append(describe(best));
+    var none = new NoAnswerException(text.toString(), mayHaveTakenEffect, last.failure());
+    none.addSuppressed(
+        best.reply() == null
+            ? best.failure()
+            : Failures.failure(call, best.reply(), mayHaveTakenEffect));
     return none;
   }
 
