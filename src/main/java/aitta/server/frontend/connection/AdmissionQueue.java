@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
  * a queue for the rest. Running more requests than the CPU can handle would only make all of them
  * late. This class is thread-safe.
  *
- * <p>The queue serves the oldest request first. While that request has used more than half of its
- * timeout, the queue serves the newest first, so that not all requests start too late (Maurer,
- * <em>Fail at Scale</em>, 2015, "adaptive LIFO"). It refuses a request that has used three quarters
- * of its timeout.
+ * <p>The queue serves the oldest request first, and refuses a request that has used three quarters
+ * of its timeout. For each such refusal, it serves the newest request once, so that not all
+ * requests start late under overload (Maurer, <em>Fail at Scale</em>, 2015, "adaptive LIFO"). No
+ * request is overtaken while the node is merely slow, because that would make it fail needlessly.
  *
  * <p>The limit follows the time that a probe task waits for a dispatcher thread. It grows while
  * that delay is short, up to a configured maximum, and shrinks when it is long. Below the maximum,
@@ -185,6 +185,7 @@ public final class AdmissionQueue {
   private int running;
   private int extraSlots;
   private int entered;
+  private int overtakes; // how many requests may still be served newest first; at most `queued`
   private boolean isSweepDue;
 
   /**
@@ -273,6 +274,7 @@ public final class AdmissionQueue {
     synchronized (this) {
       for (Slot slot : waiting) {
         if (slot.state == State.QUEUED && slot.isExpired(now)) {
+          overtakes++;
           slot.become(State.OVER);
           expired.add(slot);
         }
@@ -299,6 +301,7 @@ public final class AdmissionQueue {
 
   private void count(State state, int change) {
     queued += state == State.QUEUED ? change : 0;
+    overtakes = Math.min(overtakes, queued);
     running += state == State.RUNNING ? change : 0;
   }
 
@@ -354,11 +357,9 @@ public final class AdmissionQueue {
   /** Takes the queued request that should run now, or returns null if none may. */
   private synchronized @Nullable Slot next() {
     while (queued > 0 && hasRoom()) {
-      Slot oldest = waiting.getFirst();
-      boolean isBehind =
-          oldest.state == State.QUEUED && oldest.ageNanos() > oldest.timeoutNanos / 2;
-      Slot next = isBehind ? waiting.removeLast() : waiting.removeFirst();
+      Slot next = overtakes > 0 ? waiting.removeLast() : waiting.removeFirst();
       if (next.state == State.QUEUED) {
+        overtakes = next.isExpired(nanos.getAsLong()) ? overtakes + 1 : Math.max(0, overtakes - 1);
         next.become(State.RUNNING);
         return next;
       }

@@ -11,6 +11,8 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests admission control with a manual clock and a dispatcher that runs tasks only on demand. */
 class AdmissionQueueTest {
@@ -128,19 +130,35 @@ class AdmissionQueueTest {
   }
 
   @Test
-  void servesTheNewestFirstWhileTheOldestHasUsedHalfOfItsTimeout() {
+  void noRequestIsOvertakenWhileNoneHasExpired() {
     Deque<AdmissionQueue.Slot> running = fill();
-    List<AdmissionQueue.Slot> burst =
-        Stream.generate(() -> queue.enter(Duration.ofSeconds(2))).limit(4).toList();
-    work(1000);
-    running.poll().leave();
-    work(1);
-    burst.get(3).refuse();
+    AdmissionQueue.Slot oldest = queue.enter(Duration.ofSeconds(2));
+    AdmissionQueue.Slot newest = queue.enter(Duration.ofSeconds(2));
+    work(1400);
     running.poll().leave();
     work(0);
+    assertThat(oldest).isCompletedWithValue(true);
+    assertThat(newest).isNotDone();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void servesTheNewestOnceForEachExpiredRequest(boolean isSwept) {
+    Deque<AdmissionQueue.Slot> running = fill();
+    AdmissionQueue.Slot expired = queue.enter(Duration.ofSeconds(1));
+    List<AdmissionQueue.Slot> burst = Stream.generate(() -> queue.enter(DAY)).limit(4).toList();
+    work(1000);
+    if (isSwept) {
+      sweeps.remove().run();
+      work(50);
+    }
+    running.poll().leave();
+    running.poll().leave();
+    work(0);
+    assertThat(expired).isCompletedWithValue(false);
     assertThat(burst)
         .filteredOn(AdmissionQueueTest::runs)
-        .containsExactly(burst.get(0), burst.get(2));
+        .containsExactly(burst.get(0), burst.get(3));
   }
 
   @Test
