@@ -318,11 +318,16 @@ public final class WriteRound {
 
   /**
    * Records that responses are overdue, and returns a hint to send for each owner that has not
-   * responded.
+   * responded. An owner without fallback nodes leaves that to {@link #replaceSilentHolders}. Its
+   * own hints cannot count towards w, and would multiply the work of a cluster that is merely busy.
    */
   public List<Send> slow() {
     slow = true;
-    List<Send> sends = new ArrayList<>();
+    boolean cannotCount = plan.fallbacks().isEmpty() && plan.owners().contains(plan.self());
+    return cannotCount ? List.of() : hintSilentOwners(new ArrayList<>());
+  }
+
+  private List<Send> hintSilentOwners(List<Send> sends) {
     for (NodeId owner : plan.owners()) {
       if (deliveries.get(owner) == Delivery.SENT) {
         hint(owner, sends);
@@ -334,7 +339,7 @@ public final class WriteRound {
 
   /**
    * Replaces the hint holders that have not responded, since they may be down too, and returns the
-   * new hints to send.
+   * new hints to send, including those for silent owners that have none yet.
    */
   public List<Send> replaceSilentHolders() {
     List<Send> sends = new ArrayList<>();
@@ -343,8 +348,7 @@ public final class WriteRound {
         replaceHolder(holder, sends);
       }
     }
-    useSpareHolders(sends);
-    return sends;
+    return hintSilentOwners(sends);
   }
 
   private void hint(NodeId owner, List<Send> sends) {

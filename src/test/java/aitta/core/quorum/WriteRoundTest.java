@@ -101,6 +101,18 @@ class WriteRoundTest {
     assertThat(round.isMet()).isTrue();
   }
 
+  @Test
+  void ownerWithoutFallbackNodesKeepsAHintOnlyAfterTheSecondTimeout() {
+    WriteRound round = round("a", Set.copyOf(OWNERS), List.of(), 2);
+    round.start();
+    round.replied(new Stored(node("a"), true, false, 0));
+    assertThat(round.slow()).isEmpty();
+    round.replied(new Stored(node("b"), true, false, 0));
+    assertThat(round.isOver()).isFalse();
+    assertThat(round.replaceSilentHolders())
+        .containsExactly(new SendHint(node("a"), Set.of(node("c"))));
+  }
+
   /** A fallback node that crashed together with the owner still appears to be reachable. */
   @Test
   void hintIsResentToAnotherNodeWhenAFallbackNodeDoesNotRespond() {
@@ -247,7 +259,8 @@ class WriteRoundTest {
     round.start();
     round.replied(new Stored(node("a"), true, false, 0));
     assertThat(round.replaceSilentHolders())
-        .containsExactly(new SendHint(node("y"), Set.of(node("b"))));
+        .containsExactly(
+            new SendHint(node("y"), Set.of(node("b"))), new SendHint(node("a"), Set.of(node("c"))));
     round.replied(new HintStored(node("x"), Set.of(node("b"))));
     round.replied(new HintStored(node("y"), Set.of(node("b"))));
     assertThat(round.count()).isEqualTo(2);
