@@ -23,11 +23,7 @@ public record EntryEffects(long millis, List<Row> rows) {
   }
 
   public byte[] encode() {
-    long size = 24;
-    for (Row row : rows) {
-      size += 12L + row.name().length + (row.value() == null ? 0 : row.value().length);
-    }
-    Output out = new Output(Math.toIntExact(size)).putByte(FORMAT);
+    Output out = new Output(256).putByte(FORMAT);
     out.putVarint(millis).putVarint(rows.size());
     for (Row row : rows) {
       out.putBytes(row.name());

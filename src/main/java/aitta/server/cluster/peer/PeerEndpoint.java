@@ -2,7 +2,6 @@ package aitta.server.cluster.peer;
 
 import aitta.core.codec.MalformedException;
 import aitta.core.codec.Rope;
-import aitta.core.model.NodeId;
 import aitta.server.support.clock.NodeClock;
 import aitta.server.support.memory.Account;
 import java.time.Duration;
@@ -66,7 +65,7 @@ public final class PeerEndpoint {
                     if (message instanceof Chunk chunk) {
                       byte[] whole = chunks.add(chunk, clock.nanos());
                       if (whole != null) {
-                        takeChunked(receiver, whole, chunk.from(), context.getLog());
+                        take(receiver, Rope.of(whole), context.getLog());
                       }
                     } else {
                       chunks.dropOld(clock.nanos());
@@ -75,14 +74,5 @@ public final class PeerEndpoint {
                   });
             });
     return reassembly.narrow();
-  }
-
-  private static void takeChunked(
-      Consumer<Envelope> receiver, byte[] message, NodeId from, Logger log) {
-    try {
-      receiver.accept(PeerFormat.decode(message));
-    } catch (MalformedException e) {
-      log.error("Dropped a malformed chunked message from {}: {}", from, e.getMessage());
-    }
   }
 }

@@ -72,7 +72,7 @@ final class ReadMemory {
     }
   }
 
-  /** Returns whether a node refused because its value exceeds the request's size limit. */
+  /** Returns whether a node of release 1.1.0 refused because its value exceeds the size limit. */
   static boolean isTooLarge(PeerMessage.PeerResponse reply) {
     return reply instanceof PeerMessage.Refused refused
         && refused.reason() == PeerMessage.Reason.TOO_LARGE;

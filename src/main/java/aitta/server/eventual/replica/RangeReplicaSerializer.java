@@ -27,7 +27,6 @@ import aitta.server.eventual.replica.table.RangeStatistics;
 import aitta.server.eventual.replica.table.RecoverySources;
 import aitta.server.eventual.replica.table.TombstoneCollection;
 import aitta.server.support.serialization.ManifestSerializer;
-import aitta.server.support.serialization.RopeSerializer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * Manifests and formats are stable. Decoding ignores trailing bytes, so that later releases can
  * append fields.
  */
-public final class RangeReplicaSerializer extends ManifestSerializer implements RopeSerializer {
+public final class RangeReplicaSerializer extends ManifestSerializer {
   private static final int FORMAT = 1;
 
   public RangeReplicaSerializer() {
@@ -97,7 +96,7 @@ public final class RangeReplicaSerializer extends ManifestSerializer implements 
   public Rope toRope(Object event) {
     return event instanceof VersionsStored stored
         ? writeVersions(stored).toRope()
-        : Rope.of(toBinary(event));
+        : super.toRope(event);
   }
 
   private static Output output(long expectedBytes) {

@@ -4,6 +4,7 @@ import aitta.core.codec.MalformedException;
 import aitta.core.model.Key;
 import aitta.core.model.NodeId;
 import aitta.core.ring.ReplicaSet;
+import aitta.core.version.Digest;
 import aitta.core.version.Siblings;
 import aitta.server.cluster.peer.message.EventualMessage;
 import aitta.server.cluster.peer.message.OwnerMessage;
@@ -126,7 +127,6 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   private final List<TableId> tables;
   private final int range;
   private final CommandQueue<RangeReplica.Command> queue;
-  private final LargeRows largeRows = new LargeRows();
   private ActorRef<RangeReplica.Command> replica;
   private RowCache.OfReplica cache;
   private Phase phase;
@@ -268,13 +268,10 @@ public final class ReplicaGuardian extends AbstractBehavior<ReplicaGuardian.Comm
   }
 
   private PeerResponse fetch(EventualMessage.Fetch fetch, boolean isCaughtUp) {
-    if (largeRows.isTooLargeFor(fetch)) {
-      return fetch.refusal(
-          Reason.TOO_LARGE, "the siblings of " + fetch.key() + " exceed the request's size limit");
-    }
-    Siblings siblings = committed(fetch.key());
-    largeRows.recordSize(fetch.key(), siblings);
-    return fetch.toResponse(siblings, isCaughtUp);
+    Digest digest = cache.digestIfLargerThan(fetch.key(), fetch.maxBytes());
+    return digest == null
+        ? fetch.toResponse(committed(fetch.key()), isCaughtUp)
+        : new EventualMessage.DigestReply(fetch.id(), digest, isCaughtUp);
   }
 
   private Siblings committed(Key key) {

@@ -4,7 +4,7 @@ import aitta.core.codec.Input;
 import aitta.core.codec.Output;
 import aitta.core.codec.Rope;
 import aitta.server.persistence.journal.segment.RecordHeader;
-import aitta.server.support.serialization.RopeSerializer;
+import aitta.server.support.serialization.ManifestSerializer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +83,7 @@ final class EventCodec {
   private Serialized serialize(Object value) {
     Serializer serializer = serialization.findSerializerFor(value);
     Rope bytes =
-        serializer instanceof RopeSerializer direct
+        serializer instanceof ManifestSerializer direct
             ? direct.toRope(value)
             : Rope.of(serialization.serialize(value).get());
     return new Serialized(

@@ -19,7 +19,6 @@ import aitta.server.strong.replica.RaftReplica.SnapshotCompleted;
 import aitta.server.strong.replica.RaftReplica.TermAndVoteRecorded;
 import aitta.server.strong.table.RaftFormat;
 import aitta.server.support.serialization.ManifestSerializer;
-import aitta.server.support.serialization.RopeSerializer;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -36,7 +35,7 @@ import java.util.function.Function;
  *   <li>the length of any components that later versions append, so that this version can skip them
  * </ol>
  */
-public final class RaftEventSerializer extends ManifestSerializer implements RopeSerializer {
+public final class RaftEventSerializer extends ManifestSerializer {
   private static final int FORMAT = 1;
 
   private static final int TERM_AND_VOTE_RECORDED = 1;

@@ -108,13 +108,7 @@ public final class RaftFormat {
   }
 
   public static byte[] encode(Message message) {
-    int size = 40;
-    if (message.body() instanceof Message.Append append) {
-      for (Entry entry : append.entries()) {
-        size += 30 + entry.content().sizeBytes();
-      }
-    }
-    Output out = new Output(size).putVarint(message.epoch()).putVarint(message.term());
+    Output out = new Output(256).putVarint(message.epoch()).putVarint(message.term());
     write(message.body(), out);
     return out.toBytes();
   }

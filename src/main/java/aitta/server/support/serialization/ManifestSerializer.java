@@ -2,6 +2,7 @@ package aitta.server.support.serialization;
 
 import aitta.cli.transfer.Format;
 import aitta.core.codec.MalformedException;
+import aitta.core.codec.Rope;
 import java.util.List;
 import java.util.function.Function;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
@@ -56,6 +57,11 @@ public abstract class ManifestSerializer extends SerializerWithStringManifest {
   @Override
   public final byte[] toBinary(Object value) {
     return formatOf(value).toBytes(value);
+  }
+
+  /** Returns the bytes of {@link #toBinary}. An override can avoid copying the values of keys. */
+  public Rope toRope(Object value) {
+    return Rope.of(toBinary(value));
   }
 
   /**

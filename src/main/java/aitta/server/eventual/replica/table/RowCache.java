@@ -1,6 +1,7 @@
 package aitta.server.eventual.replica.table;
 
 import aitta.core.model.Key;
+import aitta.core.version.Digest;
 import aitta.core.version.Siblings;
 import aitta.core.version.SiblingsFormat;
 import com.github.benmanes.caffeine.cache.Cache;
@@ -109,6 +110,12 @@ public final class RowCache {
 
     @Nullable KeyMetadata metadata(Key key) {
       return metadata.getIfPresent(new EntryKey(start, key));
+    }
+
+    /** Returns a key's digest if its values are known to exceed {@code bytes}, or else null. */
+    public @Nullable Digest digestIfLargerThan(Key key, int bytes) {
+      KeyMetadata known = metadata.policy().getIfPresentQuietly(new EntryKey(start, key));
+      return known != null && known.valueBytes() > bytes ? known.siblings().digest() : null;
     }
 
     void remove(Key key) {

@@ -103,6 +103,8 @@ class RowCacheTest {
     assertThat(cache.publishedMetadata(RANGE, 2, KEY).digest())
         .isEqualTo(large.siblings().digest());
     assertThat(cache.publishedMetadata(RANGE, 1, KEY)).isNull();
+    assertThat(copy.digestIfLargerThan(KEY, (1 << 17) - 1)).isEqualTo(large.siblings().digest());
+    assertThat(copy.digestIfLargerThan(KEY, 1 << 17)).isNull();
 
     StoredSiblings small = set(10);
     copy.put(KEY, small);
