@@ -13,17 +13,11 @@ import org.jspecify.annotations.Nullable;
  * is popped. This guarantee holds unless the leaders' clocks differ by more than {@link
  * #KEPT_MILLIS}.
  */
-public final class BlockingReplies {
+public record BlockingReplies(Transaction rows) {
   /** Minimum time for which a reply is retained. It covers several leader elections. */
   static final long KEPT_MILLIS = 60_000;
 
   private static final byte[] NOTHING = new byte[0];
-
-  private final Transaction rows;
-
-  BlockingReplies(Transaction rows) {
-    this.rows = rows;
-  }
 
   /**
    * Looks up the stored reply to a request.

@@ -123,11 +123,7 @@ public final class ConsumerGroups {
     Totals totals = Totals.of(stream.existing());
     stream.changeGroups(
         new Totals(totals.groups() + (row instanceof Group ? added : 0), totals.rows() + added),
-        size(name, after) - size(name, before));
-  }
-
-  private static long size(byte[] name, @Nullable StoredValue value) {
-    return value == null ? 0 : name.length + value.bytes().length;
+        Fields.size(name, after) - Fields.size(name, before));
   }
 
   byte[] rowName(byte[] table, byte[] name) {

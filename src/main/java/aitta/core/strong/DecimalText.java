@@ -2,6 +2,7 @@ package aitta.core.strong;
 
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,8 @@ public final class DecimalText {
   /** Maximum length of a sum, which may be longer than its terms, in characters. */
   private static final int MAX_SUM = 512;
 
+  private static final Pattern NUMBER = Pattern.compile("-?[0-9]++(?:\\.[0-9]++)?");
+
   private DecimalText() {}
 
   /**
@@ -26,20 +29,8 @@ public final class DecimalText {
    * @return null if the value has any other form
    */
   public static @Nullable BigDecimal parse(byte[] value) {
-    boolean digit = false;
-    boolean point = false;
-    for (int i = 0; i < value.length; i++) {
-      boolean isDigit = value[i] >= '0' && value[i] <= '9';
-      boolean isPoint = value[i] == '.' && digit && !point && i < value.length - 1;
-      if (!isDigit && !isPoint && !(value[i] == '-' && i == 0)) {
-        return null;
-      }
-      digit |= isDigit;
-      point |= isPoint;
-    }
-    return digit && value.length <= MAX_SUM
-        ? new BigDecimal(new String(value, StandardCharsets.US_ASCII))
-        : null;
+    String text = value.length > MAX_SUM ? "" : new String(value, StandardCharsets.US_ASCII);
+    return NUMBER.matcher(text).matches() ? new BigDecimal(text) : null;
   }
 
   /** Formats a number without an exponent and without trailing zeros in its fraction. */

@@ -4,6 +4,7 @@ import aitta.core.codec.Input;
 import aitta.core.model.FieldNames;
 import aitta.core.model.Key;
 import aitta.core.strong.row.Layout;
+import aitta.core.strong.row.Rows;
 import aitta.core.strong.row.Rows.Row;
 import aitta.core.strong.row.Scan;
 import aitta.core.version.Version;
@@ -18,13 +19,9 @@ import org.jspecify.annotations.Nullable;
  * its last. Unless stated otherwise, a call reads and writes only a few rows, regardless of the
  * number of fields.
  */
-public class Fields {
+public class Fields extends StoredCollection {
 
   private static final byte[] NOTHING = new byte[0];
-
-  final ObjectStore store;
-  private final Key key;
-  private final ObjectType kind;
 
   /** A field with its value, which is empty in a set. */
   public record Field(byte[] name, StoredValue value) {
@@ -41,21 +38,10 @@ public class Fields {
   }
 
   Fields(ObjectStore store, Key key, ObjectType kind) {
-    this.store = store;
-    this.key = key;
-    this.kind = kind;
+    super(store, key, kind);
   }
 
-  /** Returns the current state of the object, or null if it has no fields. */
-  public @Nullable StoredObject object() {
-    return store.find(key, kind);
-  }
-
-  public long count() {
-    StoredObject object = object();
-    return object == null ? 0 : object.count();
-  }
-
+  @Override
   public @Nullable StoredValue find(byte[] name) {
     StoredObject object = object();
     return object == null ? null : find(object, name);
@@ -109,10 +95,8 @@ public class Fields {
     long mark = store.meter().mark();
     StoredValue after = store.changed(bytes, contentType, contentEncoding);
     StoredObject object = object();
-    StoredObject owner =
-        object != null ? object : new StoredObject(key, kind, after, 0, after.change(), 0, 0);
     StoredValue before = object == null ? null : find(object, name);
-    change(object, owner, name, before, after);
+    change(object, orNew(object, after), name, before, after);
     store.meter().discardSince(mark);
     return before == null;
   }
@@ -139,14 +123,12 @@ public class Fields {
     store.rows().put(rowName(owner, name), after == null ? null : rowValue(name, after));
     long count = owner.count() + (after == null ? 0 : 1) - (before == null ? 0 : 1);
     index(generation, name, before, after, count);
-    long bytes = owner.bytes() + size(name, after) - size(name, before);
+    long moreBytes = size(name, after) - size(name, before);
     StoredValue last = after != null ? after.withoutContent() : store.changed(NOTHING);
-    store.replace(
-        object,
-        new StoredObject(key, kind, last, owner.expiresAtMillis(), generation, count, bytes));
+    store.replace(object, owner.changed(last, count - owner.count(), moreBytes));
   }
 
-  private static long size(byte[] name, @Nullable StoredValue value) {
+  static long size(byte[] name, @Nullable StoredValue value) {
     return value == null ? 0 : name.length + value.bytes().length;
   }
 
@@ -165,24 +147,21 @@ public class Fields {
 
   /** Returns all fields, ordered by sort key. Fields may be modified during the iteration. */
   public Iterable<Field> all() {
-    return range(NOTHING, null, false);
+    return from(NOTHING);
+  }
+
+  @Override
+  public Iterable<Field> from(byte[] sortKey) {
+    StoredObject object = object();
+    return object == null ? List.of() : scan(store.rows(), object, sortKey);
   }
 
   /**
-   * Returns the fields whose sort keys are within the bounds.
-   *
-   * @param from the inclusive lower bound
-   * @param to the exclusive upper bound, or null for no bound
-   * @param reversed whether to iterate in descending order
+   * Scans the rows that hold the parts of any collection, from an inclusive lower bound onwards.
    */
-  public Iterable<Field> range(byte[] from, byte @Nullable [] to, boolean reversed) {
-    StoredObject object = object();
-    if (object == null) {
-      return List.of();
-    }
+  static Iterable<Field> scan(Rows rows, StoredObject object, byte[] from) {
     byte[] all = Layout.numbered(Layout.FIELDS, object.generation());
-    byte[] end = to == null ? Layout.prefixEnd(all) : Layout.joined(all, to);
-    return new Scan<>(store.rows(), Layout.joined(all, from), end, reversed, Field::of);
+    return new Scan<>(rows, Layout.joined(all, from), Layout.prefixEnd(all), false, Field::of);
   }
 
   /** The approximate number of rows that one call of {@link #randomField} reads. */
@@ -200,13 +179,5 @@ public class Fields {
             store
                 .meter()
                 .discarding(() -> RandomRow.from(store.rows(), all, object.count(), random))));
-  }
-
-  /**
-   * Returns the smallest name greater than {@code name}. As a lower bound it excludes {@code name},
-   * and as an upper bound it includes {@code name}.
-   */
-  public static byte[] successor(byte[] name) {
-    return Layout.next(name);
   }
 }

@@ -43,7 +43,7 @@ public final class ObjectStore {
 
   private final Transaction rows;
   private final List<Key> ended = new ArrayList<>();
-  private List<Notice> notices = new ArrayList<>();
+  private final List<Notice> notices = new ArrayList<>();
   // Changed keys that clients may be blocked on.
   private final Set<Key> changed = new LinkedHashSet<>();
   private final Set<Key> deletedStreams = new HashSet<>();
@@ -190,11 +190,8 @@ public final class ObjectStore {
    * #atomically}.
    */
   public List<Notice> takeNotices() {
-    if (notices.isEmpty()) {
-      return List.of();
-    }
-    List<Notice> taken = notices;
-    notices = new ArrayList<>();
+    List<Notice> taken = List.copyOf(notices);
+    notices.clear();
     return taken;
   }
 
@@ -385,6 +382,15 @@ public final class ObjectStore {
   public StreamEntries stream(Key key) {
     requireType(key, ObjectType.STREAM);
     return new StreamEntries(this, key);
+  }
+
+  /** Like {@link #fields}, but also for a list or a stream. */
+  public StoredCollection parts(Key key, ObjectType kind) {
+    return switch (kind) {
+      case LIST -> list(key);
+      case STREAM -> stream(key);
+      default -> fields(key, kind);
+    };
   }
 
   private void requireType(Key key, ObjectType kind) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * the node's request slots ({@link DedupId}). Several slots are packed into one database row and
  * most replies are short, so this costs about four bytes per write under load.
  */
-public final class RetryReplies {
+public record RetryReplies(Transaction rows) {
   /** A placeholder that means that the write was applied, but its reply was too long to store. */
   public static final byte[] FORGOTTEN = new byte[0];
 
@@ -48,12 +48,6 @@ public final class RetryReplies {
   private static final int IS_OK = 1;
   private static final int FIRST_LENGTH = 2;
   private static final byte[] NOTHING = new byte[0];
-
-  private final Transaction rows;
-
-  RetryReplies(Transaction rows) {
-    this.rows = rows;
-  }
 
   private static byte[] nameOf(DedupId dedupId) {
     int block = dedupId.number() / SLOTS_PER_ROW;

@@ -1,6 +1,5 @@
 package aitta.core.strong;
 
-import aitta.core.codec.Input;
 import aitta.core.model.Key;
 import aitta.core.model.PartKind;
 import aitta.core.strong.Fields.Field;
@@ -72,8 +71,7 @@ public final class SavedObjects {
       visitor.visit(
           object.key().part(PartKind.STREAM, new byte[0]), Versions.of(object.value(), expires));
     }
-    for (Row one : Scan.of(rows, Layout.numbered(Layout.FIELDS, object.generation()))) {
-      Field field = Field.of(one);
+    for (Field field : Fields.scan(rows, object, new byte[0])) {
       boolean isElement = object.kind() == ObjectType.LIST;
       byte[] name = isElement ? StoredList.indexOf(object, field.name()) : field.name();
       Key key = object.key().part(Objects.requireNonNull(object.kind().fieldKind()), name);
@@ -95,9 +93,9 @@ public final class SavedObjects {
       throws E {
     byte[] row = rows.get(Layout.object(object));
     if (row == null) {
-      byte[] deleted = rows.get(Layout.deleted(object));
-      if (deleted != null) { // A deletion whose grace period has passed is no longer recorded.
-        visitor.visit(object, marker(new Input(deleted).getVarint()));
+      long deleted = ChangeIndex.deletion(rows, object);
+      if (deleted != 0) { // A deletion whose grace period has passed is no longer recorded.
+        visitor.visit(object, marker(deleted));
       }
       return;
     }

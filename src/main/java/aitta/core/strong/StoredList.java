@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * therefore has to search for the head or tail, which would scan the deleted rows of all elements
  * popped earlier.
  */
-public final class StoredList {
+public final class StoredList extends StoredCollection {
   /**
    * The number that names the row of a new list's first element. It leaves room for 2^62 elements
    * on either side.
@@ -36,22 +36,8 @@ public final class StoredList {
 
   private static final byte[] NOTHING = new byte[0];
 
-  private final ObjectStore store;
-  private final Key key;
-
   StoredList(ObjectStore store, Key key) {
-    this.store = store;
-    this.key = key;
-  }
-
-  /** Returns the current state of the list's object, or null if the list is empty. */
-  public @Nullable StoredObject object() {
-    return store.find(key, ObjectType.LIST);
-  }
-
-  public long count() {
-    StoredObject object = object();
-    return object == null ? 0 : object.count();
+    super(store, key, ObjectType.LIST);
   }
 
   public byte @Nullable [] get(long index) {
@@ -64,33 +50,23 @@ public final class StoredList {
   }
 
   public void addFirst(byte[] element) {
-    long mark = store.meter().mark();
-    StoredObject object = object();
-    long first = object == null ? START : first(object) - 1;
-    add(object, first, first, element);
-    store.meter().discardSince(mark);
+    add(element, true);
   }
 
   public void addLast(byte[] element) {
+    add(element, false);
+  }
+
+  /** Adds an element before the first one, or after the last one. */
+  public void add(byte[] element, boolean isFirst) {
     long mark = store.meter().mark();
     StoredObject object = object();
-    long first = object == null ? START : first(object);
-    add(object, first, first + count(), element);
-    store.meter().discardSince(mark);
-  }
-
-  private void add(@Nullable StoredObject object, long first, long position, byte[] element) {
+    long first = object == null ? START : first(object) - (isFirst ? 1 : 0);
     StoredValue added = store.changed(element);
-    StoredObject owner =
-        object != null
-            ? object
-            : new StoredObject(key, ObjectType.LIST, added, 0, added.change(), 0, 0);
-    store.rows().put(rowAt(owner, position), added.encode());
+    StoredObject owner = orNew(object, added);
+    store.rows().put(rowAt(owner, isFirst ? first : first + owner.count()), added.encode());
     change(object, owner, first, owner.count() + 1, element.length);
-  }
-
-  private StoredObject existing() {
-    return Objects.requireNonNull(object());
+    store.meter().discardSince(mark);
   }
 
   /** Replaces the element at an index, which must be within bounds. */
@@ -132,6 +108,7 @@ public final class StoredList {
    * Returns the element at an index that is encoded as 8 bytes, or null if there is no such
    * element.
    */
+  @Override
   public @Nullable StoredValue find(byte[] name) {
     StoredObject object = object();
     long index = name.length == Long.BYTES ? ByteBuffer.wrap(name).getLong() : -1;
@@ -145,18 +122,16 @@ public final class StoredList {
    *
    * @param from the inclusive lower bound on those names
    */
-  public Iterable<Field> asFields(byte[] from) {
-    StoredObject object = object();
-    if (object == null) {
-      return List.of();
-    }
+  @Override
+  public Iterable<Field> from(byte[] from) {
+    long count = count();
     long name = ByteBuffer.wrap(Arrays.copyOf(from, Long.BYTES)).getLong();
-    if (Long.compareUnsigned(name, object.count()) >= 0) {
+    if (Long.compareUnsigned(name, count) >= 0) {
       return List.of();
     }
     long first = from.length > Long.BYTES ? name + 1 : name;
     return () ->
-        LongStream.range(first, object.count())
+        LongStream.range(first, count)
             .mapToObj(
                 index -> new Field(encoded(index), Objects.requireNonNull(find(encoded(index)))))
             .iterator();

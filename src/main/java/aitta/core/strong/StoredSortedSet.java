@@ -2,6 +2,7 @@ package aitta.core.strong;
 
 import aitta.core.model.Key;
 import aitta.core.request.FieldOrder;
+import aitta.core.strong.Fields.Field;
 import aitta.core.strong.row.Layout;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
@@ -139,7 +140,7 @@ public final class StoredSortedSet extends Fields {
   }
 
   private RankIndex counts() {
-    return new RankIndex(store.rows(), Objects.requireNonNull(object()).generation());
+    return new RankIndex(store.rows(), existing().generation());
   }
 
   /** Returns a bound that sorts before all members with the given score. */

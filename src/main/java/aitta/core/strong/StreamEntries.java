@@ -11,7 +11,6 @@ import aitta.core.strong.row.Rows.Row;
 import aitta.core.strong.row.Scan;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -21,9 +20,7 @@ import org.jspecify.annotations.Nullable;
  * on the number of entries that it changes. The stream is created by its first entry. It continues
  * to exist when empty, because it must remember its highest id.
  */
-public final class StreamEntries {
-  private final ObjectStore store;
-  private final Key key;
+public final class StreamEntries extends StoredCollection {
 
   /**
    * One entry of a stream.
@@ -59,18 +56,7 @@ public final class StreamEntries {
   }
 
   StreamEntries(ObjectStore store, Key key) {
-    this.store = store;
-    this.key = key;
-  }
-
-  /** Returns the current state of the stream's object, or null if the stream does not exist. */
-  public @Nullable StoredObject object() {
-    return store.find(key, ObjectType.STREAM);
-  }
-
-  public long count() {
-    StoredObject object = object();
-    return object == null ? 0 : object.count();
+    super(store, key, ObjectType.STREAM);
   }
 
   /** Returns the stream's metadata. A stream that does not exist is treated as empty. */
@@ -103,13 +89,9 @@ public final class StreamEntries {
   private void put(Entry entry, StreamHead head) {
     StoredObject object = object();
     StoredValue value = store.changed(Entry.encode(entry.fields()));
-    StoredObject owner = object == null ? newStream(value) : object;
+    StoredObject owner = orNew(object, value);
     store.rows().put(row(owner, entry.id()), value.encode());
     change(object, owner, head, 1, entry.bytes());
-  }
-
-  private StoredObject newStream(StoredValue first) {
-    return new StoredObject(key, ObjectType.STREAM, first, ObjectStore.NEVER, first.change(), 0, 0);
   }
 
   /**
@@ -117,7 +99,7 @@ public final class StreamEntries {
    */
   public void set(StreamId last, StreamId deleted, long added) {
     StoredObject object = object();
-    StoredObject owner = object == null ? newStream(store.changed(new byte[0])) : object;
+    StoredObject owner = object == null ? orNew(null, store.changed(new byte[0])) : object;
     change(object, owner, new StreamHead(head().first(), last, deleted, added), 0, 0);
   }
 
@@ -155,6 +137,7 @@ public final class StreamEntries {
    * Returns the value of the named entry or consumer group row, or null if there is none. The empty
    * name denotes the stream's metadata.
    */
+  @Override
   public @Nullable StoredValue find(byte[] name) {
     StoredObject object = object();
     if (object == null || name.length == 0) {
@@ -174,14 +157,13 @@ public final class StreamEntries {
    *
    * @param from the inclusive lower bound on the row names
    */
-  public Iterable<Field> asFields(byte[] from) {
+  @Override
+  public Iterable<Field> from(byte[] from) {
     StoredObject object = object();
     if (object == null) {
       return List.of();
     }
-    byte[] all = Layout.numbered(Layout.FIELDS, object.generation());
-    Iterable<Field> entries =
-        new Scan<>(store.rows(), Layout.joined(all, from), Layout.prefixEnd(all), false, Field::of);
+    Iterable<Field> entries = Fields.scan(store.rows(), object, from);
     Field head = new Field(from, object.value());
     return from.length > 0
         ? entries
@@ -286,10 +268,6 @@ public final class StreamEntries {
       long bytes) {
     Totals groups = before == null ? Totals.NONE : Totals.of(before);
     store.replace(before, changed(owner, head, groups, entries, bytes));
-  }
-
-  StoredObject existing() {
-    return Objects.requireNonNull(object());
   }
 
   /** Records a change of the consumer groups, whose rows have grown by {@code bytes}. */

@@ -194,8 +194,8 @@ class ObjectStoreModelTest {
   private void compareFields(Fields fields, Model expected) {
     assertThat(fields.count()).isEqualTo(expected.fields().size());
     List<String> shown = new ArrayList<>();
-    fields.range(new byte[0], null, true).forEach(field -> shown.add(text(field.name())));
-    assertThat(shown).containsExactlyElementsOf(expected.fields().descendingKeySet());
+    fields.all().forEach(field -> shown.add(text(field.name())));
+    assertThat(shown).containsExactlyElementsOf(expected.fields().keySet());
     assertThat(shown).contains(text(fields.randomField(random).name()));
     if (fields instanceof StoredSortedSet sortedSet) {
       List<String> byScore = new ArrayList<>();

@@ -76,13 +76,7 @@ final class FieldPages {
               ? -1
               : from[0] - Objects.requireNonNull(object.kind().fieldKind()).code();
       byte[] name = before < 0 ? NOTHING : Arrays.copyOfRange(from, 1, from.length);
-      return before > 0
-          ? List.of()
-          : switch (object.kind()) {
-            case LIST -> objects.list(object.key()).asFields(name);
-            case STREAM -> objects.stream(object.key()).asFields(name);
-            default -> objects.fields(object.key(), object.kind()).range(name, null, false);
-          };
+      return before > 0 ? List.of() : objects.parts(object.key(), object.kind()).from(name);
     }
     if (object.kind() != ObjectType.SORTED_SET) {
       return List.of();

@@ -166,16 +166,11 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
           object.kind() == ObjectType.VALUE ? object.value() : object.value().withoutContent();
       return Versions.of(key, shown, object, objects.time());
     }
-    StoredValue field = object.kind().fieldKind() == key.kind() ? field(key, object) : null;
+    StoredValue field =
+        object.kind().fieldKind() == key.kind()
+            ? objects.parts(object.key(), object.kind()).find(key.part())
+            : null;
     return field == null ? Siblings.EMPTY : Versions.of(key, field, object, objects.time());
-  }
-
-  private @Nullable StoredValue field(Key key, StoredObject object) {
-    return switch (object.kind()) {
-      case LIST -> objects.list(object.key()).find(key.part());
-      case STREAM -> objects.stream(object.key()).find(key.part());
-      default -> objects.fields(object.key(), object.kind()).find(key.part());
-    };
   }
 
   private Outcome write(Request.Write write) {
@@ -326,16 +321,12 @@ public record ObjectRequestExecutor(ObjectStore objects, int n) {
   private static Request.@Nullable Content sum(
       Key key, Request.Content added, @Nullable StoredObject object, ClientView present) {
     BigDecimal number = DecimalText.parse(added.value());
-    if (!(present instanceof ClientView.One one)) {
-      return new Request.Content(
-          DecimalText.format(Objects.requireNonNull(number)),
-          DecimalText.TYPE,
-          "",
-          added.expiresAtMillis());
-    }
-    BigDecimal before = DecimalText.parse(one.version().value());
+    BigDecimal before =
+        present instanceof ClientView.One one
+            ? DecimalText.parse(one.version().value())
+            : BigDecimal.ZERO;
     long expires =
-        key.isPart() ? added.expiresAtMillis() : Objects.requireNonNull(object).expiresAtMillis();
+        key.isPart() || object == null ? added.expiresAtMillis() : object.expiresAtMillis();
     return before == null
         ? null
         : new Request.Content(

@@ -22,6 +22,7 @@ import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import java.util.AbstractList;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
@@ -312,6 +313,24 @@ public final class CommandCall extends Arguments {
       emitEvent(key, 'g', "del");
     }
     return isDone;
+  }
+
+  /**
+   * Stores the result of a command such as SUNIONSTORE in place of any object under a key, and
+   * replies with its size. An empty result only deletes the key.
+   *
+   * @param kind the class of the keyspace event, as in {@link #emitEvent}
+   * @param add adds one element to the new object
+   */
+  public <T> Reply store(Key key, char kind, String event, Collection<T> result, Consumer<T> add) {
+    if (result.isEmpty()) {
+      delete(key);
+    } else {
+      objects.delete(key);
+      meter().discardingEach(result).forEach(add);
+      emitEvent(key, kind, event);
+    }
+    return Reply.of(result.size());
   }
 
   /** Returns the value unchanged, or throws a {@link RedisError} if it exceeds the size limit. */

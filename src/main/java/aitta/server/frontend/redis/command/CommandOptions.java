@@ -60,4 +60,18 @@ public record CommandOptions(Map<String, Integer> indexes) {
   public int at(String name) {
     return Objects.requireNonNull(indexes.get(name));
   }
+
+  /**
+   * Parses the value of an option that must not be negative, or returns a default if it is absent.
+   */
+  public long nonNegative(Arguments call, String name, long otherwise) {
+    return has(name) ? call.atLeast(0, at(name), "ERR " + name + " can't be negative") : otherwise;
+  }
+
+  /** Parses the option COUNT of LMPOP and ZMPOP, and caps it at {@link Arguments#MAX_ELEMENTS}. */
+  public int popCount(Arguments call) {
+    long count =
+        has("COUNT") ? call.atLeast(1, at("COUNT"), "ERR count should be greater than 0") : 1;
+    return (int) Math.min(Arguments.MAX_ELEMENTS, count);
+  }
 }

@@ -28,7 +28,7 @@ public final class DataCommandTable {
   }
 
   public void read(String name, int arity, KeySpec keys, Handler handler) {
-    add(name, arity, true, keys, handler);
+    add(name, arity, true, keys, BlockTimeout.NONE, handler);
   }
 
   /** Registers a write command whose first argument is its only key. */
@@ -37,11 +37,7 @@ public final class DataCommandTable {
   }
 
   public void write(String name, int arity, KeySpec keys, Handler handler) {
-    add(name, arity, false, keys, handler);
-  }
-
-  private void add(String name, int arity, boolean isRead, KeySpec keys, Handler handler) {
-    add(name, arity, isRead, keys, BlockTimeout.NONE, handler);
+    add(name, arity, false, keys, BlockTimeout.NONE, handler);
   }
 
   /** Registers a command that may block its client; see {@link CommandCall#await}. */

@@ -164,7 +164,7 @@ final class FieldCommands {
     List<Reply> found = new ArrayList<>();
     int scanned = 0;
     long bytes = 0;
-    for (Field field : fields.range(from, null, false)) {
+    for (Field field : fields.from(from)) {
       if (scanned++ == options.count() || bytes >= MAX_PAGE_BYTES) {
         return ScanOptions.page(call.cursors().at(call.bucket(), key, field.sortKey()), found);
       }

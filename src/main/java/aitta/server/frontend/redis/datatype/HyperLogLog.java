@@ -75,17 +75,11 @@ final class HyperLogLog {
 
   private void readDense(byte[] value) {
     isDense = true;
-    int at = HEADER_BYTES;
-    int buffer = 0;
-    int bits = 0;
     for (int i = 0; i < REGISTERS; i++) {
-      if (bits < REGISTER_BITS) {
-        buffer |= (value[at++] & 0xff) << bits;
-        bits += Byte.SIZE;
-      }
-      registers[i] = (byte) (buffer & (1 << REGISTER_BITS) - 1);
-      buffer >>>= REGISTER_BITS;
-      bits -= REGISTER_BITS;
+      int bit = HEADER_BYTES * Byte.SIZE + i * REGISTER_BITS;
+      // A register may start in one byte and end in the next.
+      int bytes = value[bit / 8] & 0xff | value[(bit + REGISTER_BITS - 1) / 8] << 8;
+      registers[i] = (byte) (bytes >> bit % 8 & (1 << REGISTER_BITS) - 1);
       requireIntact(registers[i] <= MAX_RANK);
     }
   }
@@ -166,17 +160,11 @@ final class HyperLogLog {
 
   private byte[] encodeDense() {
     byte[] value = Arrays.copyOf(header(DENSE).toByteArray(), DENSE_BYTES);
-    int at = HEADER_BYTES;
-    int buffer = 0;
-    int bits = 0;
-    for (byte rank : registers) {
-      buffer |= rank << bits;
-      bits += REGISTER_BITS;
-      if (bits >= Byte.SIZE) {
-        value[at++] = (byte) buffer;
-        buffer >>>= Byte.SIZE;
-        bits -= Byte.SIZE;
-      }
+    for (int i = 0; i < REGISTERS; i++) {
+      int bit = HEADER_BYTES * Byte.SIZE + i * REGISTER_BITS;
+      int bytes = registers[i] << bit % 8;
+      value[bit / 8] |= (byte) bytes;
+      value[(bit + REGISTER_BITS - 1) / 8] |= (byte) (bytes >> 8);
     }
     return value;
   }

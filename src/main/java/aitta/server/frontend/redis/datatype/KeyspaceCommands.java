@@ -55,18 +55,9 @@ final class KeyspaceCommands {
   }
 
   private static Reply keys(CommandCall call) {
-    Glob pattern = new Glob(call.bytes(1));
+    ScanOptions all = new ScanOptions(new Glob(call.bytes(1)), Integer.MAX_VALUE, null, false);
     List<byte[]> names = new ArrayList<>();
-    byte[] prefix = pattern.prefix();
-    for (StoredObject found : call.meter().discardingEach(bucket(call).objects(prefix, null))) {
-      byte[] name = found.key().name();
-      if (!startsWith(name, prefix)) {
-        break;
-      }
-      if (pattern.matches(name)) {
-        names.add(call.meter().keep(name));
-      }
-    }
+    collect(call, all, CommandCall.EMPTY, names);
     return Reply.values(names);
   }
 
@@ -86,7 +77,13 @@ final class KeyspaceCommands {
                 call.meter().discardingEach(bucket(call).objects()),
                 found -> found.key().name());
     List<byte[]> names = new ArrayList<>();
-    long next = 0;
+    long next = collect(call, options, from, names);
+    return ScanOptions.page(next, names.stream().map(Reply::of).toList());
+  }
+
+  /** Adds the matching keys of one page to {@code names}, and returns the next cursor or 0. */
+  private static long collect(
+      CommandCall call, ScanOptions options, byte[] from, List<byte[]> names) {
     int looked = 0;
     byte[] prefix = options.pattern().prefix();
     byte[] first = Arrays.compareUnsigned(from, prefix) > 0 ? from : prefix;
@@ -96,8 +93,7 @@ final class KeyspaceCommands {
         break;
       }
       if (looked++ == options.count()) {
-        next = call.cursors().at(call.bucket(), null, name);
-        break;
+        return call.cursors().at(call.bucket(), null, name);
       }
       boolean isOfType =
           options.type() == null || options.type().equalsIgnoreCase(call.typeOf(found));
@@ -105,7 +101,7 @@ final class KeyspaceCommands {
         names.add(call.meter().keep(name));
       }
     }
-    return ScanOptions.page(next, names.stream().map(Reply::of).toList());
+    return 0;
   }
 
   /**

@@ -91,7 +91,7 @@ final class ListCommands {
     if (list.object() == null) {
       return Reply.of(0);
     }
-    List<Long> found = find(call, list, call.bytes(3), false, 1, Long.MAX_VALUE);
+    List<Long> found = find(call, list, call.bytes(3), false, 1, 0);
     if (found.isEmpty()) {
       return Reply.of(-1);
     }
@@ -104,7 +104,7 @@ final class ListCommands {
     long count = call.integer(2);
     long maxMatches = count == 0 || count == Long.MIN_VALUE ? Long.MAX_VALUE : Math.abs(count);
     StoredList list = call.list();
-    List<Long> found = find(call, list, call.bytes(3), count < 0, maxMatches, Long.MAX_VALUE);
+    List<Long> found = find(call, list, call.bytes(3), count < 0, maxMatches, 0);
     list.remove(new TreeSet<>(found));
     if (!found.isEmpty()) {
       call.emitRemovalEvent(call.key(), 'l', "lrem");
@@ -117,7 +117,7 @@ final class ListCommands {
    *
    * @param fromEnd whether to search from the tail
    * @param maxMatches the maximum number of indexes to return
-   * @param maxCompared the maximum number of elements to compare
+   * @param maxCompared the maximum number of elements to compare, or 0 for all
    */
   private static List<Long> find(
       CommandCall call,
@@ -128,12 +128,10 @@ final class ListCommands {
       long maxCompared) {
     List<Long> found = new ArrayList<>();
     long count = list.count();
-    for (long i = 0; i < Math.min(count, maxCompared) && found.size() < maxMatches; i++) {
+    long compared = maxCompared == 0 ? count : Math.min(count, maxCompared);
+    for (long i = 0; i < compared && found.size() < maxMatches; i++) {
       long index = fromEnd ? count - 1 - i : i;
-      long mark = call.meter().mark();
-      boolean isMatch = Arrays.equals(list.get(index), element);
-      call.meter().discardSince(mark);
-      if (isMatch) {
+      if (call.meter().discarding(() -> Arrays.equals(list.get(index), element))) {
         found.add(index);
       }
     }
@@ -152,24 +150,13 @@ final class ListCommands {
       throw new RedisError("ERR value is out of range");
     }
     boolean isOne = !options.has("COUNT");
-    long count = isOne ? 1 : atLeastZero(call, options, "COUNT");
-    long maxCompared = options.has("MAXLEN") ? atLeastZero(call, options, "MAXLEN") : 0;
+    long count = options.nonNegative(call, "COUNT", 1);
+    long maxCompared = options.nonNegative(call, "MAXLEN", 0);
     long skipped = Math.abs(rank) - 1;
     long maxMatches =
         count == 0 || count > Long.MAX_VALUE - skipped ? Long.MAX_VALUE : count + skipped;
-    List<Long> found =
-        find(
-            call,
-            call.list(),
-            call.bytes(2),
-            rank < 0,
-            maxMatches,
-            maxCompared == 0 ? Long.MAX_VALUE : maxCompared);
+    List<Long> found = find(call, call.list(), call.bytes(2), rank < 0, maxMatches, maxCompared);
     List<Reply> indexes = found.stream().skip(skipped).map(Reply::of).toList();
     return isOne ? indexes.isEmpty() ? Reply.NIL : indexes.get(0) : Reply.all(indexes);
-  }
-
-  private static long atLeastZero(CommandCall call, CommandOptions options, String name) {
-    return call.atLeast(0, options.at(name), "ERR " + name + " can't be negative");
   }
 }

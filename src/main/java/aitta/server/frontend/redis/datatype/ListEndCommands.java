@@ -13,7 +13,6 @@ import aitta.server.frontend.redis.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /** Commands that push and pop elements at the ends of lists, including the blocking variants. */
 final class ListEndCommands {
@@ -53,7 +52,7 @@ final class ListEndCommands {
 
   private static Reply push(CommandCall call, boolean toLeft) {
     StoredList list = call.list();
-    call.from(2).forEach(element -> add(list, call.checked(element), toLeft));
+    call.from(2).forEach(element -> list.add(call.checked(element), toLeft));
     call.emitEvent(call.key(), 'l', toLeft ? "lpush" : "rpush");
     return Reply.of(list.count());
   }
@@ -62,20 +61,13 @@ final class ListEndCommands {
     return call.list().object() == null ? Reply.of(0) : push(call, toLeft);
   }
 
-  private static void add(StoredList list, byte[] element, boolean toLeft) {
-    if (toLeft) {
-      list.addFirst(element);
-    } else {
-      list.addLast(element);
-    }
-  }
-
   private static Reply pop(CommandCall call, boolean fromLeft) {
     if (call.size() > 3) {
       throw call.wrongArity();
     }
     if (call.size() == 2) {
-      return Reply.of(takeOne(call, call.list(), fromLeft));
+      List<byte[]> taken = take(call, call.key(), fromLeft, 1);
+      return taken.isEmpty() ? Reply.NIL : Reply.of(taken.get(0));
     }
     int count = call.count(2);
     return call.list().object() == null
@@ -83,28 +75,12 @@ final class ListEndCommands {
         : Reply.values(take(call, call.key(), fromLeft, count));
   }
 
-  private static byte @Nullable [] take(CommandCall call, StoredList list, boolean fromLeft) {
-    return call.meter()
-        .keep(call.meter().discarding(fromLeft ? list::removeFirst : list::removeLast));
-  }
-
-  /**
-   * Pops one element from the list under the command's first key. Returns null if the list is
-   * empty.
-   */
-  private static byte @Nullable [] takeOne(CommandCall call, StoredList list, boolean fromLeft) {
-    byte[] taken = take(call, list, fromLeft);
-    if (taken != null) {
-      call.emitRemovalEvent(call.key(), 'l', fromLeft ? "lpop" : "rpop");
-    }
-    return taken;
-  }
-
   private static List<byte[]> take(CommandCall call, Key key, boolean fromLeft, int most) {
     StoredList list = call.objects().list(key);
     List<byte[]> taken = new ArrayList<>();
     for (long left = Math.min(most, list.count()); left > 0; left--) {
-      taken.add(take(call, list, fromLeft));
+      byte[] element = call.meter().discarding(fromLeft ? list::removeFirst : list::removeLast);
+      taken.add(call.meter().keep(element));
     }
     if (!taken.isEmpty()) {
       call.emitRemovalEvent(key, 'l', fromLeft ? "lpop" : "rpop");
@@ -121,9 +97,9 @@ final class ListEndCommands {
     byte[] moved = Objects.requireNonNull(from.get(fromLeft ? 0 : from.count() - 1));
     // Push before popping. If source and destination are the same list, popping its only element
     // first would delete the list and lose its TTL.
-    add(to, moved, toLeft);
+    to.add(moved, toLeft);
     call.emitEvent(call.key(2), 'l', toLeft ? "lpush" : "rpush");
-    return Reply.of(takeOne(call, from, fromLeft));
+    return Reply.of(take(call, call.key(), fromLeft, 1).get(0));
   }
 
   private static Reply awaitMove(CommandCall call) {
@@ -153,10 +129,7 @@ final class ListEndCommands {
     List<Key> keys = call.countedKeys(at, RedisError.NO_KEYS, RedisError.SYNTAX);
     boolean fromLeft = isLeft(call, at + 1 + keys.size());
     CommandOptions options = CommandOptions.of(call, at + 2 + keys.size(), "COUNT:1");
-    if (options.has("COUNT")) {
-      call.atLeast(1, options.at("COUNT"), "ERR count should be greater than 0");
-    }
-    int count = options.has("COUNT") ? call.count(options.at("COUNT")) : 1;
+    int count = options.popCount(call);
     Key key = call.firstExisting(keys, ObjectType.LIST);
     if (key == null) {
       return call.await(keys, Reply.NO_ARRAY);

@@ -10,6 +10,7 @@ import aitta.server.frontend.redis.command.Score;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Commands on a range of a sorted set, selected by rank, by score or lexicographically. */
 final class RangeCommands {
@@ -63,15 +64,8 @@ final class RangeCommands {
   private static Reply store(CommandCall call) {
     CommandOptions options = CommandOptions.of(call, 5, "BYSCORE BYLEX REV LIMIT:2");
     List<Field> found = span(call, 2, options).read(call, options.has("REV"));
-    if (found.isEmpty()) {
-      call.delete(call.key());
-      return Reply.of(0);
-    }
-    call.objects().delete(call.key());
-    StoredSortedSet stored = call.sortedSet();
-    found.forEach(member -> stored.put(member.name(), Score.of(member)));
-    call.emitEvent(call.key(), 'z', "zrangestore");
-    return Reply.of(found.size());
+    Consumer<Field> add = member -> call.sortedSet().put(member.name(), Score.of(member));
+    return call.store(call.key(), 'z', "zrangestore", found, add);
   }
 
   /**

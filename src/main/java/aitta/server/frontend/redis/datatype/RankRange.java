@@ -1,8 +1,8 @@
 package aitta.server.frontend.redis.datatype;
 
-import aitta.core.strong.Fields;
 import aitta.core.strong.Fields.Field;
 import aitta.core.strong.StoredSortedSet;
+import aitta.core.strong.row.Layout;
 import aitta.server.frontend.redis.command.CommandCall;
 import aitta.server.frontend.redis.command.Score;
 import aitta.server.frontend.redis.protocol.RedisError;
@@ -67,8 +67,7 @@ record RankRange(StoredSortedSet members, long first, long count) {
     }
 
     byte[] name = Arrays.copyOfRange(text, 1, text.length);
-    return StoredSortedSet.position(
-        score, text[0] == '[' == isLast ? Fields.successor(name) : name);
+    return StoredSortedSet.position(score, text[0] == '[' == isLast ? Layout.next(name) : name);
   }
 
   private static RankRange between(StoredSortedSet members, byte[] from, byte[] to) {

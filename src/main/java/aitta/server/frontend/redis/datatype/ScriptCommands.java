@@ -9,7 +9,6 @@ import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import aitta.server.frontend.redis.protocol.RespWriter;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 
@@ -68,7 +67,8 @@ final class ScriptCommands {
     }
     if (name.equals("TIME")) {
       long now = script.time().wallMillis();
-      return Reply.values(List.of(ascii(now / 1000), ascii(now % 1000 * 1000)));
+      return Reply.array(
+          Reply.of(Long.toString(now / 1000)), Reply.of(Long.toString(now % 1000 * 1000)));
     }
     DataCommand command = DataCommands.find(name);
     if (command == null) {
@@ -93,9 +93,5 @@ final class ScriptCommands {
       }
     }
     return DataCommands.run(script.nested(arguments));
-  }
-
-  private static byte[] ascii(long number) {
-    return Long.toString(number).getBytes(StandardCharsets.US_ASCII);
   }
 }

@@ -12,13 +12,15 @@ import aitta.server.frontend.redis.command.CommandOptions;
 import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.command.Score;
-import aitta.server.frontend.redis.datatype.dump.Dump;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.DoubleBinaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -111,7 +113,7 @@ final class SetOperationCommands {
 
   private static Map<byte[], Double> ofSets(CommandCall call, Operation operation, int from) {
     List<Source> sources = sources(call, ObjectType.SET, call.keysFrom(from), null);
-    return combined(call, operation, sources, (one, other) -> one, Long.MAX_VALUE);
+    return combined(call, operation, sources, (one, other) -> one, 0);
   }
 
   /**
@@ -142,7 +144,7 @@ final class SetOperationCommands {
               .toArray();
     }
     List<Source> sources = sources(call, null, keys, weights);
-    return combined(call, operation, sources, aggregate, Long.MAX_VALUE);
+    return combined(call, operation, sources, aggregate, 0);
   }
 
   /** Adds two scores. As in Redis, the sum of opposite infinities is 0 rather than NaN. */
@@ -161,7 +163,7 @@ final class SetOperationCommands {
   /**
    * Applies the set operation and returns the resulting members with their scores.
    *
-   * @param most the result size at which to stop; ignored for unions
+   * @param most the result size at which to stop, or 0 for no limit; ignored for unions
    */
   private static Map<byte[], Double> combined(
       CommandCall call,
@@ -169,7 +171,7 @@ final class SetOperationCommands {
       List<Source> sources,
       DoubleBinaryOperator aggregate,
       long most) {
-    Map<byte[], Double> result = Dump.byName();
+    Map<byte[], Double> result = new TreeMap<>(Arrays::compareUnsigned);
     if (operation != Operation.DIFF) {
       // Redis adds the scores in this order, which decides how the sum is rounded.
       sources.sort(Comparator.comparingLong(Source::count));
@@ -242,27 +244,14 @@ final class SetOperationCommands {
   }
 
   private static Reply storeSet(CommandCall call, Map<byte[], Double> members) {
-    if (members.isEmpty()) {
-      call.delete(call.key());
-      return Reply.of(0);
-    }
-    call.objects().delete(call.key());
-    Fields stored = call.fields(ObjectType.SET);
-    members.keySet().forEach(stored::add);
-    call.emitEvent(call.key(), 's', call.lowerCaseName());
-    return Reply.of(members.size());
+    Consumer<byte[]> add = name -> call.fields(ObjectType.SET).add(name);
+    return call.store(call.key(), 's', call.lowerCaseName(), members.keySet(), add);
   }
 
   private static Reply storeSortedSet(CommandCall call, Map<byte[], Double> members) {
-    if (members.isEmpty()) {
-      call.delete(call.key());
-      return Reply.of(0);
-    }
-    call.objects().delete(call.key());
-    StoredSortedSet stored = call.sortedSet();
-    members.forEach((name, score) -> stored.put(name, score.doubleValue()));
-    call.emitEvent(call.key(), 'z', call.lowerCaseName());
-    return Reply.of(members.size());
+    Consumer<Map.Entry<byte[], Double>> add =
+        one -> call.sortedSet().put(one.getKey(), one.getValue());
+    return call.store(call.key(), 'z', call.lowerCaseName(), members.entrySet(), add);
   }
 
   /**
@@ -276,18 +265,8 @@ final class SetOperationCommands {
             : call.countedKeys(
                 1, RedisError.NO_KEYS, "ERR Number of keys can't be greater than number of args");
     CommandOptions options = CommandOptions.of(call, 2 + keys.size(), "LIMIT:1");
-    long limit =
-        options.has("LIMIT")
-            ? call.atLeast(0, options.at("LIMIT"), "ERR LIMIT can't be negative")
-            : 0;
+    long limit = options.nonNegative(call, "LIMIT", 0);
     List<Source> sources = sources(call, kind, keys, null);
-    return Reply.of(
-        combined(
-                call,
-                Operation.INTER,
-                sources,
-                (one, other) -> one,
-                limit == 0 ? Long.MAX_VALUE : limit)
-            .size());
+    return Reply.of(combined(call, Operation.INTER, sources, (one, other) -> one, limit).size());
   }
 }

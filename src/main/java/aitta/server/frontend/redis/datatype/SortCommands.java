@@ -58,9 +58,7 @@ final class SortCommands {
         default -> throw new RedisError(RedisError.SYNTAX);
       }
     }
-    if (target != null && !mayStore) {
-      throw new RedisError(RedisError.SYNTAX);
-    }
+    RedisError.syntaxErrorIf(target != null && !mayStore);
     Stream<byte[]> sorted =
         sorted(call, by, isAlpha, isDescending)
             .skip(Math.max(0, skipped))
@@ -77,16 +75,8 @@ final class SortCommands {
   }
 
   private static Reply store(CommandCall call, Key to, List<byte[]> elements) {
-    if (elements.isEmpty()) {
-      call.delete(to);
-      return Reply.of(0);
-    }
-    call.objects().delete(to);
-    for (byte[] element : elements) {
-      call.objects().list(to).addLast(element == null ? CommandCall.EMPTY : element);
-    }
-    call.emitEvent(to, 'l', "sortstore");
-    return Reply.of(elements.size());
+    elements.replaceAll(element -> element == null ? CommandCall.EMPTY : element);
+    return call.store(to, 'l', "sortstore", elements, one -> call.objects().list(to).addLast(one));
   }
 
   /**

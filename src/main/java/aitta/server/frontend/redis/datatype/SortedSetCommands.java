@@ -113,10 +113,7 @@ final class SortedSetCommands {
     List<Key> keys = call.countedKeys(at, RedisError.NO_KEYS, RedisError.SYNTAX);
     CommandOptions options = CommandOptions.of(call, at + 1 + keys.size(), "MIN MAX COUNT:1");
     RedisError.syntaxErrorIf(options.has("MIN") == options.has("MAX"));
-    if (options.has("COUNT")) {
-      call.atLeast(1, options.at("COUNT"), "ERR count should be greater than 0");
-    }
-    int count = options.has("COUNT") ? call.count(options.at("COUNT")) : 1;
+    int count = options.popCount(call);
     Key key = call.firstExisting(keys, ObjectType.SORTED_SET);
     if (key == null) {
       return call.await(keys, Reply.NO_ARRAY);

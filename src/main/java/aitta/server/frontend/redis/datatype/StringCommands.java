@@ -139,15 +139,11 @@ final class StringCommands {
       } else if (option.equals("IFEQ")) {
         wanted = call.bytes(++i);
       }
-      if (!List.of("NX", "XX", "IFEQ", "EX", "KEEPTTL", "GET").contains(option)
-          || !options.add(option)) {
-        throw new RedisError(RedisError.SYNTAX);
-      }
+      boolean isKnown = List.of("NX", "XX", "IFEQ", "EX", "KEEPTTL", "GET").contains(option);
+      RedisError.syntaxErrorIf(!isKnown || !options.add(option));
     }
-    if (options.containsAll(List.of("EX", "KEEPTTL"))
-        || Stream.of("NX", "XX", "IFEQ").filter(options::contains).count() > 1) {
-      throw new RedisError(RedisError.SYNTAX);
-    }
+    RedisError.syntaxErrorIf(options.containsAll(List.of("EX", "KEEPTTL")));
+    RedisError.syntaxErrorIf(Stream.of("NX", "XX", "IFEQ").filter(options::contains).count() > 1);
     byte[] value = call.checked(call.bytes(2));
     Key key = call.key();
     StoredObject found = call.objects().find(key);

@@ -181,7 +181,7 @@ public final class DumpReader {
     repeat(() -> group(type, stream.groups()));
   }
 
-  /** Reads the entries of one node, whose layout {@link StreamDump} describes. */
+  /** Reads the entries of one node, whose layout {@link DumpWriter} describes. */
   private void streamNode(StreamId base, Listpack.Reader pack) {
     pack.next(); // the number of live entries
     pack.next(); // the number of deleted entries

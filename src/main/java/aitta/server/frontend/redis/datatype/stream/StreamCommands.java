@@ -20,13 +20,13 @@ public final class StreamCommands {
 
   public static void addTo(DataCommandTable table) {
     table.write("XADD", -5, StreamCommands::add);
-    table.write("XTRIM", -4, call -> Reply.of(StreamTrim.of(call, false).run(call)));
+    table.write("XTRIM", -4, call -> Reply.of(new StreamTrim(call, false).run()));
     table.write("XDEL", -3, StreamCommands::delete);
     table.write("XSETID", -3, StreamCommands::setId);
   }
 
   private static Reply add(CommandCall call) {
-    StreamTrim trim = StreamTrim.of(call, true);
+    StreamTrim trim = new StreamTrim(call, true);
     int at = trim.nextArgument();
     List<byte[]> fields = at < call.size() ? call.from(at + 1) : List.of();
     if (fields.isEmpty() || fields.size() % 2 == 1) {
@@ -51,7 +51,7 @@ public final class StreamCommands {
     call.checkSize(fields.stream().mapToLong(field -> field.length).sum());
     stream.add(id, fields);
     call.emitEvent(call.key(), 't', "xadd");
-    trim.run(call);
+    trim.run();
     return Reply.of(id.toString());
   }
 

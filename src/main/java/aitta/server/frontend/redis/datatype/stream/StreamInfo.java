@@ -13,13 +13,13 @@ import aitta.server.frontend.redis.command.DataCommandTable;
 import aitta.server.frontend.redis.command.KeySpec;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.stream.StreamSupport;
 
 /** {@code XINFO}, which describes a stream, its consumer groups and their consumers. */
 public final class StreamInfo {
@@ -56,11 +56,10 @@ public final class StreamInfo {
       throw new RedisError("ERR no such key");
     }
     return switch (subcommand) {
-      case "GROUPS" -> list(stream.groups().all(), Long.MAX_VALUE, StreamInfo::group);
+      case "GROUPS" -> list(stream.groups().all(), StreamInfo::group);
       case "CONSUMERS" ->
           list(
               GroupCommands.namedGroup(call, stream).consumers(),
-              Long.MAX_VALUE,
               consumer -> consumer(call, consumer));
       default -> stream(call, stream);
     };
@@ -87,9 +86,7 @@ public final class StreamInfo {
       long limit = count == 0 ? Long.MAX_VALUE : count < 0 ? DEFAULT_COUNT : count;
       Iterable<Entry> entries = stream.range(StreamId.ZERO, StreamId.MAX, false);
       all.put("entries", Reply.all(call.encodeEach(entries, limit, StreamReads::reply)));
-      all.put(
-          "groups",
-          list(stream.groups().all(), Long.MAX_VALUE, group -> fullGroup(call, group, limit)));
+      all.put("groups", list(stream.groups().all(), group -> fullGroup(call, group, limit)));
     } else {
       all.put("groups", Reply.of(stream.groups().count()));
       all.put("first-entry", edge(stream, false));
@@ -120,9 +117,7 @@ public final class StreamInfo {
     Iterable<Pending> pending = group.pending(StreamId.ZERO, StreamId.MAX);
     all.put(
         "pending", Reply.all(call.encodeEach(pending, limit, entry -> pending(call, entry, true))));
-    all.put(
-        "consumers",
-        list(group.consumers(), Long.MAX_VALUE, one -> fullConsumer(call, group, one, limit)));
+    all.put("consumers", list(group.consumers(), one -> fullConsumer(call, group, one, limit)));
     return Reply.map(all);
   }
 
@@ -169,11 +164,7 @@ public final class StreamInfo {
     return all;
   }
 
-  private static <T> Reply list(Iterable<T> items, long limit, Function<T, Reply> reply) {
-    List<Reply> replies = new ArrayList<>();
-    for (Iterator<T> all = items.iterator(); replies.size() < limit && all.hasNext(); ) {
-      replies.add(reply.apply(all.next()));
-    }
-    return Reply.all(replies);
+  private static <T> Reply list(Iterable<T> items, Function<T, Reply> reply) {
+    return Reply.all(StreamSupport.stream(items.spliterator(), false).map(reply).toList());
   }
 }
