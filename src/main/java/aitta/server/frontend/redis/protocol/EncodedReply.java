@@ -13,6 +13,11 @@ public final class EncodedReply {
     this.bytes = bytes;
   }
 
+  /** Returns the type character of the next reply without consuming it. */
+  public char type() {
+    return (char) bytes[at];
+  }
+
   /** Reads one line and returns it without its leading type character. */
   public String line() {
     int start = at + 1;
@@ -31,9 +36,11 @@ public final class EncodedReply {
   /** Reads a RESP2 bulk string. Returns null for a null reply. */
   public byte @Nullable [] bulk() {
     int length = (int) number();
-    if (length < 0) {
-      return null;
-    }
+    return length < 0 ? null : payload(length);
+  }
+
+  /** Reads the content of a bulk string whose header has been read. */
+  public byte[] payload(int length) {
     at += length + 2;
     return Arrays.copyOfRange(bytes, at - length - 2, at - 2);
   }
@@ -46,7 +53,7 @@ public final class EncodedReply {
   }
 
   private void pass() {
-    char type = (char) bytes[at];
+    char type = type();
     String line = line();
     if ("$=!".indexOf(type) >= 0) {
       // A length of -1 means null, which has no payload.

@@ -20,6 +20,8 @@ final class BaseFunctions {
 
   private static final LuaString METATABLE = LuaValue.valueOf("__metatable");
   private static final LuaString TOSTRING = LuaValue.valueOf("__tostring");
+  private static final LuaValue NEXT_ELEMENT =
+      ReadOnlyTable.function("next", BaseFunctions::nextElement);
 
   static final ReadOnlyTable ALL =
       new ReadOnlyTable()
@@ -158,18 +160,11 @@ final class BaseFunctions {
     return LuaValue.varargsOf(ALL.rawget("next"), table(all, 1), LuaValue.NIL);
   }
 
-  private static final LuaValue NEXT_ELEMENT =
-      new ReadOnlyTable()
-          .add(
-              "next",
-              all -> {
-                int at = all.arg(2).toint() + 1;
-                LuaValue value = table(all, 1).rawget(at);
-                return value.isnil()
-                    ? LuaValue.NIL
-                    : LuaValue.varargsOf(LuaValue.valueOf(at), value);
-              })
-          .rawget("next");
+  private static Varargs nextElement(Varargs all) {
+    int at = all.arg(2).toint() + 1;
+    LuaValue value = table(all, 1).rawget(at);
+    return value.isnil() ? LuaValue.NIL : LuaValue.varargsOf(LuaValue.valueOf(at), value);
+  }
 
   private static Varargs elements(Varargs all) {
     return LuaValue.varargsOf(NEXT_ELEMENT, table(all, 1), LuaValue.valueOf(0));

@@ -69,7 +69,7 @@ final class JsonReader {
         throw new LuaError("Found too many nested data structures (" + depth + ")");
       }
       at++;
-      LuaTable table = c == '{' ? object() : array();
+      LuaTable table = table(c == '{');
       depth--;
       return table;
     }
@@ -98,49 +98,37 @@ final class JsonReader {
     return isThere;
   }
 
-  private LuaTable array() {
+  /** Reads the elements of an object or an array, and its closing bracket. */
+  private LuaTable table(boolean isObject) {
     LuaTable all = new ScriptTable();
-    if (next() == ']') {
-      at++;
-      return all;
-    }
-    for (int i = 1; ; i++) {
-      all.rawset(i, value());
-      if (!hasNextElement(']', "comma or array end")) {
-        return all;
+    for (int i = 1; next() != (isObject ? '}' : ']'); i++) {
+      if (i > 1) {
+        skip(',', isObject ? "comma or object end" : "comma or array end");
       }
-    }
-  }
-
-  private LuaTable object() {
-    LuaTable all = new ScriptTable();
-    if (next() == '}') {
-      at++;
-      return all;
-    }
-    while (true) {
-      if (next() != '"') {
-        throw expected("object key string");
+      if (isObject) {
+        all.rawset(name(), value());
+      } else {
+        all.rawset(i, value());
       }
-      LuaString name = string();
-      if (next() != ':') {
-        throw expected("colon");
-      }
-      at++;
-      all.rawset(name, value());
-      if (!hasNextElement('}', "comma or object end")) {
-        return all;
-      }
-    }
-  }
-
-  private boolean hasNextElement(char end, String expected) {
-    int c = next();
-    if (c != ',' && c != end) {
-      throw expected(expected);
     }
     at++;
-    return c == ',';
+    return all;
+  }
+
+  private LuaString name() {
+    if (next() != '"') {
+      throw expected("object key string");
+    }
+    LuaString name = string();
+    skip(':', "colon");
+    return name;
+  }
+
+  private void skip(char separator, String what) {
+    if (next() != separator) {
+      throw expected(what);
+    }
+    at++;
   }
 
   private LuaValue number() {

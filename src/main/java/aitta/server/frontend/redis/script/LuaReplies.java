@@ -1,6 +1,8 @@
 package aitta.server.frontend.redis.script;
 
+import aitta.server.frontend.redis.protocol.EncodedReply;
 import aitta.server.frontend.redis.protocol.Reply;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -51,8 +53,7 @@ final class LuaReplies {
       return Reply.error(line(error));
     }
     if (table.rawget(OK) instanceof LuaString status) {
-      String text = line(status).replace('\r', ' ').replace('\n', ' ');
-      return Reply.simple(text);
+      return Reply.simple(line(status));
     }
     if (table.rawget("double") instanceof LuaNumber number) {
       String text = NumberText.general(number.todouble(), 17);
@@ -92,92 +93,43 @@ final class LuaReplies {
   }
 
   /** Converts the RESP-encoded reply of a command to a Lua value. */
-  static LuaValue read(byte[] reply) {
-    return new Reader(reply).next();
+  static LuaValue read(EncodedReply reply) {
+    ScriptExecution.current().step();
+    char type = reply.type();
+    String line = reply.line();
+    return switch (type) {
+      case '+', '-' ->
+          ScriptTable.of(
+              type == '+' ? "ok" : "err",
+              LuaString.valueUsing(line.getBytes(StandardCharsets.UTF_8)));
+      case ':' -> LuaValue.valueOf(Long.parseLong(line));
+      case ',' ->
+          ScriptTable.of(
+              "double", LuaValue.valueOf(Double.parseDouble(line.replace("inf", "Infinity"))));
+      case '_' -> LuaValue.NIL;
+      case '$', '=', '*', '~', '%' -> readSized(reply, type, Integer.parseInt(line));
+      default ->
+          throw new LuaError("cannot convert a RESP reply of type '" + type + "' to a Lua value");
+    };
   }
 
-  private static final class Reader {
-    private final byte[] reply;
-    private int at;
-
-    Reader(byte[] reply) {
-      this.reply = reply;
+  /** Reads the content of a string, an array, a set or a map. A negative size stands for null. */
+  private static LuaValue readSized(EncodedReply reply, char type, int size) {
+    if (size < 0) {
+      return LuaValue.FALSE;
     }
-
-    private LuaString line() {
-      int from = at;
-      while (reply[at] != '\r') {
-        at++;
-      }
-      at += 2;
-      return LuaString.valueUsing(Arrays.copyOfRange(reply, from, at - 2));
-    }
-
-    LuaValue next() {
-      ScriptExecution.current().step();
-      char type = (char) reply[at++];
-      LuaString line = line();
-      return switch (type) {
-        case '+' -> table("ok", line);
-        case '-' -> ScriptError.table(line);
-        case ':' -> LuaValue.valueOf(Long.parseLong(line.tojstring()));
-        case ',' -> table("double", LuaValue.valueOf(decimal(line.tojstring())));
-        case '_' -> LuaValue.NIL;
-        case '$', '=' -> text(line.toint());
-        case '*' -> line.toint() < 0 ? LuaValue.FALSE : array(line.toint());
-        case '~' -> table("set", members(line.toint()));
-        case '%' -> table("map", pairs(line.toint()));
-        default ->
-            throw new LuaError("cannot convert a RESP reply of type '" + type + "' to a Lua value");
-      };
-    }
-
-    private LuaValue text(int size) {
-      if (size < 0) {
-        return LuaValue.FALSE;
-      }
-      at += size + 2;
+    if (type == '$' || type == '=') {
       ScriptExecution.current().meter().reserve(size);
-      return LuaString.valueUsing(Arrays.copyOfRange(reply, at - size - 2, at - 2));
+      return LuaString.valueUsing(reply.payload(size));
     }
-
-    private LuaTable array(int size) {
-      LuaTable all = new ScriptTable(size, 0);
-      for (int i = 1; i <= size; i++) {
-        all.rawset(i, next());
+    LuaTable all = type == '*' ? new ScriptTable(size, 0) : new ScriptTable(0, size);
+    for (int i = 1; i <= size; i++) {
+      switch (type) {
+        case '*' -> all.rawset(i, read(reply));
+        case '~' -> all.rawset(read(reply), LuaValue.TRUE);
+        default -> all.rawset(read(reply), read(reply));
       }
-      return all;
     }
-
-    private LuaTable members(int size) {
-      LuaTable all = new ScriptTable(0, size);
-      for (int i = 0; i < size; i++) {
-        all.rawset(next(), LuaValue.TRUE);
-      }
-      return all;
-    }
-
-    private LuaTable pairs(int size) {
-      LuaTable all = new ScriptTable(0, size);
-      for (int i = 0; i < size; i++) {
-        LuaValue name = next();
-        all.rawset(name, next());
-      }
-      return all;
-    }
-
-    private static double decimal(String text) {
-      return switch (text) {
-        case "inf" -> Double.POSITIVE_INFINITY;
-        case "-inf" -> Double.NEGATIVE_INFINITY;
-        default -> Double.parseDouble(text);
-      };
-    }
-
-    private static LuaTable table(String name, LuaValue value) {
-      LuaTable table = new ScriptTable();
-      table.rawset(LuaValue.valueOf(name), value);
-      return table;
-    }
+    return type == '*' ? all : ScriptTable.of(type == '~' ? "set" : "map", all);
   }
 }

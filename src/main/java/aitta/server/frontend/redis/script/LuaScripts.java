@@ -5,6 +5,7 @@ import aitta.core.strong.row.RefusedError;
 import aitta.core.strong.row.RerunError;
 import aitta.server.frontend.redis.command.MeteredBuffer;
 import aitta.server.frontend.redis.command.ScriptRunner;
+import aitta.server.frontend.redis.protocol.EncodedReply;
 import aitta.server.frontend.redis.protocol.RedisError;
 import aitta.server.frontend.redis.protocol.Reply;
 import com.github.benmanes.caffeine.cache.Cache;
@@ -49,6 +50,7 @@ public final class LuaScripts implements ScriptRunner {
     // whose initializer overflows the stack stays unusable until the node restarts.
     Stream.of(
             BaseFunctions.class,
+            EncodedReply.class,
             Environment.class,
             JsonReader.class,
             LiveMemory.class,
@@ -106,7 +108,6 @@ public final class LuaScripts implements ScriptRunner {
     meter.beginScript();
     String hash = ScriptHash.of(text);
     ScriptExecution run = new ScriptExecution(host, meter);
-    run.begin();
     try {
       CompiledScript script = known.getIfPresent(hash);
       if (script == null) {
@@ -137,7 +138,6 @@ public final class LuaScripts implements ScriptRunner {
    */
   public static void check(byte[] text) {
     ScriptExecution run = new ScriptExecution(null, Meter.unlimited());
-    run.begin();
     try {
       compile(text);
     } catch (LuaError e) {
@@ -268,11 +268,6 @@ public final class LuaScripts implements ScriptRunner {
 
     @Override
     public LuaValue setmetatable(LuaValue metatable) {
-      throw ReadOnlyTable.error();
-    }
-
-    @Override
-    public void insert(int at, LuaValue value) {
       throw ReadOnlyTable.error();
     }
   }

@@ -45,7 +45,7 @@ final class MathFunctions {
     ALL.add(
         "randomseed",
         all -> {
-          ScriptExecution.current().seed((long) number(all, 1));
+          ScriptExecution.current().random().setSeed((long) number(all, 1));
           return LuaValue.NONE;
         });
     ALL.seal();

@@ -9,32 +9,33 @@ import org.luaj.vm2.lib.VarArgFunction;
 
 /**
  * A table of Lua library functions. All scripts use the same table, so it rejects changes after
- * {@link #seal} has been called.
+ * {@link #seal} has been called. The library {@code table} changes a table only through {@code
+ * rawset}.
  */
 final class ReadOnlyTable extends LuaTable {
   private boolean isSealed;
 
-  /** Adds a library function that checks the script's limits on every call. */
-  ReadOnlyTable add(String called, Function<Varargs, Varargs> work) {
-    rawset(
-        valueOf(called),
-        new VarArgFunction() {
-          @Override
-          public Varargs invoke(Varargs arguments) {
+  /** Creates a library function that checks the script's limits on every call. */
+  static LuaValue function(String called, Function<Varargs, Varargs> work) {
+    return new VarArgFunction() {
+      @Override
+      public Varargs invoke(Varargs arguments) {
+        try {
+          return ScriptExecution.current().callLibrary(work, arguments);
+        } catch (BadArgumentException e) {
+          throw new LuaError(e.of(called));
+        }
+      }
 
-            try {
-              return ScriptExecution.current().callLibrary(work, arguments);
-            } catch (BadArgumentException e) {
-              throw new LuaError(e.of(called));
-            }
-          }
+      @Override
+      public String tojstring() {
+        return "function: builtin: " + called;
+      }
+    };
+  }
 
-          @Override
-          public String tojstring() {
-            return "function: builtin: " + called;
-          }
-        });
-    return this;
+  ReadOnlyTable add(String name, Function<Varargs, Varargs> work) {
+    return add(name, function(name, work));
   }
 
   ReadOnlyTable add(String name, LuaValue value) {
@@ -72,25 +73,5 @@ final class ReadOnlyTable extends LuaTable {
   @Override
   public LuaValue setmetatable(LuaValue metatable) {
     throw error();
-  }
-
-  @Override
-  public LuaValue remove(int at) {
-    throw error();
-  }
-
-  @Override
-  public void insert(int at, LuaValue value) {
-    throw error();
-  }
-
-  @Override
-  public void sort(LuaValue comparator) {
-    throw error();
-  }
-
-  @Override
-  public void presize(int size) {
-    check();
   }
 }

@@ -1,5 +1,6 @@
 package aitta.server.frontend.redis.script;
 
+import aitta.server.frontend.redis.protocol.EncodedReply;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,33 +68,29 @@ final class RedisFunctions {
         return error("ERR Lua redis lib command arguments must be strings or integers");
       }
     }
-    return LuaReplies.read(ScriptExecution.current().command(command));
+    return LuaReplies.read(new EncodedReply(ScriptExecution.current().command(command)));
   }
 
   private static LuaTable error(String text) {
-    return ScriptError.table(LuaValue.valueOf(text));
+    return ScriptTable.of("err", LuaValue.valueOf(text));
   }
 
   private static Varargs reply(Varargs arguments, String kind) {
     if (arguments.narg() != 1 || !(arguments.arg1() instanceof LuaString text)) {
       return error("ERR wrong number or type of arguments");
     }
-    boolean isError = kind.equals("err");
-    LuaTable reply = new ScriptTable();
     String line = text.tojstring();
-    reply.rawset(
-        LuaValue.valueOf(kind),
-        !isError
-            ? text
-            : line.startsWith("-")
-                ? LuaValue.valueOf(line.substring(1))
-                : line.contains(" ") ? text : LuaValue.valueOf("ERR " + line));
-    return reply;
+    if (kind.equals("err") && line.startsWith("-")) {
+      return error(line.substring(1));
+    }
+    return kind.equals("ok") || line.contains(" ")
+        ? ScriptTable.of(kind, text)
+        : error("ERR " + line);
   }
 
   private static Varargs hash(Varargs arguments) {
     if (arguments.narg() != 1) {
-      throw ScriptError.of("ERR wrong number of arguments");
+      throw new ScriptError(error("ERR wrong number of arguments"));
     }
     return LuaValue.valueOf(ScriptHash.of(LuaReplies.bytes(BaseFunctions.text(arguments, 1))));
   }
@@ -104,7 +101,7 @@ final class RedisFunctions {
    */
   private static Varargs log(Varargs arguments) {
     if (arguments.narg() < 2) {
-      throw ScriptError.of("ERR redis.log() requires two arguments or more.");
+      throw new ScriptError(error("ERR redis.log() requires two arguments or more."));
     }
     return LuaValue.NONE;
   }
@@ -112,7 +109,7 @@ final class RedisFunctions {
   private static Varargs protocol(Varargs arguments) {
     int chosen = arguments.arg1().toint();
     if (arguments.narg() != 1 || chosen != 2 && chosen != 3) {
-      throw ScriptError.of("ERR RESP version must be 2 or 3.");
+      throw new ScriptError(error("ERR RESP version must be 2 or 3."));
     }
     ScriptExecution.current().protocol(chosen);
     return LuaValue.NONE;

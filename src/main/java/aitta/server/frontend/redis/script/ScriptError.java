@@ -6,7 +6,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.luaj.vm2.LuaError;
 import org.luaj.vm2.LuaString;
-import org.luaj.vm2.LuaTable;
 import org.luaj.vm2.LuaValue;
 
 /**
@@ -22,24 +21,6 @@ final class ScriptError extends LuaError {
   ScriptError(LuaValue value) {
     super(value);
     this.line = ScriptExecution.current().line();
-  }
-
-  /**
-   * Creates the error of a Redis command or library function, such as {@code ERR syntax error}, as
-   * a table with an {@code err} field.
-   */
-  static ScriptError of(LuaString text) {
-    return new ScriptError(table(text));
-  }
-
-  static ScriptError of(String text) {
-    return of(LuaValue.valueOf(text));
-  }
-
-  static LuaTable table(LuaString text) {
-    LuaTable error = new ScriptTable();
-    error.rawset(ERR, text);
-    return error;
   }
 
   /**

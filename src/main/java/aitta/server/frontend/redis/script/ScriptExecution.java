@@ -63,7 +63,7 @@ final class ScriptExecution extends DebugLib {
   private final Varargs[] tailArguments = new Varargs[MAX_DEPTH];
   private final Deque<Varargs> libraryArguments = new ArrayDeque<>();
   private @Nullable Varargs pendingTailArguments; // of a tail call whose callee has not started yet
-  private Random random = new Random();
+  private final Random random = new Random();
   private @Nullable LuaValue globals;
   private boolean allowsSparseArrays;
   private int protocol = 2;
@@ -73,11 +73,13 @@ final class ScriptExecution extends DebugLib {
   private long liveBytes; // the result of the last measurement, which is declared to the meter
   private long measureAtBytes;
 
+  /** Starts an execution, which is the {@link #current} one of this thread until {@link #end}. */
   ScriptExecution(@Nullable Host host, Meter meter) {
     this.host = host;
     this.meter = meter;
     this.mark = meter.mark();
     this.measureAtBytes = meter.used() + MIN_GARBAGE_BYTES;
+    CURRENT.set(this);
   }
 
   Meter meter() {
@@ -87,10 +89,6 @@ final class ScriptExecution extends DebugLib {
   /** Returns the script execution of the current thread. */
   static ScriptExecution current() {
     return CURRENT.get();
-  }
-
-  void begin() {
-    CURRENT.set(this);
   }
 
   LuaValue globals() {
@@ -107,10 +105,6 @@ final class ScriptExecution extends DebugLib {
 
   Random random() {
     return random;
-  }
-
-  void seed(long seed) {
-    random = new Random(seed);
   }
 
   /** Sets the RESP version of the replies that the script receives ({@code redis.setresp}). */

@@ -29,6 +29,13 @@ final class ScriptTable extends LuaTable {
     super(elements, entries);
   }
 
+  /** Creates a table with one entry, which is how Lua represents an error or a status reply. */
+  static ScriptTable of(String name, LuaValue value) {
+    ScriptTable table = new ScriptTable();
+    table.rawset(name, value);
+    return table;
+  }
+
   /** Returns the memory of the table's slots in bytes, including those that are no longer used. */
   long slotBytes() {
     return (long) ARRAY_SLOT_BYTES * getArrayLength() + (long) HASH_SLOT_BYTES * getHashLength();
