@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -86,11 +85,6 @@ class Book {
     for (Path file : files(SITE.resolve("resources"))) {
       Files.write(target.resolve(file.getFileName()), Files.readAllBytes(file));
     }
-    // A folder in a jar cannot be listed, so write an index of the file names.
-    Set<String> names = new TreeSet<>();
-    files(target).forEach(file -> names.add(file.getFileName().toString()));
-    names.remove("files");
-    Files.writeString(target.resolve("files"), String.join("\n", names) + "\n");
   }
 
   private void add(Path file) throws IOException {

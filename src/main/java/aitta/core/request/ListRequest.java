@@ -80,6 +80,11 @@ public record ListRequest(
    */
   public static final int LEAF = 2;
 
+  /** Returns a request for another page of the same listing. */
+  public ListRequest part(String first, String end, int entries, Duration time) {
+    return new ListRequest(show, first, end, entries, maxBytes, latest, time, r);
+  }
+
   /** Returns the bucket whose keys are listed, or null if the listing may span several buckets. */
   public @Nullable String bucket() {
     boolean isOfKeys = show == Show.KEYS || show == Show.META || show == Show.VALUES;

@@ -47,7 +47,6 @@ import aitta.server.frontend.http.syntax.PercentText;
 import aitta.server.store.Store;
 import aitta.server.store.admin.Administration;
 import java.util.concurrent.CompletionStage;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.server.PathMatcher1;
 import org.apache.pekko.http.javadsl.server.PathMatcher2;
@@ -95,15 +94,14 @@ final class ApiRoutes extends ApiDirectives {
       Telemetry telemetry) {
     super(guard, store);
     this.bodies = bodies;
-    LongSupplier clock = store::clusterMillis;
     fields = new FieldHandlers(store, settings, storeCall);
-    objects = new ObjectHandlers(store, settings, bodies, storeCall, fields, clock);
-    strongObjects = new StrongObjectHandlers(store, settings, storeCall, clock);
-    batches = new BatchHandlers(store, settings, bodies, storeCall, fields, clock);
+    objects = new ObjectHandlers(store, settings, bodies, storeCall, fields);
+    strongObjects = new StrongObjectHandlers(store, objects);
+    batches = new BatchHandlers(store, settings, bodies, storeCall, fields);
     buckets = new BucketHandlers(store, settings, bodies, storeCall);
-    listings = new ListHandlers(store, settings, storeCall, clock);
+    listings = new ListHandlers(store, settings, storeCall);
     deletions = new DeletionHandlers(store, settings, storeCall);
-    feeds = new FeedHandlers(store, settings, storeCall.memory(), openFeeds, clock);
+    feeds = new FeedHandlers(store, settings, storeCall.memory(), openFeeds);
     admin = store.administration();
     cluster = new ClusterHandlers(admin, store::ranges, storeCall);
     members = new MemberHandlers(admin, bodies, storeCall);

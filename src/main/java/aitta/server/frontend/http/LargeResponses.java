@@ -55,18 +55,18 @@ final class LargeResponses {
       room.release();
       return Problems.response(call.isRead() ? BodyMemory.exhausted() : new Refusal(DROPPED));
     }
-    call.setAwaitingClient(room, true);
+    call.client().setAwaiting(room, true);
     Runnable release =
         () -> {
-          call.setAwaitingClient(room, false);
+          call.client().setAwaiting(room, false);
           room.release();
         };
-    call.addCleanup(release);
+    call.client().whenClosed(release);
     Source<ByteString, NotUsed> parts =
         Source.from(parts(bytes))
             .watchTermination(
                 (nothing, sent) -> {
-                  sent.whenComplete((done, failure) -> call.runCleanup(release));
+                  sent.whenComplete((done, failure) -> call.client().runCloseActionNow(release));
                   return nothing;
                 });
     return response.withEntity(HttpEntities.create(strict.getContentType(), bytes.size(), parts));

@@ -95,7 +95,7 @@ public final class NodeMetrics implements Telemetry, RedisTraffic.Meter, AutoClo
 
   @Override
   public void answered(RequestKind kind, int status, long nanos) {
-    requests.answered(kind, status, nanos);
+    requests.answered(kind, status).record(nanos, TimeUnit.NANOSECONDS);
   }
 
   @Override

@@ -12,8 +12,8 @@ import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The meters that each client request updates. Latency timers are created on first use for each
@@ -40,9 +40,7 @@ final class RequestMeters {
     100, 1 << 10, 4 << 10, 16 << 10, 64 << 10, 256 << 10, 1 << 20, 4 << 20, 16 << 20
   };
   private static final int FIRST_STATUS = 100;
-  private static final int STATUSES = 500;
-
-  private static final int RESULTS = RedisTraffic.Result.values().length;
+  private static final int LAST_STATUS = 599;
 
   /** The values of the {@code outcome} tag, in the order of {@link #indexOf}. */
   private static final List<String> OUTCOMES =
@@ -51,11 +49,9 @@ final class RequestMeters {
   private static final List<String> ROUNDS = List.of("read", "write", "conditional");
 
   private final MeterRegistry registry;
-  private final AtomicReferenceArray<Timer> timers =
-      new AtomicReferenceArray<>(RequestKind.values().length * STATUSES);
+  // Keyed by the values of their tags. A lookup here is much cheaper than one in the registry.
+  private final Map<List<Object>, Timer> timers = new ConcurrentHashMap<>();
 
-  private final AtomicReferenceArray<Timer> commands =
-      new AtomicReferenceArray<>(CommandFamily.values().length * RESULTS);
   private final Counter[][] rounds = new Counter[ROUNDS.size()][OUTCOMES.size()];
   private final DistributionSummary siblings;
   private final DistributionSummary readBytes;
@@ -98,42 +94,31 @@ final class RequestMeters {
         .register(registry);
   }
 
-  void answered(RequestKind kind, int status, long nanos) {
-    answered(kind, status).record(nanos, TimeUnit.NANOSECONDS);
-  }
-
-  private Timer answered(RequestKind kind, int status) {
-    int bounded = Math.max(0, Math.min(status - FIRST_STATUS, STATUSES - 1));
-    int index = kind.ordinal() * STATUSES + bounded;
-    Timer timer = timers.get(index);
-    if (timer == null) {
-      timer =
-          Timer.builder("aitta.http.requests")
-              .description("Time from a request's head to its response")
-              .tag("kind", kind.label())
-              .tag("status", String.format(Locale.ROOT, "%d", bounded + FIRST_STATUS))
-              .serviceLevelObjectives(LATENCIES)
-              .register(registry); // Micrometer returns the existing timer if two threads race.
-      timers.set(index, timer);
-    }
-    return timer;
+  /** Returns the timer of the HTTP requests that have the given kind and status. */
+  Timer answered(RequestKind kind, int status) {
+    int bounded = Math.max(FIRST_STATUS, Math.min(status, LAST_STATUS));
+    return timers.computeIfAbsent(
+        List.of(kind, bounded),
+        tags ->
+            Timer.builder("aitta.http.requests")
+                .description("Time from a request's head to its response")
+                .tag("kind", kind.label())
+                .tag("status", Integer.toString(bounded))
+                .serviceLevelObjectives(LATENCIES)
+                .register(registry));
   }
 
   /** Returns the timer of the Redis commands that have the given family and result. */
   Timer command(CommandFamily family, RedisTraffic.Result result) {
-    int index = family.ordinal() * RESULTS + result.ordinal();
-    Timer timer = commands.get(index);
-    if (timer == null) {
-      timer =
-          Timer.builder("aitta.redis.commands")
-              .description("Time from a complete command to its reply")
-              .tag("family", family.label())
-              .tag("result", result.name().toLowerCase(Locale.ROOT))
-              .serviceLevelObjectives(LATENCIES)
-              .register(registry);
-      commands.set(index, timer);
-    }
-    return timer;
+    return timers.computeIfAbsent(
+        List.of(family, result),
+        tags ->
+            Timer.builder("aitta.redis.commands")
+                .description("Time from a complete command to its reply")
+                .tag("family", family.label())
+                .tag("result", result.name().toLowerCase(Locale.ROOT))
+                .serviceLevelObjectives(LATENCIES)
+                .register(registry));
   }
 
   void ended(Request request, Outcome outcome) {

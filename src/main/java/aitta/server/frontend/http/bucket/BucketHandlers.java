@@ -1,6 +1,7 @@
 package aitta.server.frontend.http.bucket;
 
 import aitta.api.BucketProperty;
+import aitta.api.text.Json;
 import aitta.server.cluster.settings.BucketProperties;
 import aitta.server.cluster.settings.BucketUpdate;
 import aitta.server.frontend.http.limit.StoreCall;
@@ -89,7 +90,7 @@ public record BucketHandlers(
 
   private static @Nullable Object value(BucketProperty property, JsonNode json, int replicas)
       throws Refusal {
-    Object value = scalar(json);
+    Object value = Json.MAPPER.convertValue(json, Object.class);
     Optional<?> parsed =
         property.acceptsJsonType(value) && value != null
             ? property.parse(value.toString(), replicas)
@@ -104,19 +105,5 @@ public record BucketHandlers(
               + property.validValues(replicas));
     }
     return parsed.orElse(null);
-  }
-
-  /**
-   * Converts a JSON string, integer, boolean or null to its Java value. Any other node is returned
-   * unchanged and later fails validation.
-   */
-  private static @Nullable Object scalar(JsonNode json) {
-    if (json.isTextual()) {
-      return json.textValue();
-    }
-    if (json.isInt()) {
-      return json.intValue();
-    }
-    return json.isBoolean() ? (Object) json.booleanValue() : json.isNull() ? null : json;
   }
 }

@@ -40,14 +40,13 @@ enum FeedFormat {
    * neither.
    */
   static FeedFormat of(@Nullable String accept) throws Refusal {
-    double lines = MediaRanges.weight(accept, LINES.type);
-    double events = MediaRanges.weight(accept, EVENTS.type);
-    if (lines <= 0 && events <= 0) {
+    String type = MediaRanges.preferred(accept, LINES.type, EVENTS.type);
+    if (type == null) {
       throw new Refusal(
           ProblemType.NOT_ACCEPTABLE,
           "the Accept header of a feed request must allow " + LINES.type + " or " + EVENTS.type);
     }
-    return EventStreams.isPreferred(accept) ? EVENTS : LINES;
+    return type.equals(EVENTS.type) ? EVENTS : LINES;
   }
 
   ContentType contentType() {

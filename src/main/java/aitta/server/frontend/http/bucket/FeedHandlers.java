@@ -20,13 +20,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.LongSupplier;
-import org.apache.pekko.Done;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.japi.Pair;
 import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.stream.javadsl.Source;
@@ -38,15 +38,9 @@ import org.apache.pekko.util.ByteStringBuilder;
  * happen. The stream applies backpressure: it fetches more changes only after the client has
  * consumed the previous changes. If a feed cannot continue, its connection is aborted. A stream of
  * server-sent events instead ends normally and asks the browser to reconnect.
- *
- * @param clock the wall clock, in milliseconds since the epoch
  */
 public record FeedHandlers(
-    Store store,
-    HttpServerSettings settings,
-    BodyMemory memory,
-    OpenFeeds open,
-    LongSupplier clock) {
+    Store store, HttpServerSettings settings, BodyMemory memory, OpenFeeds open) {
   /**
    * The idle time after which a feed sends a heartbeat, so that clients and proxies keep the
    * connection open.
@@ -104,23 +98,18 @@ public record FeedHandlers(
       Feed feed, FeedFormat form, FeedRequest request, FeedCursors cursors, ApiCall call) {
     SharedKillSwitch killSwitch = open.begin(call, request.bucket());
     Permit room = memory.forResponse();
-    FeedReader changes = new FeedReader(feed);
+    AtomicBoolean isClosed = new AtomicBoolean();
     Runnable cleanup =
         () -> {
           open.end(killSwitch);
-          changes.close();
+          isClosed.set(true);
+          feed.close();
         };
     // This also closes the feed if the connection closes before the stream starts.
-    call.addCleanup(cleanup);
-    call.closeWithClient();
+    call.client().whenClosed(cleanup);
+    call.client().whenInputEnds(call.client()::close);
     Source<ByteString, NotUsed> text =
-        Source.unfoldResourceAsync(
-                () -> CompletableFuture.completedFuture(changes),
-                reader -> {
-                  room.shrinkTo(0); // An idle feed must not hold the memory of its last batch.
-                  return reader.next();
-                },
-                reader -> CompletableFuture.completedFuture(Done.getInstance()))
+        Source.unfoldAsync(false, wasLast -> next(feed, wasLast, isClosed, room))
             .map(batch -> KeyStream.reserve(text(batch, form, request, cursors), room));
     if (form == FeedFormat.EVENTS) {
       text =
@@ -137,62 +126,41 @@ public record FeedHandlers(
         .backpressureTimeout(settings.streamStall())
         .watchTermination(
             (nothing, sent) -> {
-              call.setAwaitingClient(room, true);
+              call.client().setAwaiting(room, true);
               sent.whenComplete(
                   (done, failure) -> {
-                    call.runCleanup(cleanup);
+                    call.client().runCloseActionNow(cleanup);
                     // Release the memory when the stream terminates, not when the connection
                     // closes. A batch of changes may still be encoded, and reserve memory, after
                     // the connection has closed.
-                    call.setAwaitingClient(room, false);
+                    call.client().setAwaiting(room, false);
                     room.release();
                   });
               return nothing;
             });
   }
 
-  /** Pulls batches of changes from a feed until the feed returns its last batch. */
-  private static final class FeedReader {
-    private final Feed feed;
-    private volatile boolean isClosed;
-    private boolean isOver;
-
-    FeedReader(Feed feed) {
-      this.feed = feed;
-    }
-
-    void close() {
-      isClosed = true;
-      feed.close();
-    }
-
-    CompletionStage<Optional<Feed.Batch>> next() {
-      return isOver
-          ? CompletableFuture.completedFuture(Optional.empty())
-          : feed.next()
-              .thenApply(
-                  batch -> {
-                    isOver = batch.isLast();
-                    return Optional.of(batch);
-                  })
-              .exceptionallyCompose(this::endIfDisconnected);
-    }
-
-    /**
-     * Ends the stream normally if the client has disconnected. Closing a feed fails its pending
-     * request, and Pekko would log that failure as an error.
-     */
-    private CompletionStage<Optional<Feed.Batch>> endIfDisconnected(Throwable failure) {
-      return isClosed
-          ? CompletableFuture.completedFuture(Optional.empty())
-          : CompletableFuture.failedFuture(failure);
-    }
+  /**
+   * Pulls the next batch of changes, and pairs it with whether it is the last. Closing a feed fails
+   * its pending request. The stream then ends normally, because Pekko would log that failure as an
+   * error.
+   */
+  private static CompletionStage<Optional<Pair<Boolean, Feed.Batch>>> next(
+      Feed feed, boolean wasLast, AtomicBoolean isClosed, Permit room) {
+    room.shrinkTo(0); // An idle feed must not hold the memory of its last batch.
+    var end = CompletableFuture.completedFuture(Optional.<Pair<Boolean, Feed.Batch>>empty());
+    return wasLast
+        ? end
+        : feed.next()
+            .thenApply(batch -> Optional.of(Pair.create(batch.isLast(), batch)))
+            .exceptionallyCompose(
+                failure -> isClosed.get() ? end : CompletableFuture.failedFuture(failure));
   }
 
   private ByteString text(
       Feed.Batch batch, FeedFormat form, FeedRequest request, FeedCursors cursors) {
     ByteStringBuilder text = new ByteStringBuilder();
-    long now = clock.getAsLong();
+    long now = store.clusterMillis();
     for (Feed.Line line : batch.lines()) {
       text.append(
           line instanceof Feed.Checkpoint checkpoint

@@ -116,15 +116,15 @@ record KeyStream(
 
   private Source<ByteString, NotUsed> lines(ListOutcome.Page first, ApiCall call) {
     Source<ListOutcome.Page, NotUsed> rest =
-        first.next() == null
-            ? Source.empty()
-            : Source.unfoldAsync(
-                first.next(),
-                row ->
-                    row.isEmpty()
-                        ? CompletableFuture.completedFuture(Optional.empty())
-                        : page(row, System.nanoTime())
-                            .thenApply(page -> Optional.of(Pair.create(next(page), page))));
+        Source.unfoldAsync(
+            Optional.ofNullable(first.next()),
+            row ->
+                row.isEmpty()
+                    ? CompletableFuture.completedFuture(Optional.empty())
+                    : page(row.get(), System.nanoTime())
+                        .thenApply(
+                            page ->
+                                Optional.of(Pair.create(Optional.ofNullable(page.next()), page))));
     return Source.single(first)
         .concat(rest)
         .map(this::linesOf)
@@ -132,10 +132,10 @@ record KeyStream(
         .backpressureTimeout(stall)
         .watchTermination(
             (nothing, sent) -> {
-              call.setAwaitingClient(room, true);
+              call.client().setAwaiting(room, true);
               sent.whenComplete(
                   (done, failure) -> {
-                    call.setAwaitingClient(room, false);
+                    call.client().setAwaiting(room, false);
                     room.release();
                   });
               return nothing;
@@ -161,14 +161,6 @@ record KeyStream(
       room.forceGrow(lines.size());
     }
     return lines;
-  }
-
-  /**
-   * Returns the name of the row at which the next page starts, or an empty string after the last
-   * page. The empty string is unambiguous, because no row has an empty name.
-   */
-  private static String next(ListOutcome.Page page) {
-    return page.next() == null ? "" : page.next();
   }
 
   /**

@@ -13,6 +13,7 @@ import aitta.server.frontend.http.syntax.MediaRanges;
 import aitta.server.frontend.http.syntax.PercentText;
 import aitta.server.frontend.http.syntax.Query;
 import aitta.server.store.Store;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -20,17 +21,13 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
  * Handles {@code /v1/buckets}, {@code /v1/buckets/{bucket}/keys} and {@code /v1/conflicts}, which
  * list buckets and keys in byte order.
- *
- * @param clock the wall clock, in milliseconds since the epoch
  */
-public record ListHandlers(
-    Store store, HttpServerSettings settings, StoreCall storeCall, LongSupplier clock) {
+public record ListHandlers(Store store, HttpServerSettings settings, StoreCall storeCall) {
   private static final List<String> OF_BUCKETS =
       List.of("prefix", "after", "cursor", "limit", "include", "timeout");
   private static final List<String> OF_CONFLICTS = List.of("bucket", "cursor", "limit", "timeout");
@@ -48,17 +45,11 @@ public record ListHandlers(
         query.page(
             sizes ? ListRequest.Show.SIZES : ListRequest.Show.BUCKETS, false, ConsistencyLevel.ONE);
     List<String> prefixes = Objects.requireNonNull(call.principal()).readable();
-    return storeCall.run(
-        request.timeout(),
-        () -> new PermittedBuckets(this::allBuckets, prefixes).list(admitted(call, request)),
-        outcome -> ListResponses.of(outcome, request.show(), clock.getAsLong()));
+    return page(call, request, new PermittedBuckets(this::allBuckets, prefixes)::list);
   }
 
   private CompletionStage<ListOutcome> allBuckets(ListRequest request) {
-    return store
-        .list(request)
-        .thenApply(
-            found -> found instanceof ListOutcome.Page page ? withEmpty(page, request) : found);
+    return fetch(request, page -> withEmpty(page, request));
   }
 
   /**
@@ -100,20 +91,18 @@ public record ListHandlers(
         call,
         parameters,
         query.page(ListRequest.Show.CONFLICTS, false, ConsistencyLevel.ONE),
-        request -> new PermittedBuckets(this::unresolved, prefixes).list(request));
+        new PermittedBuckets(part -> fetch(part, this::unresolved), prefixes)::list);
   }
 
-  /**
-   * Fetches a page of keys that have siblings. Keys in last-write-wins buckets are omitted, because
-   * their conflicts are resolved on read.
-   */
-  private CompletionStage<ListOutcome> unresolved(ListRequest request) {
+  /** Fetches a page from the store and adjusts it. A failure is passed on unchanged. */
+  private CompletionStage<ListOutcome> fetch(
+      ListRequest request, Function<ListOutcome.Page, ListOutcome> adjust) {
     return store
         .list(request)
-        .thenApply(
-            outcome -> outcome instanceof ListOutcome.Page page ? unresolved(page) : outcome);
+        .thenApply(found -> found instanceof ListOutcome.Page page ? adjust.apply(page) : found);
   }
 
+  /** Omits the keys of last-write-wins buckets, because their conflicts are resolved on read. */
   private ListOutcome unresolved(ListOutcome.Page page) {
     List<ListEntry> entries = new ArrayList<>(page.entries());
     entries.removeIf(entry -> store.properties(ListResponses.bucketOf(entry)).latest());
@@ -143,16 +132,12 @@ public record ListHandlers(
       ListRequest request,
       Function<ListRequest, CompletionStage<ListOutcome>> pages)
       throws Refusal {
-    double json = MediaRanges.weight(call.accept(), MediaRanges.JSON);
-    double lines = MediaRanges.weight(call.accept(), KeyStream.TYPE);
-    if (json <= 0 && lines <= 0) {
+    String type = MediaRanges.preferred(call.accept(), MediaRanges.JSON, KeyStream.TYPE);
+    if (type == null) {
       throw notAcceptable("application/json or " + KeyStream.TYPE);
     }
-    if (lines <= json) {
-      return storeCall.run(
-          request.timeout(),
-          () -> pages.apply(admitted(call, request)),
-          outcome -> ListResponses.of(outcome, request.show(), clock.getAsLong()));
+    if (type.equals(MediaRanges.JSON)) {
+      return page(call, request, pages);
     }
     if (parameters.text("limit") != null) {
       throw Refusal.invalid(
@@ -163,22 +148,21 @@ public record ListHandlers(
             page -> storeCall.run(page.timeout(), () -> pages.apply(page), Function.identity()),
             request,
             settings.streamStall(),
-            clock,
+            store::clusterMillis,
             storeCall.memory().forResponse())
         .answer(call);
   }
 
-  /** Deducts the wait for admission from the timeout of a single page. */
-  private static ListRequest admitted(ApiCall call, ListRequest page) {
-    return new ListRequest(
-        page.show(),
-        page.from(),
-        page.to(),
-        page.limit(),
-        page.maxBytes(),
-        page.latest(),
-        call.remainderOf(page.timeout()),
-        page.r());
+  /** Responds with a single page. The wait for admission is deducted from its timeout. */
+  private CompletionStage<HttpResponse> page(
+      ApiCall call,
+      ListRequest request,
+      Function<ListRequest, CompletionStage<ListOutcome>> pages) {
+    Duration left = call.remainderOf(request.timeout());
+    return storeCall.run(
+        request.timeout(),
+        () -> pages.apply(request.part(request.from(), request.to(), request.limit(), left)),
+        outcome -> ListResponses.of(outcome, request.show(), store.clusterMillis()));
   }
 
   private static ListRequest.Show show(Query parameters) throws Refusal {

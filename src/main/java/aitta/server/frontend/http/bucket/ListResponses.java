@@ -92,14 +92,13 @@ final class ListResponses {
     long size = entry.sizes().stream().mapToLong(Long::longValue).sum();
     if (entry.versions().size() > 1) {
       ClientView.Several several = new ClientView.Several(entry.versions());
-      List<SiblingList.Sibling> siblings = SiblingsJson.of(several, nowMillis).siblings();
       List<SiblingList.Sibling> shown =
-          whole ? siblings : siblings.stream().map(ListResponses::withoutValue).toList();
+          several.versions().stream().map(one -> SiblingsJson.of(one, nowMillis, whole)).toList();
       return new KeyPage.Entry(
           key, null, several.etag(), null, null, null, size, null, null, shown);
     }
     Version version = entry.versions().get(0);
-    SiblingList.Sibling one = SiblingsJson.of(version, nowMillis);
+    SiblingList.Sibling one = SiblingsJson.of(version, nowMillis, whole);
     return new KeyPage.Entry(
         key,
         null,
@@ -110,17 +109,6 @@ final class ListResponses {
         size,
         one.expires(),
         whole ? version.value() : null,
-        null);
-  }
-
-  private static SiblingList.Sibling withoutValue(SiblingList.Sibling sibling) {
-    return new SiblingList.Sibling(
-        sibling.etag(),
-        sibling.contentType(),
-        sibling.contentEncoding(),
-        sibling.lastModified(),
-        sibling.expires(),
-        sibling.deleted(),
         null);
   }
 

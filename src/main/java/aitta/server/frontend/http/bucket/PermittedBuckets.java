@@ -39,13 +39,7 @@ record PermittedBuckets(
     boolean isShorter =
         !prefixEnd.isEmpty() && (request.to().isEmpty() || prefixEnd.compareTo(request.to()) < 0);
     String to = isShorter ? prefixEnd : request.to();
-    return with(request, from, to, request.limit(), request.timeout());
-  }
-
-  private static ListRequest with(
-      ListRequest request, String from, String to, int limit, Duration timeout) {
-    return new ListRequest(
-        request.show(), from, to, limit, request.maxBytes(), request.latest(), timeout);
+    return request.part(from, to, request.limit(), request.timeout());
   }
 
   private CompletionStage<ListOutcome> next(
@@ -60,7 +54,7 @@ record PermittedBuckets(
       return CompletableFuture.completedFuture(new ListOutcome.Page(found, part.from()));
     }
     return pages
-        .apply(with(part, part.from(), part.to(), left, time))
+        .apply(part.part(part.from(), part.to(), left, time))
         .thenCompose(
             outcome -> {
               if (!(outcome instanceof ListOutcome.Page page)) {

@@ -35,21 +35,21 @@ public record ClusterHandlers(Administration admin, IntSupplier ranges, StoreCal
     boolean byBytes = "bytes".equals(query.choice("by", List.of("requests", "bytes")));
     int limit = query.number("limit", 1, TopReport.MAX_ENTRIES, DEFAULT_TOP_ENTRIES);
     return report(
-        () -> admin.top(byBytes ? TopReport.Order.BYTES : TopReport.Order.REQUESTS, limit));
+        200, () -> admin.top(byBytes ? TopReport.Order.BYTES : TopReport.Order.REQUESTS, limit));
   }
 
   /** Serves a report that has no query parameters. */
   public <T> CompletionStage<HttpResponse> report(
       ApiCall call, Supplier<CompletionStage<NodeReply<T>>> operation) throws Refusal {
     call.query(List.of());
-    return report(operation);
+    return report(200, operation);
   }
 
   public CompletionStage<HttpResponse> locate(ApiCall call) throws Refusal {
     Query query = call.query(OF_LOCATE);
     String bucket = query.required("bucket");
     Key key = PercentText.key(bucket, PercentText.bytes(query.required("key")));
-    return report(() -> admin.locate(key));
+    return report(200, () -> admin.locate(key));
   }
 
   public CompletionStage<HttpResponse> metrics(ApiCall call) throws Refusal {
@@ -75,17 +75,12 @@ public record ClusterHandlers(Administration admin, IntSupplier ranges, StoreCal
       if (!acceptLoss) {
         throw Refusal.invalid("parameter 'dry-run' requires accept-loss=true");
       }
-      return report(() -> admin.lostRanges(range));
+      return report(200, () -> admin.lostRanges(range));
     }
     if (acceptLoss) {
       return report(202, () -> admin.acceptLoss(range));
     }
     return storeCall.ask(TIMEOUT, () -> admin.repair(range), begun -> Responses.empty(202));
-  }
-
-  private <T> CompletionStage<HttpResponse> report(
-      Supplier<CompletionStage<NodeReply<T>>> operation) {
-    return report(200, operation);
   }
 
   private <T> CompletionStage<HttpResponse> report(

@@ -6,18 +6,19 @@ import aitta.server.frontend.http.response.Problems;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.response.Responses;
 import aitta.server.frontend.http.syntax.EntityTags;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import java.net.URL;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
@@ -40,58 +41,10 @@ public final class ConsoleHandlers {
   private static final String PAGE = "index.html";
 
   /**
-   * The console's files other than index.html. They are enumerated here because a directory in a
-   * jar cannot be listed.
+   * The names that are looked up in the jar. None has a separator or an escape, so none leaves its
+   * folder.
    */
-  static final List<String> FILES =
-      List.of(
-          "activity.js",
-          "api.js",
-          "backups.js",
-          "base.css",
-          "cluster.css",
-          "conflicts.js",
-          "data.css",
-          "departure.js",
-          "dom.js",
-          "editor.js",
-          "feed.js",
-          "fields.js",
-          "format.js",
-          "health.js",
-          "history.js",
-          "icon.svg",
-          "keys.js",
-          "leaders.js",
-          "main.js",
-          "names.js",
-          "nodes.js",
-          "objects.js",
-          "pages.js",
-          "palette.js",
-          "plot.js",
-          "polled.js",
-          "prometheus.js",
-          "properties.js",
-          "ranges.js",
-          "repair.js",
-          "replicas.js",
-          "replication.js",
-          "ring.js",
-          "rove.js",
-          "sequences.js",
-          "siblings.js",
-          "sign-in.js",
-          "stop-check.js",
-          "store.js",
-          "theme.js",
-          "value.js",
-          "view-backups.js",
-          "view-buckets.js",
-          "view-cluster.js",
-          "view-keys.js",
-          "view-object.js",
-          "view-traffic.js");
+  private static final Pattern NAME = Pattern.compile("[\\w.-]{1,100}\\.(?:html|css|js|svg|png)");
 
   private static final List<HttpHeader> HEADERS =
       List.of(
@@ -111,30 +64,13 @@ public final class ConsoleHandlers {
   /** A cache of the files that have been requested. Loading them lazily keeps startup fast. */
   private final Map<String, ConsoleFile> read = new ConcurrentHashMap<>();
 
-  private final Set<String> documentation = Set.copyOf(documentationFiles());
-
-  /**
-   * Returns the names of the documentation files that the Maven build rendered. The list is empty
-   * in a build without Maven.
-   */
-  private static List<String> documentationFiles() {
-    try (InputStream names = ConsoleHandlers.class.getResourceAsStream("/aitta/docs/files")) {
-      return names == null
-          ? List.of()
-          : new String(names.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   public CompletionStage<HttpResponse> page(ApiCall call) throws Refusal {
-    return CompletableFuture.completedFuture(answer(call, read("console/" + PAGE)));
+    return serve(call, "console/", PAGE);
   }
 
   /** Serves a static file of the console, or responds with 404. */
   public CompletionStage<HttpResponse> file(ApiCall call, String name) throws Refusal {
-    return CompletableFuture.completedFuture(
-        answer(call, FILES.contains(name) ? read("console/" + name) : null));
+    return serve(call, "console/", name.equals(PAGE) ? "" : name); // The page is only at the root.
   }
 
   /**
@@ -148,16 +84,15 @@ public final class ConsoleHandlers {
 
   /** Serves a documentation page. An empty name selects the index page. */
   public CompletionStage<HttpResponse> documentation(ApiCall call, String name) throws Refusal {
-    String page = name.isEmpty() ? PAGE : name;
-    return CompletableFuture.completedFuture(
-        answer(call, documentation.contains(page) ? read("docs/" + page) : null));
+    return serve(call, "docs/", name.isEmpty() ? PAGE : name);
   }
 
-  private ConsoleFile read(String name) {
-    return read.computeIfAbsent(name, ConsoleFile::read);
-  }
-
-  private static HttpResponse answer(ApiCall call, @Nullable ConsoleFile file) throws Refusal {
+  private CompletionStage<HttpResponse> serve(ApiCall call, String folder, String name)
+      throws Refusal {
+    ConsoleFile file =
+        NAME.matcher(name).matches()
+            ? read.computeIfAbsent(folder + name, ConsoleFile::read)
+            : null;
     if (file == null) {
       throw Problems.notFound("no resource exists at " + call.target().path());
     }
@@ -165,9 +100,10 @@ public final class ConsoleHandlers {
     headers.add(Responses.etag(file.etag()));
     String known = call.ifNoneMatch();
     if (known != null && EntityTags.parse("If-None-Match", known).hasWeakly(file.etag())) {
-      return Responses.empty(304, headers);
+      return CompletableFuture.completedFuture(Responses.empty(304, headers));
     }
-    return Responses.response(200, headers, HttpEntities.create(file.type(), file.bytes()));
+    return CompletableFuture.completedFuture(
+        Responses.response(200, headers, HttpEntities.create(file.type(), file.bytes())));
   }
 
   /**
@@ -180,19 +116,23 @@ public final class ConsoleHandlers {
     private static final int ETAG_BYTES = 12;
 
     /**
-     * Loads a file from the classpath.
+     * Names are resolved against this file, because a class loader would cache each unknown name
+     * that a client sends.
+     */
+    private static final URL ANCHOR = ConsoleFile.class.getResource("/aitta/console/" + PAGE);
+
+    /**
+     * Loads a file from the classpath, or returns null if there is none.
      *
      * @param name the resource path relative to {@code /aitta}
      */
-    static ConsoleFile read(String name) {
-      try (InputStream in = ConsoleFile.class.getResourceAsStream("/aitta/" + name)) {
-        if (in == null) {
-          throw new IllegalStateException(
-              name + " cannot be read from the jar; the build is incomplete");
-        }
+    static @Nullable ConsoleFile read(String name) {
+      try (InputStream in = new URL(ANCHOR, "../" + name).openStream()) {
         byte[] bytes = in.readAllBytes();
         String etag = HexFormat.of().formatHex(Hashes.sha256(bytes), 0, ETAG_BYTES);
         return new ConsoleFile(typeOf(name), ByteString.fromArrayUnsafe(bytes), etag);
+      } catch (FileNotFoundException e) {
+        return null;
       } catch (IOException e) {
         throw new UncheckedIOException(
             name + " cannot be read from the jar; the build is incomplete", e);

@@ -8,6 +8,7 @@ import aitta.server.frontend.http.response.Responses;
 import aitta.server.store.Store;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.ContentType;
@@ -25,7 +26,7 @@ public record NodeHandlers(Store store, Telemetry telemetry) {
   private static final ContentType METRICS =
       ContentTypes.parse("text/plain; version=0.0.4; charset=utf-8");
   private static final ByteString API =
-      ConsoleHandlers.ConsoleFile.read("http/openapi.json").bytes();
+      Objects.requireNonNull(ConsoleHandlers.ConsoleFile.read("http/openapi.json")).bytes();
 
   public CompletionStage<HttpResponse> live(ApiCall call) {
     return ok("live");

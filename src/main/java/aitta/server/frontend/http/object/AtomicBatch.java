@@ -1,5 +1,6 @@
 package aitta.server.frontend.http.object;
 
+import aitta.api.Problem;
 import aitta.api.wire.BatchResponse;
 import aitta.core.model.Key;
 import aitta.core.model.Spread;
@@ -20,9 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
  * Runs a batch with {@code atomic=true}. The leader of the keys' range applies all operations in
@@ -79,8 +78,10 @@ record AtomicBatch(ApiCall call, BatchRequests requests, StoreCall storeCall) {
   private HttpResponse answer(List<BatchItem> operations, List<Request> all, Outcome outcome) {
     if (outcome instanceof Outcome.BatchRefused one) {
       int index = one.index();
-      return refused(
-          index, requests.result(operations.get(index), all.get(index).key(), one.outcome()));
+      BatchResponse.Result result =
+          requests.result(operations.get(index), all.get(index).key(), one.outcome());
+      Problem problem = Objects.requireNonNull(result.problem()).ofOperation(index);
+      return ObjectResponses.refused(problem, result.context(), result.etag());
     }
     if (!(outcome instanceof Outcome.BatchDone done)) {
       return Problems.response(OutcomeResponses.refusal(outcome));
@@ -96,16 +97,5 @@ record AtomicBatch(ApiCall call, BatchRequests requests, StoreCall storeCall) {
     } finally {
       room.release();
     }
-  }
-
-  private static HttpResponse refused(int index, BatchResponse.Result result) {
-    List<HttpHeader> headers = new ArrayList<>();
-    if (result.context() != null) {
-      headers.add(RawHeader.create("Aitta-Context", result.context()));
-    }
-    if (result.etag() != null) {
-      headers.add(Responses.etag(result.etag()));
-    }
-    return Problems.response(Objects.requireNonNull(result.problem()).ofOperation(index), headers);
   }
 }

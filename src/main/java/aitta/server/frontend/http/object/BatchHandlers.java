@@ -12,23 +12,19 @@ import aitta.server.store.Store;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.LongSupplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Handles {@code POST /v1/batch}, which executes several operations in one request, either
  * independently or atomically.
- *
- * @param clock the wall clock, in milliseconds since the epoch
  */
 public record BatchHandlers(
     Store store,
     HttpServerSettings settings,
     BodyReader bodies,
     StoreCall storeCall,
-    FieldHandlers fields,
-    LongSupplier clock) {
+    FieldHandlers fields) {
   /** The maximum size of a batch request body, and of its response, in bytes. */
   public static final int MAX_BYTES = 16 * 1024 * 1024;
 
@@ -41,7 +37,7 @@ public record BatchHandlers(
   public CompletionStage<HttpResponse> handle(ApiCall call) throws Refusal {
     Query query = call.query(BatchRequests.PARAMETERS);
     RequestOptions options = RequestOptions.of(query, settings.replicas());
-    BatchRequests requests = new BatchRequests(store, settings, options, fields, clock);
+    BatchRequests requests = new BatchRequests(store, settings, options, fields);
     Duration timeout = query.timeout();
     boolean isAtomic = query.flag("atomic", false);
     if (call.ifMatch() != null || call.ifNoneMatch() != null) {
@@ -66,7 +62,7 @@ public record BatchHandlers(
     if (isAtomic) {
       return new AtomicBatch(call, requests, storeCall).run(operations, timeout);
     }
-    BatchRun batch = new BatchRun(call, requests, storeCall, operations, timeout, MAX_BYTES);
+    BatchRun batch = new BatchRun(call, requests, storeCall, operations, timeout);
     return batch.start().thenApply(Responses::ok).whenComplete((answer, failure) -> batch.end());
   }
 

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,11 @@ record BatchItem(Kind kind, @Nullable PartKind part, Map<String, String> fields)
 
   @Nullable String get(String field) {
     return fields.get(field);
+  }
+
+  /** Returns a field whose presence {@link BatchParser} has checked. */
+  String required(String field) {
+    return Objects.requireNonNull(get(field));
   }
 
   /** Returns the role that the client needs on the bucket. */

@@ -23,50 +23,30 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Translates the operations of a batch into store requests.
- *
- * @param clock the wall clock, in milliseconds since the epoch
- */
+/** Translates the operations of a batch into store requests. */
 record BatchRequests(
-    Store store,
-    HttpServerSettings settings,
-    RequestOptions options,
-    FieldHandlers fields,
-    LongSupplier clock) {
+    Store store, HttpServerSettings settings, RequestOptions options, FieldHandlers fields) {
   private static final int MAX_HEADER = 4096;
   static final List<String> PARAMETERS = List.of("atomic", "r", "w", "strict", "timeout");
 
   static Key key(BatchItem operation) throws Refusal {
     Key object =
         PercentText.key(
-            Objects.requireNonNull(operation.get("bucket")),
-            PercentText.decodeJson(Objects.requireNonNull(operation.get("key"))));
+            operation.required("bucket"), PercentText.decodeJson(operation.required("key")));
     PartKind part = operation.part();
     return part == null
         ? object
         : FieldText.fieldKey(
-            object,
-            part,
-            PercentText.decodeJson(Objects.requireNonNull(operation.get(part.label()))));
+            object, part, PercentText.decodeJson(operation.required(part.label())));
   }
 
-  /**
-   * Validates one operation and returns a function that submits it to the store.
-   *
-   * @param timeout the timeout of the whole batch
-   */
-  Function<RequestScope, CompletionStage<Outcome>> of(
-      BatchItem operation, Key key, Duration timeout) throws Refusal {
-    Request request = request(operation, key, timeout);
-    if (request instanceof Request.Read read) {
-      return scope -> fields.readObject(read, scope);
-    }
-    return scope -> store.submit(request, scope);
+  /** Submits the request of one operation to the store. */
+  CompletionStage<Outcome> submit(Request request, RequestScope scope) {
+    return request instanceof Request.Read read
+        ? fields.readObject(read, scope)
+        : store.submit(request, scope);
   }
 
   /** Translates one operation to a read or a write. */
@@ -90,7 +70,7 @@ record BatchRequests(
   }
 
   BatchResponse.Result result(BatchItem operation, Key key, Outcome outcome) {
-    return new ObjectResponses(key, store.properties(key.bucket()), store.tokens(), clock)
+    return new ObjectResponses(key, store.properties(key.bucket()), store)
         .toOperation(outcome, operation.kind());
   }
 
@@ -103,10 +83,9 @@ record BatchRequests(
     Request.Content content =
         operation.kind() == BatchItem.Kind.ADD
             ? FieldValues.increment(
-                "number",
-                Objects.requireNonNull(operation.get("number")).getBytes(StandardCharsets.UTF_8))
+                "number", operation.required("number").getBytes(StandardCharsets.UTF_8))
             : value(operation, key);
-    return content.withTtl(ttl, clock.getAsLong());
+    return content.withTtl(ttl, store.clusterMillis());
   }
 
   private WriteConditions conditions(BatchItem operation, Key key) throws Refusal {
@@ -144,8 +123,7 @@ record BatchRequests(
       FieldValues.check(key, value);
     }
     byte[] stored = FieldText.stored(key, value);
-    String type =
-        operation.get("contentType") == null ? Version.DEFAULT_TYPE : operation.get("contentType");
+    String type = Objects.requireNonNullElse(operation.get("contentType"), Version.DEFAULT_TYPE);
     ContentTypeText.checked(
         "contentType", Objects.requireNonNull(checkedLength("contentType", type)));
     String encoding =

@@ -6,7 +6,7 @@ import aitta.api.wire.BatchResponse;
 import aitta.api.wire.FieldPage;
 import aitta.core.model.Key;
 import aitta.core.model.Token;
-import aitta.core.request.Outcome;
+import aitta.core.request.Request;
 import aitta.server.frontend.connection.AdmissionQueue;
 import aitta.server.frontend.http.limit.BodyMemory;
 import aitta.server.frontend.http.limit.StoreCall;
@@ -14,7 +14,6 @@ import aitta.server.frontend.http.request.AccessGuard;
 import aitta.server.frontend.http.request.ApiCall;
 import aitta.server.frontend.http.response.Problems;
 import aitta.server.frontend.http.response.Refusal;
-import aitta.server.store.RequestScope;
 import aitta.server.support.concurrent.Stages;
 import aitta.server.support.memory.Permit;
 import java.time.Duration;
@@ -30,8 +29,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,7 +66,6 @@ final class BatchRun {
   private final BatchRequests requests;
   private final StoreCall storeCall;
   private final Duration timeout;
-  private final long maxResponseBytes;
   private final int maxSlots;
   private final BatchResponse.Result[] results;
   // Holds the results until the response has been built. They count as part of the request, because
@@ -89,13 +85,11 @@ final class BatchRun {
       BatchRequests requests,
       StoreCall storeCall,
       List<BatchItem> operations,
-      Duration timeout,
-      long maxResponseBytes) {
+      Duration timeout) {
     this.call = call;
     this.requests = requests;
     this.storeCall = storeCall;
     this.timeout = timeout;
-    this.maxResponseBytes = maxResponseBytes;
     this.slot = Objects.requireNonNull(call.slot());
     this.maxSlots = Math.max(MIN_CONCURRENCY, slot.freeSlots() / FREE_SLOTS_DIVISOR);
     this.room = storeCall.memory().forRequest();
@@ -187,12 +181,11 @@ final class BatchRun {
       return CompletableFuture.completedFuture(BatchResponse.Result.of(tooLate()));
     }
     try {
-      Function<RequestScope, CompletionStage<Outcome>> request =
-          requests.of(step.operation(), step.key(), timeout);
+      Request request = requests.request(step.operation(), step.key(), timeout);
       return storeCall
           .run(
               timeout,
-              () -> request.apply(call.scope()),
+              () -> requests.submit(request, call.scope()),
               outcome -> requests.result(step.operation(), step.key(), outcome))
           .toCompletableFuture();
       // A bug in one operation must not block the others.
@@ -235,7 +228,7 @@ final class BatchRun {
     boolean shows =
         isRead && (result.value() != null || result.siblings() != null || result.fields() != null);
     BatchResponse.Result kept = result;
-    if (shows && responseBytes + size > maxResponseBytes) {
+    if (shows && responseBytes + size > BatchHandlers.MAX_BYTES) {
       kept = BatchResponse.Result.of(responseTooLarge());
       size = size(kept);
     } else if (shows && size > SMALL_RESULT_BYTES) {
@@ -260,9 +253,9 @@ final class BatchRun {
 
   private Problem responseTooLarge() {
     return Problem.valueTooLarge(
-        maxResponseBytes,
+        BatchHandlers.MAX_BYTES,
         "this value would make the batch response exceed "
-            + maxResponseBytes
+            + BatchHandlers.MAX_BYTES
             + " bytes; read it in a separate request");
   }
 
@@ -273,7 +266,12 @@ final class BatchRun {
   static long size(BatchResponse.Result result) {
     long size = RESULT_OVERHEAD_BYTES + base64(result.value()) + length(result.context());
     size += length(result.contentType()) + length(result.contentEncoding());
-    size += size(result.siblings());
+    if (result.siblings() != null) {
+      for (SiblingList.Sibling sibling : result.siblings()) {
+        size += RESULT_OVERHEAD_BYTES + base64(sibling.value());
+        size += length(sibling.contentType()) + length(sibling.contentEncoding());
+      }
+    }
     if (result.fields() != null) {
       for (FieldPage.Field field : result.fields()) {
         size += RESULT_OVERHEAD_BYTES + length(field.field()) + base64(field.value());
@@ -281,17 +279,6 @@ final class BatchRun {
       }
     }
     return size + (result.problem() == null ? 0 : length(result.problem().detail()));
-  }
-
-  private static long size(@Nullable List<SiblingList.Sibling> siblings) {
-    long size = 0;
-    if (siblings != null) {
-      for (SiblingList.Sibling sibling : siblings) {
-        size += RESULT_OVERHEAD_BYTES + base64(sibling.value());
-        size += length(sibling.contentType()) + length(sibling.contentEncoding());
-      }
-    }
-    return size;
   }
 
   private static long base64(byte @Nullable [] value) {

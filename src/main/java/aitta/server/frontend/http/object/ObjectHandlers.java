@@ -19,23 +19,21 @@ import aitta.server.store.Store;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.LongSupplier;
+import java.util.function.BiFunction;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles {@code /v1/buckets/{bucket}/keys/{key}}: reads, writes and deletes one key. In a strong
  * bucket, {@code map/{field}}, {@code set/{field}} and {@code ranking/{field}} below the key do the
  * same with one field.
- *
- * @param clock the wall clock, in milliseconds since the epoch
  */
 public record ObjectHandlers(
     Store store,
     HttpServerSettings settings,
     BodyReader bodies,
     StoreCall storeCall,
-    FieldHandlers fields,
-    LongSupplier clock) {
+    FieldHandlers fields) {
   private static final List<String> OF_READ =
       List.of("r", "timeout", "strict", "sibling", "explain");
   private static final List<String> OF_EXPLAIN = List.of("explain", "timeout");
@@ -52,7 +50,7 @@ public record ObjectHandlers(
         RequestOptions.of(query, settings.replicas())
             .read(key, bucket, query.timeout(settings.defaultTimeout()));
     ReadConditions conditions = ReadConditions.of(call);
-    ObjectResponses responses = new ObjectResponses(key, bucket, store.tokens(), clock);
+    ObjectResponses responses = new ObjectResponses(key, bucket, store);
     String sibling = query.etag("sibling");
     return storeCall.run(
         read.timeout(),
@@ -79,14 +77,14 @@ public record ObjectHandlers(
     WriteConditions conditions = WriteConditions.of(call, key, store.tokens());
     RequestOptions options = RequestOptions.of(query, settings.replicas());
     Duration timeout = query.timeout(settings.defaultTimeout());
-    ObjectResponses responses = new ObjectResponses(key, bucket, store.tokens(), clock);
+    ObjectResponses responses = new ObjectResponses(key, bucket, store);
     return bodies.readThen(
         call,
         settings.maxValueBytes(),
         value -> {
           FieldValues.check(key, value);
           Request.Content content =
-              new Request.Content(value, type, encoding, 0).withTtl(ttl, clock.getAsLong());
+              new Request.Content(value, type, encoding, 0).withTtl(ttl, store.clusterMillis());
           Request.Write write =
               options.write(key, bucket, conditions, content, call.idempotencyKey(), timeout);
           return storeCall.run(
@@ -98,15 +96,28 @@ public record ObjectHandlers(
 
   public CompletionStage<HttpResponse> delete(ApiCall call, Key key) throws Refusal {
     Query query = call.query(OF_DELETE);
-    BucketProperties bucket = store.properties(key.bucket());
     WriteConditions conditions = WriteConditions.of(call, key, store.tokens());
+    return submit(call, key, query, conditions, null, ObjectResponses::toDelete);
+  }
+
+  /** Submits a write that has no request body. The content is null for a delete. */
+  CompletionStage<HttpResponse> submit(
+      ApiCall call,
+      Key key,
+      Query query,
+      WriteConditions conditions,
+      Request.@Nullable Content content,
+      BiFunction<ObjectResponses, Outcome, HttpResponse> respond)
+      throws Refusal {
+    BucketProperties bucket = store.properties(key.bucket());
     Duration timeout = query.timeout(settings.defaultTimeout());
     Request.Write write =
         RequestOptions.of(query, settings.replicas())
-            .write(key, bucket, conditions, null, call.idempotencyKey(), timeout);
-    ObjectResponses responses = new ObjectResponses(key, bucket, store.tokens(), clock);
+            .write(key, bucket, conditions, content, call.idempotencyKey(), timeout);
     return storeCall.run(
-        timeout, () -> store.submit(write, call.beginTrace(write.key())), responses::toDelete);
+        timeout,
+        () -> store.submit(write, call.beginTrace(key)),
+        outcome -> respond.apply(new ObjectResponses(key, bucket, store), outcome));
   }
 
   private CompletionStage<HttpResponse> explain(ApiCall call, Key key) throws Refusal {
@@ -114,7 +125,6 @@ public record ObjectHandlers(
     if (key.isPart()) {
       StrongBuckets.require(key, store.properties(key.bucket()));
     }
-    return storeCall.run(
-        timeout, () -> store.explain(key, timeout), reply -> Responses.of(reply, Responses::ok));
+    return storeCall.ask(timeout, () -> store.explain(key, timeout), Responses::ok);
   }
 }

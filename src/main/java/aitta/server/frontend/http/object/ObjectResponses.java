@@ -9,7 +9,6 @@ import aitta.core.request.Outcome;
 import aitta.core.version.ClientContext;
 import aitta.core.version.ClientView;
 import aitta.core.version.Context;
-import aitta.core.version.ContextTokens;
 import aitta.core.version.Siblings;
 import aitta.core.version.Version;
 import aitta.server.cluster.settings.BucketProperties;
@@ -17,22 +16,19 @@ import aitta.server.frontend.http.response.Problems;
 import aitta.server.frontend.http.response.Responses;
 import aitta.server.frontend.http.response.SiblingsJson;
 import aitta.server.frontend.http.syntax.MediaRanges;
+import aitta.server.store.Store;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Builds the HTTP responses and batch results for operations on one key.
- *
- * @param clock the wall clock, in milliseconds since the epoch
- */
-record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, LongSupplier clock) {
+/** Builds the HTTP responses and batch results for operations on one key. */
+record ObjectResponses(Key key, BucketProperties bucket, Store store) {
+  private static final String MULTIPART = "multipart/mixed";
+
   /**
    * Builds the response to a read.
    *
@@ -47,7 +43,6 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
     if (!(outcome instanceof Outcome.ReadDone done)) {
       return other(outcome);
     }
-    long now = clock.getAsLong();
     ClientView view = view(done.siblings());
     ClientContext seen = done.siblings().seen();
     String quorum = quorum(done.answered(), done.n());
@@ -71,17 +66,17 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
       }
       view = new ClientView.One(version);
     }
-    return switch (conditions.evaluate(view, now)) {
+    return switch (conditions.evaluate(view, store.clusterMillis())) {
       case FAILED -> failed(seen, view);
       case NOT_MODIFIED ->
-          Responses.notModified(
-              Objects.requireNonNull(view.currentEtag()), Responses.headers(token(seen), quorum));
-      default -> shown(view, seen, quorum, () -> SiblingsFormat.of(accept), now);
+          Responses.empty(304, Responses.headers(token(seen), quorum))
+              .addHeader(Responses.etag(Objects.requireNonNull(view.currentEtag())));
+      default -> shown(view, seen, quorum, accept);
     };
   }
 
   private ClientView view(Siblings siblings) {
-    return ClientView.of(siblings, bucket.latest(), bucket.expiryMillis(clock.getAsLong()));
+    return ClientView.of(siblings, bucket.latest(), bucket.expiryMillis(store.clusterMillis()));
   }
 
   private static @Nullable Version find(ClientView view, String etag) {
@@ -101,12 +96,11 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
     }
     String quorum = quorum(done.answered(), done.n());
     if (wantsBody) {
-      long now = clock.getAsLong();
       ClientView view = view(done.siblings());
       // The view is empty if the written version has already been superseded or has expired.
       if (view != ClientView.Nothing.INSTANCE) {
         return shown(
-            view, done.siblings().seen(), quorum, () -> SiblingsFormat.orJson(accept), now);
+            view, done.siblings().seen(), quorum, siblingsType(accept) == null ? null : accept);
       }
     }
     List<HttpHeader> headers = Responses.headers(token(done.seen()), quorum);
@@ -158,7 +152,7 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
   }
 
   private BatchResponse.Result read(Siblings siblings) {
-    long now = clock.getAsLong();
+    long now = store.clusterMillis();
     ClientView view = view(siblings);
     ClientContext seen = siblings.seen();
     if (view == ClientView.Nothing.INSTANCE) {
@@ -170,25 +164,32 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
       return BatchResponse.Result.of(all, several.etag(), context);
     }
     Version version = FieldText.shown(key, ((ClientView.One) view).version());
-    return BatchResponse.Result.of(SiblingsJson.of(version, now), context);
+    return BatchResponse.Result.of(SiblingsJson.of(version, now, true), context);
   }
 
   private HttpResponse shown(
-      ClientView view, ClientContext seen, String quorum, Supplier<SiblingsFormat> form, long now) {
+      ClientView view, ClientContext seen, String quorum, @Nullable String accept) {
+    long now = store.clusterMillis();
     List<HttpHeader> headers = Responses.headers(token(seen), quorum);
     if (view instanceof ClientView.One one) {
       return Responses.value(one.version(), headers, now);
     }
     ClientView.Several several = (ClientView.Several) view;
-    return switch (form.get()) {
-      case JSON -> Responses.siblings(several, headers, now);
-      case MULTIPART -> Responses.parts(several, headers, now);
-      default ->
-          Problems.response(
-              ProblemType.NOT_ACCEPTABLE,
-              "the key has siblings (concurrent versions); the Accept header must allow"
-                  + " application/json or multipart/mixed");
-    };
+    String type = siblingsType(accept);
+    if (type == null) {
+      return Problems.response(
+          ProblemType.NOT_ACCEPTABLE,
+          "the key has siblings (concurrent versions); the Accept header must allow"
+              + " application/json or multipart/mixed");
+    }
+    headers.add(Responses.etag(several.etag()));
+    return type.equals(MULTIPART)
+        ? Responses.parts(several, headers, now)
+        : Responses.json(300, headers, SiblingsJson.of(several, now));
+  }
+
+  private static @Nullable String siblingsType(@Nullable String accept) {
+    return MediaRanges.preferred(accept, MediaRanges.JSON, MULTIPART);
   }
 
   private HttpResponse nothing(Siblings siblings, @Nullable String quorum) {
@@ -201,29 +202,31 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
    * @param quorum the value of the Aitta-Quorum header, or null to omit it
    */
   private HttpResponse absent(ClientContext seen, @Nullable String quorum, String detail) {
-    List<HttpHeader> headers = new ArrayList<>(2);
-    headers.add(RawHeader.create("Aitta-Context", token(seen)));
-    if (quorum != null) {
-      headers.add(RawHeader.create("Aitta-Quorum", quorum));
-    }
-    return Problems.response(Problem.of(ProblemType.NOT_FOUND, detail), headers);
+    HttpResponse absent = refused(Problem.of(ProblemType.NOT_FOUND, detail), token(seen), null);
+    return quorum == null ? absent : absent.addHeader(RawHeader.create("Aitta-Quorum", quorum));
   }
 
+  /** Builds the response to an operation that has failed. */
   private HttpResponse other(Outcome outcome) {
-    if (outcome instanceof Outcome.PreconditionFailed failed) {
-      return failed(failed.current().seen(), view(failed.current()));
-    }
-    return Problems.response(OutcomeResponses.refusal(outcome));
+    return outcome instanceof Outcome.PreconditionFailed failed
+        ? failed(failed.current().seen(), view(failed.current()))
+        : Problems.response(OutcomeResponses.refusal(outcome));
   }
 
   private HttpResponse failed(ClientContext current, ClientView view) {
-    String etag = view.currentEtag();
+    return refused(preconditionFailed(view), token(current), view.currentEtag());
+  }
+
+  /** Builds an error response that reports the key's context token and ETag, where they exist. */
+  static HttpResponse refused(Problem problem, @Nullable String context, @Nullable String etag) {
     List<HttpHeader> headers = new ArrayList<>(2);
-    headers.add(RawHeader.create("Aitta-Context", token(current)));
+    if (context != null) {
+      headers.add(RawHeader.create("Aitta-Context", context));
+    }
     if (etag != null) {
       headers.add(Responses.etag(etag));
     }
-    return Problems.response(preconditionFailed(view), headers);
+    return Problems.response(problem, headers);
   }
 
   private static Problem preconditionFailed(ClientView current) {
@@ -236,36 +239,10 @@ record ObjectResponses(Key key, BucketProperties bucket, ContextTokens tokens, L
   }
 
   String token(ClientContext seen) {
-    return tokens.encode(key, seen);
+    return store.tokens().encode(key, seen);
   }
 
   private static String quorum(int answered, int n) {
     return answered + "/" + n;
-  }
-
-  /** The format in which siblings are returned. */
-  private enum SiblingsFormat {
-    JSON,
-    MULTIPART,
-    /** The client accepts neither JSON nor multipart. */
-    NONE;
-
-    private static final String MIXED = "multipart/mixed";
-
-    /** Returns the format that the Accept header prefers. JSON wins a tie. */
-    static SiblingsFormat of(@Nullable String accept) {
-      double json = MediaRanges.weight(accept, MediaRanges.JSON);
-      double multipart = MediaRanges.weight(accept, MIXED);
-      if (json <= 0 && multipart <= 0) {
-        return NONE;
-      }
-      return multipart > json ? MULTIPART : JSON;
-    }
-
-    /** Returns the format that the Accept header prefers, or JSON if it accepts neither format. */
-    static SiblingsFormat orJson(@Nullable String accept) {
-      SiblingsFormat form = of(accept);
-      return form == NONE ? JSON : form;
-    }
   }
 }

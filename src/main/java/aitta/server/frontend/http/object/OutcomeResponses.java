@@ -43,19 +43,14 @@ final class OutcomeResponses {
     if (outcome instanceof Outcome.StrongBucketRequired required) {
       return new Refusal(ProblemType.STRONG_BUCKET_REQUIRED, required.detail());
     }
-    if (outcome instanceof Outcome.TooLarge large && !large.detail().isEmpty()) {
-      return new Refusal(
-          Problem.valueTooLarge(
-              large.maxBytes(),
-              large.detail() + "; nothing was done. Split it into smaller requests"));
-    }
     if (outcome instanceof Outcome.TooLarge large) {
-      return new Refusal(
-          Problem.valueTooLarge(
-              large.maxBytes(),
-              "this value would make the response exceed "
+      String detail =
+          large.detail().isEmpty()
+              ? "this value would make the response exceed "
                   + large.maxBytes()
-                  + " bytes of values; nothing was done. Read it in a separate request"));
+                  + " bytes of values; nothing was done. Read it in a separate request"
+              : large.detail() + "; nothing was done. Split it into smaller requests";
+      return new Refusal(Problem.valueTooLarge(large.maxBytes(), detail));
     }
     if (outcome instanceof Outcome.InvalidContext invalid) {
       return WriteConditions.invalidContext("the context " + invalid.detail());

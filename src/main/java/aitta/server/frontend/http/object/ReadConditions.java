@@ -16,7 +16,6 @@ record ReadConditions(
     @Nullable EntityTags ifNoneMatch,
     @Nullable Long ifModifiedSince,
     @Nullable Long ifUnmodifiedSince) {
-  private static final ReadConditions NONE = new ReadConditions(null, null, null, null);
 
   enum Verdict {
     SEND,
@@ -25,12 +24,6 @@ record ReadConditions(
   }
 
   static ReadConditions of(ApiCall call) throws Refusal {
-    if (call.ifMatch() == null
-        && call.ifNoneMatch() == null
-        && call.ifModifiedSince() == null
-        && call.ifUnmodifiedSince() == null) {
-      return NONE;
-    }
     return new ReadConditions(
         tags("If-Match", call.ifMatch()),
         tags("If-None-Match", call.ifNoneMatch()),
@@ -44,9 +37,6 @@ record ReadConditions(
 
   /** Evaluates the preconditions for the versions that the client would see. */
   Verdict evaluate(ClientView view, long nowMillis) {
-    if (this == NONE) {
-      return Verdict.SEND;
-    }
     long modified = view instanceof ClientView.One one ? lastModified(one, nowMillis) : -1;
     return evaluate(view.currentEtag(), modified);
   }

@@ -19,9 +19,6 @@ record WriteConditions(Supersedes supersedes, @Nullable Precondition preconditio
   static final WriteConditions TOUCH =
       new WriteConditions(Supersedes.AllKnown.INSTANCE, Precondition.SomethingLive.INSTANCE);
 
-  private static final WriteConditions NONE =
-      new WriteConditions(Supersedes.AllKnown.INSTANCE, null);
-
   static WriteConditions of(ApiCall call, Key key, ContextTokens tokens) throws Refusal {
     if (call.ifUnmodifiedSince() != null) {
       throw Refusal.invalid(
@@ -44,9 +41,7 @@ record WriteConditions(Supersedes supersedes, @Nullable Precondition preconditio
       throws Refusal {
     Precondition precondition = precondition(ifMatch, ifNoneMatch);
     if (context == null) {
-      return precondition == null
-          ? NONE
-          : new WriteConditions(Supersedes.AllKnown.INSTANCE, precondition);
+      return new WriteConditions(Supersedes.AllKnown.INSTANCE, precondition);
     }
     if (precondition != null) {
       throw Refusal.invalid(

@@ -128,19 +128,13 @@ public final class AccessGuard {
 
   private static Refusal forbidden(
       Principal principal, RequiredAccess need, @Nullable String bucket) {
-    return need instanceof RequiredAccess.OnBucket onBucket
-        ? forbidden(principal, onBucket.role(), bucket)
-        : new Refusal(
-            ProblemType.FORBIDDEN,
-            "token '" + principal.id() + "' lacks the role admin on all buckets; nothing was done");
-  }
-
-  private static Refusal forbidden(Principal principal, Role role, @Nullable String bucket) {
+    String lacked =
+        need instanceof RequiredAccess.OnBucket onBucket
+            ? onBucket.role().word() + " on bucket '" + bucket + "'"
+            : "admin on all buckets";
     return new Refusal(
         ProblemType.FORBIDDEN,
-        String.format(
-            "token '%s' lacks the role %s on bucket '%s'; nothing was done",
-            principal.id(), role.word(), bucket));
+        "token '" + principal.id() + "' lacks the role " + lacked + "; nothing was done");
   }
 
   /**
@@ -152,7 +146,7 @@ public final class AccessGuard {
 
     if (!Objects.requireNonNull(call.principal()).may(role, bucket)) {
       call.refusedIn(bucket);
-      throw forbidden(call.principal(), role, bucket);
+      throw forbidden(call.principal(), new RequiredAccess.OnBucket(role), bucket);
     }
   }
 

@@ -63,7 +63,7 @@ public final class ApiCall {
   private RawTarget target;
   private final Map<String, String> headers = new HashMap<>(); // keyed by lower-case header name
   private final Set<String> repeated = new HashSet<>(); // single-valued headers sent twice
-  private @Nullable RequestId id;
+  private final RequestId id;
   private RequestKind kind = RequestKind.OTHER;
   private RequestTrace trace = RequestTrace.NONE;
   private @Nullable Key key;
@@ -73,7 +73,7 @@ public final class ApiCall {
   private @Nullable BodySink bodySink;
   private @Nullable Principal principal;
   private boolean administration;
-  private @Nullable Set<String> refusedBuckets; // null until a batch operation is denied
+  private final Set<String> refusedBuckets = new TreeSet<>();
 
   public ApiCall(HttpRequest request, ClientConnection client, Permit response) {
     this.response = response;
@@ -87,6 +87,7 @@ public final class ApiCall {
         take(header.lowercaseName(), header);
       }
     }
+    id = RequestId.of(headers.get("x-request-id"), headers.get("traceparent"));
     if (target == null) {
       throw new IllegalStateException("pekko.http.server.raw-request-uri-header must be enabled");
     }
@@ -100,11 +101,8 @@ public final class ApiCall {
     }
   }
 
-  /** Returns the id that identifies this request in logs. The id is created lazily. */
+  /** Returns the id that identifies this request in logs. */
   public RequestId id() {
-    if (id == null) {
-      id = RequestId.of(headers.get("x-request-id"), headers.get("traceparent"));
-    }
     return id;
   }
 
@@ -160,9 +158,6 @@ public final class ApiCall {
 
   /** Records, for the audit log, a bucket in which a batch operation was denied. */
   void refusedIn(String bucket) {
-    if (refusedBuckets == null) {
-      refusedBuckets = new TreeSet<>();
-    }
     if (refusedBuckets.size() < MAX_REFUSED_BUCKETS) {
       refusedBuckets.add(bucket);
     }
@@ -170,7 +165,7 @@ public final class ApiCall {
 
   /** Returns the buckets in which batch operations were denied, at most ten. */
   List<String> refusedBuckets() {
-    return refusedBuckets == null ? List.of() : List.copyOf(refusedBuckets);
+    return List.copyOf(refusedBuckets);
   }
 
   /**
@@ -189,27 +184,9 @@ public final class ApiCall {
     return response;
   }
 
-  /** See {@link ClientConnection#setAwaiting}. */
-  public void setAwaitingClient(Permit held, boolean isAwaiting) {
-    client.setAwaiting(held, isAwaiting);
-  }
-
-  /**
-   * Registers a cleanup action that runs when the connection closes, unless {@link #runCleanup}
-   * runs it earlier.
-   */
-  public void addCleanup(Runnable action) {
-    client.whenClosed(action);
-  }
-
-  /** Runs a cleanup action registered with {@link #addCleanup} now, and unregisters it. */
-  public void runCleanup(Runnable action) {
-    client.runCloseActionNow(action);
-  }
-
-  /** Makes the server close the connection as soon as the client closes its side. */
-  public void closeWithClient() {
-    client.whenInputEnds(client::close);
+  /** Returns the connection on which the request arrived. */
+  public ClientConnection client() {
+    return client;
   }
 
   /** Returns the scope to pass to the store. */

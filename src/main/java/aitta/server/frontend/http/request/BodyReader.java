@@ -88,10 +88,10 @@ public record BodyReader(
       return CompletableFuture.completedFuture(strict.getData().toArray());
     }
     call.releaseSlot(); // A slow upload must not hold an admission slot.
-    call.setAwaitingClient(room, true);
+    call.client().setAwaiting(room, true);
     return run(call, new BodySink(announced(entity), limit, pace, room, nanos))
         .result()
-        .whenComplete((body, failure) -> call.setAwaitingClient(room, false))
+        .whenComplete((body, failure) -> call.client().setAwaiting(room, false))
         .thenCompose(body -> readmit(call, body));
   }
 

@@ -2,10 +2,7 @@ package aitta.server.frontend.http.request;
 
 import aitta.server.frontend.http.response.Responses;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
@@ -19,12 +16,14 @@ import org.jspecify.annotations.Nullable;
  * refuses requests before they reach a route. A browser hides a 429 that has no CORS headers from
  * the page. The policy never allows cookies: a page authenticates with a bearer token like any
  * other client.
+ *
+ * @param allowedOrigins origins exactly as browsers send them; the empty set turns CORS off
  */
-public final class CorsPolicy {
+public record CorsPolicy(Set<String> allowedOrigins) {
   /** The header that distinguishes a preflight request from any other OPTIONS request. */
   public static final String REQUEST_METHOD = "Access-Control-Request-Method";
 
-  /** The response to a preflight request from an allowed origin, without {@link #headers}. */
+  /** The response to a preflight request from an allowed origin, before {@link #addHeaders}. */
   public static final HttpResponse PREFLIGHT =
       Responses.empty(
           204,
@@ -41,32 +40,10 @@ public final class CorsPolicy {
           "Aitta-Context, Aitta-Expires, Aitta-Kind, Aitta-Quorum, Allow, Content-Encoding, Date,"
               + " ETag, Location, Retry-After, WWW-Authenticate, X-Request-Id, traceparent");
   private static final HttpHeader VARY = RawHeader.create("Vary", "Origin");
-  private static final List<HttpHeader> OTHER_ORIGIN = List.of(VARY);
-
-  private final Map<String, List<HttpHeader>> headersByOrigin;
-
-  /**
-   * Creates the policy.
-   *
-   * @param allowedOrigins origins exactly as browsers send them; the empty set turns CORS off
-   */
-  public CorsPolicy(Set<String> allowedOrigins) {
-    headersByOrigin =
-        allowedOrigins.stream()
-            .collect(Collectors.toUnmodifiableMap(origin -> origin, CorsPolicy::allowing));
-  }
-
-  private static List<HttpHeader> allowing(String origin) {
-    return List.of(RawHeader.create("Access-Control-Allow-Origin", origin), EXPOSED, VARY);
-  }
-
-  public boolean isEnabled() {
-    return !headersByOrigin.isEmpty();
-  }
 
   /** Returns whether the value of an Origin header names an allowed origin. */
-  public boolean allows(@Nullable String origin) {
-    return origin != null && headersByOrigin.containsKey(origin);
+  private boolean allows(@Nullable String origin) {
+    return origin != null && allowedOrigins.contains(origin);
   }
 
   /**
@@ -74,25 +51,20 @@ public final class CorsPolicy {
    * sends a token with a preflight request, so it must be answered before the access check.
    */
   public boolean isAllowedPreflight(ApiCall call) {
-    return isEnabled()
-        && call.method().equals("OPTIONS")
+    return call.method().equals("OPTIONS")
         && allows(call.origin())
         && call.request().getHeader(REQUEST_METHOD).isPresent();
   }
 
   /**
-   * Returns the headers to add to any response. While CORS is on, even a request without an origin
+   * Adds the headers that every response needs. While CORS is on, even a request without an origin
    * receives {@code Vary: Origin}, so that a cache does not serve its response to a web page.
    */
-  public List<HttpHeader> headers(@Nullable String origin) {
-    if (!isEnabled()) {
-      return List.of();
-    }
-    return allows(origin) ? Objects.requireNonNull(headersByOrigin.get(origin)) : OTHER_ORIGIN;
-  }
-
-  /** Returns the response with the {@link #headers} for the request's origin. */
   public HttpResponse addHeaders(ApiCall call, HttpResponse response) {
-    return isEnabled() ? response.addHeaders(headers(call.origin())) : response;
+    if (!allows(call.origin())) {
+      return allowedOrigins.isEmpty() ? response : response.addHeader(VARY);
+    }
+    HttpHeader origin = RawHeader.create("Access-Control-Allow-Origin", call.origin());
+    return response.addHeaders(List.of(origin, EXPOSED, VARY));
   }
 }

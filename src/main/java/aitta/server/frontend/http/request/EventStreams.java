@@ -27,12 +27,9 @@ public final class EventStreams {
 
   /** Returns whether a request asks for a change feed in the server-sent events format. */
   private static boolean isRequested(String method, String path, @Nullable String accept) {
-    return method.equals("GET") && FEED.matcher(path).matches() && isPreferred(accept);
-  }
-
-  /** Returns whether an Accept header prefers server-sent events to newline-delimited JSON. */
-  public static boolean isPreferred(@Nullable String accept) {
-    return MediaRanges.weight(accept, TYPE) > MediaRanges.weight(accept, LINES);
+    return method.equals("GET")
+        && FEED.matcher(path).matches()
+        && TYPE.equals(MediaRanges.preferred(accept, LINES, TYPE));
   }
 
   /**

@@ -71,15 +71,10 @@ public final class Responses {
    * @param nowMillis the wall-clock time; Last-Modified is capped at this time
    */
   public static HttpResponse value(Version version, List<HttpHeader> headers, long nowMillis) {
-    addLastModified(version, headers, nowMillis);
-    headers.add(etag(version.etag()));
-    headers.add(new StoredType(version.contentType()));
-    if (!version.contentEncoding().isEmpty()) {
-      headers.add(RawHeader.create("Content-Encoding", version.contentEncoding()));
-    }
-    if (version.expiresAtMillis() != 0) {
-      headers.add(RawHeader.create("Aitta-Expires", HttpDates.header(version.expiresAtMillis())));
-    }
+    // Last-Modified must not be later than Date, and the Date header that Pekko would add is cached
+    // and may lag by a second.
+    headers.add(Date.create(DateTime.create(nowMillis)));
+    describe(version, headers, nowMillis);
     headers.add(NO_SNIFF);
     headers.add(SANDBOX);
     // Skipping the copy is safe, because stored values are never modified.
@@ -87,36 +82,52 @@ public final class Responses {
     return response(200, headers, HttpEntities.create(ContentTypes.NO_CONTENT_TYPE, bytes));
   }
 
-  /** Builds a 304 (Not Modified) response with the given ETag. */
-  public static HttpResponse notModified(String etag, List<HttpHeader> headers) {
-    headers.add(etag(etag));
-    return empty(304, headers);
-  }
-
-  /** Builds a 300 response that lists all siblings as JSON. */
-  public static HttpResponse siblings(
-      ClientView.Several several, List<HttpHeader> headers, long nowMillis) {
-    headers.add(etag(several.etag()));
-    return json(300, headers, SiblingsJson.of(several, nowMillis));
-  }
-
-  /** Builds a 300 response with a {@code multipart/mixed} body that has one part per sibling. */
-  public static HttpResponse parts(
-      ClientView.Several several, List<HttpHeader> headers, long nowMillis) {
-    headers.add(etag(several.etag()));
-    Multipart parts = Multipart.of(several, nowMillis);
-    headers.add(new StoredType(parts.contentType()));
-    return response(300, headers, HttpEntities.create(ContentTypes.NO_CONTENT_TYPE, parts.bytes()));
+  /** Adds the headers that describe a version, either in a response or in one of its parts. */
+  private static void describe(Version version, List<HttpHeader> headers, long nowMillis) {
+    headers.add(new StoredType(version.contentType()));
+    if (!version.contentEncoding().isEmpty()) {
+      headers.add(RawHeader.create("Content-Encoding", version.contentEncoding()));
+    }
+    headers.add(etag(version.etag()));
+    long modified = Math.min(version.lastModifiedMillis(), nowMillis);
+    headers.add(RawHeader.create("Last-Modified", HttpDates.header(modified)));
+    if (version.expiresAtMillis() != 0) {
+      headers.add(RawHeader.create("Aitta-Expires", HttpDates.header(version.expiresAtMillis())));
+    }
+    if (version.deleted()) {
+      headers.add(RawHeader.create("Aitta-Deleted", "true"));
+    }
   }
 
   /**
-   * Adds the Last-Modified and Date headers. Last-Modified must not be later than Date, and the
-   * Date header that Pekko would add is cached and may lag by a second.
+   * Builds a 300 response with a {@code multipart/mixed} body (RFC 2046, section 5.1) in which each
+   * sibling is one part, with its own headers and its exact stored bytes.
+   *
+   * <p>The boundary has 122 random bits, so a client cannot craft a value that contains it.
    */
-  private static void addLastModified(Version version, List<HttpHeader> headers, long nowMillis) {
-    headers.add(Date.create(DateTime.create(nowMillis)));
-    long modified = Math.min(version.lastModifiedMillis(), nowMillis);
-    headers.add(RawHeader.create("Last-Modified", HttpDates.header(modified)));
+  public static HttpResponse parts(
+      ClientView.Several several, List<HttpHeader> headers, long nowMillis) {
+    String boundary = "aitta-" + UUID.randomUUID();
+    ByteStringBuilder body = new ByteStringBuilder();
+    for (Version version : several.versions()) {
+      List<HttpHeader> head = new ArrayList<>();
+      describe(version, head, nowMillis);
+      appendLine(body, "--" + boundary);
+      head.forEach(header -> appendLine(body, header.name() + ": " + header.value()));
+      appendLine(body, "");
+      if (!version.deleted()) {
+        // Skipping the copy is safe, because stored values are never modified.
+        body.append(ByteString.fromArrayUnsafe(version.value()));
+      }
+      appendLine(body, "");
+    }
+    appendLine(body, "--" + boundary + "--");
+    headers.add(new StoredType("multipart/mixed; boundary=" + boundary));
+    return response(300, headers, HttpEntities.create(ContentTypes.NO_CONTENT_TYPE, body.result()));
+  }
+
+  private static void appendLine(ByteStringBuilder body, String text) {
+    body.append(ByteString.fromString(text + "\r\n", StandardCharsets.ISO_8859_1));
   }
 
   /** Builds a 200 response with a JSON body. */
@@ -159,56 +170,6 @@ public final class Responses {
         .withStatus(StatusCodes.get(status))
         .withHeaders(headers)
         .withEntity(entity);
-  }
-
-  /**
-   * A {@code multipart/mixed} body (RFC 2046, section 5.1) in which each sibling is one part, with
-   * its own headers and its exact stored bytes.
-   *
-   * <p>The boundary has 122 random bits, so a client cannot craft a value that contains it.
-   */
-  private record Multipart(String contentType, ByteString bytes) {
-
-    static Multipart of(ClientView.Several several, long nowMillis) {
-      String boundary = "aitta-" + UUID.randomUUID();
-      ByteStringBuilder body = new ByteStringBuilder();
-      for (Version version : several.versions()) {
-        append(body, "--" + boundary + "\r\n" + head(version, nowMillis) + "\r\n");
-        if (!version.deleted()) {
-          // Skipping the copy is safe, because stored values are never modified.
-          body.append(ByteString.fromArrayUnsafe(version.value()));
-        }
-        append(body, "\r\n");
-      }
-      append(body, "--" + boundary + "--\r\n");
-      return new Multipart("multipart/mixed; boundary=" + boundary, body.result());
-    }
-
-    private static String head(Version version, long nowMillis) {
-      StringBuilder head = new StringBuilder(200);
-      header(head, "Content-Type", version.contentType());
-      if (!version.contentEncoding().isEmpty()) {
-        header(head, "Content-Encoding", version.contentEncoding());
-      }
-      header(head, "ETag", '"' + version.etag() + '"');
-      long modified = Math.min(version.lastModifiedMillis(), nowMillis);
-      header(head, "Last-Modified", HttpDates.header(modified));
-      if (version.expiresAtMillis() != 0) {
-        header(head, "Aitta-Expires", HttpDates.header(version.expiresAtMillis()));
-      }
-      if (version.deleted()) {
-        header(head, "Aitta-Deleted", "true");
-      }
-      return head.toString();
-    }
-
-    private static void header(StringBuilder head, String name, String value) {
-      head.append(name).append(": ").append(value).append("\r\n");
-    }
-
-    private static void append(ByteStringBuilder body, String text) {
-      body.append(ByteString.fromArrayUnsafe(text.getBytes(StandardCharsets.ISO_8859_1)));
-    }
   }
 
   /**

@@ -9,13 +9,14 @@ public final class SiblingsJson {
   private SiblingsJson() {}
 
   public static SiblingList of(ClientView.Several several, long nowMillis) {
-    return new SiblingList(several.versions().stream().map(one -> of(one, nowMillis)).toList());
+    return new SiblingList(
+        several.versions().stream().map(one -> of(one, nowMillis, true)).toList());
   }
 
   /**
    * Converts one version. It must come from a {@link ClientView}, which has already applied expiry.
    */
-  public static SiblingList.Sibling of(Version version, long nowMillis) {
+  public static SiblingList.Sibling of(Version version, long nowMillis, boolean withValue) {
     boolean live = !version.deleted();
     long expires = version.expiresAtMillis();
     return new SiblingList.Sibling(
@@ -25,6 +26,6 @@ public final class SiblingsJson {
         HttpDates.json(Math.min(version.lastModifiedMillis(), nowMillis)),
         expires == 0 ? null : HttpDates.json(expires),
         live ? null : Boolean.TRUE,
-        live ? version.value() : null);
+        live && withValue ? version.value() : null);
   }
 }

@@ -21,6 +21,16 @@ public final class MediaRanges {
 
   private MediaRanges() {}
 
+  /**
+   * Returns the media type that the client prefers, or null if it accepts neither. The first wins a
+   * tie.
+   */
+  public static @Nullable String preferred(@Nullable String accept, String first, String second) {
+    double ofFirst = weight(accept, first);
+    double ofSecond = weight(accept, second);
+    return ofFirst <= 0 && ofSecond <= 0 ? null : ofSecond > ofFirst ? second : first;
+  }
+
   /** Returns whether the client accepts JSON. */
   public static boolean acceptsJson(@Nullable String accept) {
     return weight(accept, JSON) > 0;
@@ -32,7 +42,7 @@ public final class MediaRanges {
    *
    * @param type a lower-case media type such as {@code application/json}
    */
-  public static double weight(@Nullable String accept, String type) {
+  private static double weight(@Nullable String accept, String type) {
     if (accept == null) {
       return 1;
     }

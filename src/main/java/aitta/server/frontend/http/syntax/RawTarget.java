@@ -17,22 +17,9 @@ public record RawTarget(String path, @Nullable String query) {
    *     or {@code *}. RFC 9112, section 3.2.
    */
   public static RawTarget of(String raw) {
-    int start = raw.startsWith("/") ? 0 : startOfPath(raw);
-    int mark = raw.indexOf('?', start);
-    String path = raw.substring(start, mark < 0 ? raw.length() : mark);
-    return new RawTarget(path.isEmpty() ? "/" : path, mark < 0 ? null : raw.substring(mark + 1));
-  }
-
-  private static int startOfPath(String raw) {
-    int authority = raw.indexOf("://");
-    if (authority < 0) {
-      return 0;
-    }
-    for (int i = authority + 3; i < raw.length(); i++) {
-      if (raw.charAt(i) == '/' || raw.charAt(i) == '?') {
-        return i;
-      }
-    }
-    return raw.length();
+    String local = raw.startsWith("/") ? raw : raw.replaceFirst("^.*?://[^/?]*", "");
+    int mark = local.indexOf('?');
+    String path = mark < 0 ? local : local.substring(0, mark);
+    return new RawTarget(path.isEmpty() ? "/" : path, mark < 0 ? null : local.substring(mark + 1));
   }
 }

@@ -38,15 +38,19 @@ class ConsoleRoutesTest {
     assertThat(page.text()).doesNotContainPattern("<script(?! src=\"/console/)");
   }
 
+  /** Returns the names of the console's files other than its page. */
+  private static List<String> files() throws IOException {
+    try (Stream<Path> files = Files.list(FOLDER)) {
+      return files
+          .map(file -> file.getFileName().toString())
+          .filter(name -> !name.equals("index.html"))
+          .toList();
+    }
+  }
+
   @Test
   void servesEveryConsoleFileWithTheCorrectHeaders() throws IOException {
-    try (Stream<Path> files = Files.list(FOLDER)) {
-      List<String> names = files.map(file -> file.getFileName().toString()).sorted().toList();
-      assertThat(names).contains("index.html");
-      List<String> served = names.stream().filter(name -> !name.equals("index.html")).toList();
-      assertThat(ConsoleHandlers.FILES).containsExactlyInAnyOrderElementsOf(served);
-    }
-    for (String name : ConsoleHandlers.FILES) {
+    for (String name : files()) {
       RawConnection.Response response = http.send("GET /console/" + name);
       assertThat(response.status()).as(name).isEqualTo(200);
       assertThat(response.body()).isEqualTo(Files.readAllBytes(FOLDER.resolve(name)));
@@ -61,12 +65,12 @@ class ConsoleRoutesTest {
   @Test
   void webConsoleHasNoUnusedFilesAndNoReferencesToMissingFiles() throws IOException {
     StringBuilder all = new StringBuilder(Files.readString(FOLDER.resolve("index.html")));
-    for (String name : ConsoleHandlers.FILES) {
+    for (String name : files()) {
       all.append(Files.readString(FOLDER.resolve(name)));
     }
     List<String> named =
         NAMED.matcher(all).results().map((MatchResult m) -> m.group(1)).distinct().toList();
-    assertThat(named).containsExactlyInAnyOrderElementsOf(ConsoleHandlers.FILES);
+    assertThat(named).containsExactlyInAnyOrderElementsOf(files());
     assertThat(all.toString()).doesNotContain("innerHTML", "eval(", "document.write");
   }
 
@@ -110,6 +114,9 @@ class ConsoleRoutesTest {
             "/console/",
             "/console/index.html",
             "/console/none.js",
+            "/console/..",
+            "/docs/none.html",
+            "/docs/..%2Fconsole%2Fmain.js",
             "/console/..%2Fhttp%2Fopenapi.json",
             "/console/%2e%2e/http/openapi.json",
             "/console/../console/main.js",
