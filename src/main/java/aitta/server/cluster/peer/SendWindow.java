@@ -66,7 +66,7 @@ final class SendWindow {
 
   /**
    * Sends a message unless the window is full. The last message may exceed the limit, so a message
-   * of any size can be sent.
+   * can be sent if the node has memory for it at all.
    *
    * @param isAwaited whether a caller waits for this very message, which cannot wait for room. Such
    *     messages get twice the room of a peer that keeps up, so that replication cannot crowd them
@@ -81,10 +81,12 @@ final class SendWindow {
     boolean lags = now - oldestNanos >= LAG_NANOS;
     long limit =
         isAwaited ? 2 * account.capacity() : lags ? share : Math.max(share, account.capacity());
-    boolean isSent = sent - acknowledged < limit && transmit.getAsBoolean();
+    boolean hasRoom = sent - acknowledged < limit && permit.tryOverdraw(bytes);
+    boolean isSent = hasRoom && transmit.getAsBoolean();
     if (isSent) {
-      permit.forceGrow(bytes);
       sent += bytes;
+    } else if (hasRoom) {
+      permit.adjust(-bytes);
     }
     probeIfDue();
     return isSent;

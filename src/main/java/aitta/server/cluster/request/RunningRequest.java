@@ -64,7 +64,7 @@ public final class RunningRequest {
   public void keepReply(long bytes) {
     Permit memory = replyMemory();
     if (memory != null && bytes > ReplySizes.FREE) {
-      memory.forceGrow(bytes);
+      memory.tryOverdraw(bytes); // The front end refuses a result that it cannot count either.
     }
   }
 

@@ -281,7 +281,9 @@ public final class RangeExchanger extends AbstractBehavior<RangeExchanger.Event>
     } else if (reply instanceof RangeMessage.Piece piece) {
       long bytes = piece.bytes();
       flight.carriedPiece(bytes, nanos());
-      Objects.requireNonNull(call.memory).arrived(bytes);
+      if (!Objects.requireNonNull(call.memory).arrived(bytes)) {
+        return follow(round.abort("this node has no memory for the received keys"), null);
+      }
     }
     Behavior<Event> next = follow(round.replied(tag, reply), call);
     calls.remove(tag);

@@ -120,7 +120,9 @@ final class ReadCoordinator implements Coordinator {
       return onHints(from, reply);
     }
     Long asked = askedNanos.remove(from);
-    memory.replied(from, reply);
+    if (!memory.replied(from, reply)) {
+      return refuseForLackOfMemory();
+    }
     if (from.equals(shared.self())) {
       shared.health().answered(from);
     } else if (asked != null) {
@@ -174,16 +176,20 @@ final class ReadCoordinator implements Coordinator {
     return Retry.create(shared, running, () -> create(shared, request, running));
   }
 
+  private Coordinator refuseForLackOfMemory() {
+    running.answer(
+        new Outcome.Overloaded(
+            "this node has no memory left to read a large object, because other large reads are in"
+                + " progress; retry later"));
+    close();
+    return ENDED;
+  }
+
   @Override
   public Coordinator onWake() {
     long now = shared.clock().nanos();
     if (!waiting.isEmpty()) {
-      running.answer(
-          new Outcome.Overloaded(
-              "this node has no memory left to read a large object, because other large reads are in"
-                  + " progress; retry later"));
-      close();
-      return ENDED;
+      return refuseForLackOfMemory();
     }
     long least = shared.hedgeAfterMin().toNanos();
     askedNanos.forEach(

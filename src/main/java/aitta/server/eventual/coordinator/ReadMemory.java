@@ -59,17 +59,22 @@ final class ReadMemory {
     isWaiting = false;
   }
 
-  /** Counts a node's response, and records whether its value exceeded the size limit. */
-  void replied(NodeId from, PeerMessage.PeerResponse reply) {
+  /**
+   * Counts a node's response, and records whether its value exceeded the size limit.
+   *
+   * @return false if there is no memory to keep the response
+   */
+  boolean replied(NodeId from, PeerMessage.PeerResponse reply) {
     Integer limit = asked.remove(from);
     if (reply instanceof EventualMessage.DataReply data) {
       received += data.siblings().valueBytes();
       if (received > reserved && !isWaiting) {
-        permit.forceGrow(Math.max(0, received - permit.bytes()));
+        return permit.tryOverdraw(Math.max(0, received - permit.bytes()));
       }
     } else if (limit != null && limit == limit()) {
       isExceeded |= reply instanceof EventualMessage.DigestReply || isTooLarge(reply);
     }
+    return true;
   }
 
   /** Returns whether a node of release 1.1.0 refused because its value exceeds the size limit. */

@@ -37,7 +37,7 @@ final class LargeResponses {
    * Reserves memory for a response until the response has been sent or the connection has closed.
    * If the account is full, the response to a read is replaced with a 429, unless the read has
    * waited for its memory already. A write has been executed, so its response is replaced with a
-   * 503 only once the account holds twice its capacity.
+   * 503 only once the account holds twice its capacity, or can borrow no more.
    */
   static HttpResponse counted(ApiCall call, HttpResponse response) {
     Permit room = call.responseMemory();
@@ -49,9 +49,10 @@ final class LargeResponses {
     }
     ByteString bytes = strict.getData();
     Account account = room.account();
-    if (call.isRead() ? room.bytes() > 0 : account.used() < 2 * account.capacity()) {
-      room.forceGrow(Math.max(0, bytes.size() - room.bytes()));
-    } else if (!room.tryAcquire(bytes.size())) {
+    boolean mayOverdraw =
+        call.isRead() ? room.bytes() > 0 : account.used() < 2 * account.capacity();
+    long missing = Math.max(0, bytes.size() - room.bytes());
+    if (!(mayOverdraw ? room.tryOverdraw(missing) : room.tryAcquire(bytes.size()))) {
       room.release();
       return Problems.response(call.isRead() ? BodyMemory.exhausted() : new Refusal(DROPPED));
     }

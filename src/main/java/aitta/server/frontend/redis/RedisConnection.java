@@ -395,7 +395,7 @@ final class RedisConnection extends TimerGraphStageLogic {
   private boolean hasUnaffordableMessages() {
     Account replies = traffic.accounts().replies();
     return sending > 0
-        && replies.used() > replies.capacity()
+        && replies.isFull()
         && session.subscriptions().waitingBytes() > TOLERATED_MESSAGES;
   }
 

@@ -113,10 +113,9 @@ final class ReservedRequest {
               } else if (permit.bytes() < bytes) {
                 // The wait has ended early, so the request passes the queue or fails.
                 permit.shrinkTo(0);
-                if (!isInTime || account.isFull()) {
+                if (!isInTime || account.isFull() || !permit.tryOverdraw(bytes)) {
                   throw noRoom();
                 }
-                permit.forceGrow(bytes);
               }
               return send(bytes);
             });

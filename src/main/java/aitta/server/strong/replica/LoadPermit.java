@@ -50,12 +50,7 @@ final class LoadPermit {
   /** Replaces the claimed size with the size that was loaded. */
   void loaded(long bytes) {
     held += bytes;
-    long missing = COPIES * held - permit.bytes();
-    if (missing > 0) {
-      permit.forceGrow(missing);
-    } else if (missing < 0) {
-      permit.shrinkTo(COPIES * held);
-    }
+    permit.adjust(COPIES * held - permit.bytes());
   }
 
   /** Asks for a call of {@code wake} as soon as some of the loaded data is freed. */

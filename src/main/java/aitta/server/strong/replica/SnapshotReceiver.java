@@ -204,7 +204,7 @@ final class SnapshotReceiver {
   private void load(byte[] start) {
     part = new ReceivedChunk(start, Objects.requireNonNull(staged.get(start)));
     permit.shrinkTo(0);
-    permit.forceGrow(part.rows().heapBytes());
+    permit.adjust(part.rows().heapBytes());
   }
 
   void onTimeout() {

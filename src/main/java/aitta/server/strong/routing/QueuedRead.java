@@ -57,17 +57,17 @@ final class QueuedRead implements Coordinator {
     }
     if (room.bytes() > 0) {
       // A read waits only once, even if its result has grown since.
-      room.forceGrow(Math.max(0, bytes - room.bytes()));
-    } else {
-      QueuedRead queued = new QueuedRead(shared, request, running);
-      ActorRef<LocalResponse> replyTo = running.localReplyTo();
-      Granted granted = new Granted(queued.id);
-      if (!room.acquireOrWait(bytes, () -> replyTo.tell(granted))) {
-        running.wakeAt(queued.untilNanos);
-        return queued;
-      }
-      queued.close();
+      running.answer(room.tryOverdraw(Math.max(0, bytes - room.bytes())) ? outcome : OVERLOADED);
+      return ENDED;
     }
+    QueuedRead queued = new QueuedRead(shared, request, running);
+    ActorRef<LocalResponse> replyTo = running.localReplyTo();
+    Granted granted = new Granted(queued.id);
+    if (!room.acquireOrWait(bytes, () -> replyTo.tell(granted))) {
+      running.wakeAt(queued.untilNanos);
+      return queued;
+    }
+    queued.close();
     running.answer(outcome);
     return ENDED;
   }

@@ -11,7 +11,8 @@ import java.util.Locale;
  * block cache. The operating system uses any remaining memory to cache files.
  *
  * <p>The heap is divided among the node's {@link Accounts}, the caches, the actors and the clients'
- * connections. With the default settings, these parts add up to at most the heap.
+ * connections. With the default settings, these parts add up to at most the heap. That includes
+ * overdrafts, which the accounts borrow from each other.
  *
  * @param bodyBytes the limit for the commands of one connection
  * @param replyBytes the capacity of the account for replies

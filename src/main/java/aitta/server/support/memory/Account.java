@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * lets a node store whatever a node with a larger heap has accepted. Code that takes sizes from
  * clients must check them against a size limit first.
  *
+ * <p>Such claims and {@link Permit#tryOverdraw} borrow what the node's other accounts leave unused.
+ * Every claim must therefore also fit into the {@link Pool} of all accounts.
+ *
  * <p>Work that learns its size only as its data arrives cannot claim it in advance, and uses {@link
  * Permit#continueOrWait} instead. All such work may grow while a third of the account is in use at
  * most. Beyond that, one permit at a time has the turn and grows to completion. If all of them kept
@@ -49,6 +52,7 @@ public final class Account {
 
   private final String name;
   private final long capacity;
+  private final Pool pool;
 
   // The monitor of the account guards these fields and those of its permits.
   private final Set<Permit> waiting = new LinkedHashSet<>();
@@ -66,17 +70,22 @@ public final class Account {
   private long served;
 
   /**
-   * Creates an empty account.
+   * Creates an empty account that shares no limit with others.
    *
    * @param name the name in metrics and error messages
    * @throws IllegalArgumentException if the capacity is not positive
    */
   public Account(String name, long capacity) {
+    this(name, capacity, new Pool(Long.MAX_VALUE));
+  }
+
+  Account(String name, long capacity, Pool pool) {
     if (capacity <= 0) {
       throw new IllegalArgumentException("the capacity must be positive, but is " + capacity);
     }
     this.name = name;
     this.capacity = capacity;
+    this.pool = pool;
   }
 
   public String name() {
@@ -103,12 +112,17 @@ public final class Account {
   }
 
   public boolean isFull() {
-    return used() >= capacity;
+    return used() >= capacity || isNodeFull();
+  }
+
+  /** Returns whether the node's accounts together are full, so that none may be overdrawn. */
+  public boolean isNodeFull() {
+    return pool.isExhausted();
   }
 
   /** Returns whether less than half of the account is in use, so that optional work may start. */
   public boolean hasSpareRoom() {
-    return used() < capacity / 2;
+    return used() < capacity / 2 && !isNodeFull();
   }
 
   public synchronized Contention contention() {
@@ -134,27 +148,36 @@ public final class Account {
     requireSize(more);
     if (permit.isReleased || permit.onGranted != null) {
       return false;
-    } else if (waiting.isEmpty() && more <= capacity - used()) {
-      add(permit, more);
-      return true;
-    } else if (more == 0 || (!waiting.isEmpty() && tryOvertake(permit, more))) {
-      return true;
     }
-    shortages++;
-    return false;
+    boolean fits =
+        more == 0
+            || (waiting.isEmpty()
+                ? more <= capacity - used() && tryAdd(permit, more)
+                : tryOvertake(permit, more));
+    shortages += fits ? 0 : 1;
+    return fits;
   }
 
   synchronized boolean tryGrowSpare(Permit permit, long more) {
     return waiting.isEmpty() && more <= capacity / 2 - used() && tryGrow(permit, more);
   }
 
-  synchronized void forceGrow(Permit permit, long more) {
+  synchronized boolean tryOverdraw(Permit permit, long more) {
     requireSize(more);
-    if (!permit.isReleased) {
-      add(permit, more);
-      if (!waiting.isEmpty()) {
-        setForced(permit, forced.getOrDefault(permit, 0L) + more);
-      }
+    if (permit.isReleased) {
+      return true;
+    } else if (!pool.tryTake(more, permit.bytes)) {
+      shortages++;
+      return false;
+    }
+    addForced(permit, more);
+    return true;
+  }
+
+  private void addForced(Permit permit, long more) {
+    add(permit, more);
+    if (!waiting.isEmpty()) {
+      setForced(permit, forced.getOrDefault(permit, 0L) + more);
     }
   }
 
@@ -164,38 +187,32 @@ public final class Account {
   }
 
   synchronized boolean tryAcquire(Permit permit, long bytes) {
-    if (tryGrow(permit, bytes)) {
-      return true;
-    } else if (permit.isReleased || used() > 0 || !waiting.isEmpty()) {
-      return false;
-    }
-    add(permit, bytes);
-    return true;
+    return tryGrow(permit, bytes)
+        || (!permit.isReleased && used() == 0 && waiting.isEmpty() && tryAdd(permit, bytes));
   }
 
   synchronized boolean acquireOrWait(Permit permit, long bytes, Runnable onGranted) {
     if (permit.bytes > 0 || permit.onGranted != null) {
       throw new IllegalStateException("only an empty permit may wait for the account " + name);
     }
-    if (tryAcquire(permit, bytes)) {
+    if (permit.isReleased) {
+      return false;
+    } else if (tryGrow(permit, bytes)
+        || (waiting.isEmpty() && mayExceed(bytes) && tryAdd(permit, bytes))) {
       return true;
-    } else if (!permit.isReleased && waiting.isEmpty() && mayExceed(bytes)) {
-      add(permit, bytes);
-      return true;
-    } else if (!permit.isReleased) {
-      permit.wanted = bytes;
-      permit.onGranted = onGranted;
-      waiting.add(permit);
-      if (bytes <= capacity / 4) {
-        waitingToOvertake.add(permit);
-      }
+    }
+    permit.wanted = bytes;
+    permit.onGranted = onGranted;
+    waiting.add(permit);
+    if (bytes <= capacity / 4) {
+      waitingToOvertake.add(permit);
     }
     return false;
   }
 
   synchronized Permit.Progress continueOrWait(Permit permit, long maxBytes, Runnable onResumed) {
     permit.wanted = maxBytes;
-    if (permit.isReleased) {
+    if (permit.isReleased || isNodeFull()) {
       return Permit.Progress.REFUSED;
     } else if (waitingForTurn.contains(permit)) {
       return Permit.Progress.WAIT;
@@ -234,42 +251,54 @@ public final class Account {
   }
 
   void endTurn(Permit permit) {
-    List<Runnable> granted;
-    synchronized (this) {
-      turn = turn == permit ? null : turn;
-      granted = grant();
-    }
-    granted.forEach(Runnable::run);
+    grantAfter(() -> turn = turn == permit ? null : turn);
   }
 
   /** Ends the permit's wait, and returns to the account what the permit holds beyond a size. */
   void shrinkTo(Permit permit, long kept, boolean isFinal) {
     requireSize(kept);
-    List<Runnable> granted;
-    synchronized (this) {
-      permit.isReleased |= isFinal;
-      if (permit.onGranted != null) {
-        stopWaiting(permit);
-      }
-      granted = free(permit, Math.max(0, permit.bytes - kept));
-    }
-    granted.forEach(Runnable::run);
+    grantAfter(
+        () -> {
+          permit.isReleased |= isFinal;
+          if (permit.onGranted != null) {
+            stopWaiting(permit);
+          }
+          free(permit, Math.max(0, permit.bytes - kept));
+        });
+    pool.resumeAccounts();
   }
 
   void adjust(Permit permit, long change) {
-    List<Runnable> granted = List.of();
+    if (change < 0) {
+      grantAfter(() -> free(permit, permit.isReleased ? 0 : -change));
+      pool.resumeAccounts();
+      return;
+    }
     synchronized (this) {
-      if (change >= 0) {
-        forceGrow(permit, change);
-      } else if (!permit.isReleased) {
-        requireSize(permit.bytes + change);
-        granted = free(permit, -change);
+      if (!permit.isReleased) {
+        pool.adjust(change);
+        addForced(permit, change);
       }
+    }
+  }
+
+  void resume() {
+    grantAfter(() -> {});
+  }
+
+  /** Makes a change under the monitor, and notifies the permits that it lets through outside it. */
+  private void grantAfter(Runnable change) {
+    List<Runnable> granted;
+    synchronized (this) {
+      change.run();
+      granted = waiting() == 0 ? List.of() : grant();
     }
     granted.forEach(Runnable::run);
   }
 
-  private List<Runnable> free(Permit permit, long freed) {
+  private void free(Permit permit, long freed) {
+    requireSize(permit.bytes - freed);
+    pool.adjust(-freed);
     long freedOvertaken = Math.min(freed, permit.overtaken);
     permit.overtaken -= freedOvertaken;
     overtaken -= freedOvertaken;
@@ -283,7 +312,6 @@ public final class Account {
     if (permit.bytes == 0 && !grown.isEmpty()) {
       grown.remove(permit);
     }
-    return waiting() == 0 ? List.of() : grant();
   }
 
   private List<Runnable> grant() {
@@ -300,8 +328,8 @@ public final class Account {
     }
     while (!waiting.isEmpty()) {
       Permit oldest = waiting.iterator().next();
-      if (oldest.wanted <= capacity - used() + allForced || mayExceed(oldest.wanted)) {
-        add(oldest, oldest.wanted);
+      boolean fits = oldest.wanted <= capacity - used() + allForced || mayExceed(oldest.wanted);
+      if (fits && tryAdd(oldest, oldest.wanted)) {
         granted.add(oldest.onGranted);
         stopWaiting(oldest);
         served++;
@@ -323,13 +351,18 @@ public final class Account {
   }
 
   private boolean tryOvertake(Permit permit, long more) {
-    if (more > capacity - used() || more > capacity / 4 - overtaken) {
+    if (more > capacity - used() || more > capacity / 4 - overtaken || !tryAdd(permit, more)) {
       return false;
     }
-    add(permit, more);
     permit.overtaken += more;
     overtaken += more;
     return true;
+  }
+
+  private boolean tryAdd(Permit permit, long more) {
+    boolean fits = pool.tryTake(more, 0);
+    add(permit, fits ? more : 0);
+    return fits;
   }
 
   private void add(Permit permit, long more) {

@@ -37,16 +37,17 @@ public record Accounts(
     }
   }
 
-  /** Creates empty accounts. */
+  /** Creates empty accounts that together grant at most the sum of their capacities. */
   public static Accounts of(Shares shares) {
+    Pool pool = new Pool(shares.total());
     return new Accounts(
-        new Account("requests", shares.requests()),
-        new Account("replies", shares.replies()),
-        new Account("execution", shares.execution()),
-        new Account("sending", shares.sending()),
-        new Account("storing", shares.storing()),
-        new Account("lingering", shares.lingering()),
-        new Account("feeds", shares.feeds()));
+        pool.open("requests", shares.requests()),
+        pool.open("replies", shares.replies()),
+        pool.open("execution", shares.execution()),
+        pool.open("sending", shares.sending()),
+        pool.open("storing", shares.storing()),
+        pool.open("lingering", shares.lingering()),
+        pool.open("feeds", shares.feeds()));
   }
 
   public List<Account> all() {

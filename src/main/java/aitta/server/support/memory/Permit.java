@@ -13,7 +13,7 @@ public final class Permit {
     CONTINUE,
     /** The work must take no more data until its callback runs. */
     WAIT,
-    /** Too many permits wait already, so the work must be given up. */
+    /** Too many permits wait already, or the node is full, so the work must be given up. */
     REFUSED
   }
 
@@ -57,17 +57,20 @@ public final class Permit {
     return account.tryGrowSpare(this, more);
   }
 
-  /** Acts like {@link #tryGrow}, except that an unused account grants a claim of any size. */
+  /** Acts like {@link #tryGrow}, except that an unused account may exceed its capacity. */
   public boolean tryAcquire(long bytes) {
     return account.tryAcquire(this, bytes);
   }
 
   /**
-   * Adds bytes that are in memory already, even if they do not fit. Other work then waits or is
-   * refused until the account has room again. Does nothing if the permit has been released.
+   * Adds bytes that cannot wait, even beyond the account's capacity, if the node's other accounts
+   * leave them unused. As much as this permit holds already must stay free, so that the permit of a
+   * stalled peer cannot take everything. A released permit counts nothing, and refuses nothing.
+   *
+   * @return false if the caller must drop the data
    */
-  public void forceGrow(long more) {
-    account.forceGrow(this, more);
+  public boolean tryOverdraw(long more) {
+    return account.tryOverdraw(this, more);
   }
 
   /**
@@ -126,8 +129,8 @@ public final class Permit {
   }
 
   /**
-   * Acts like {@link #forceGrow} for a positive change, and frees bytes for a negative one. It does
-   * not end a wait.
+   * Records that admitted work has grown or shrunk, without ending a wait. The change is never
+   * refused, so the caller must admit no work while {@link Account#isNodeFull} holds.
    *
    * @throws IllegalArgumentException if the permit holds fewer bytes than the change would free
    */

@@ -3,6 +3,7 @@ package aitta.server.cluster.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import aitta.server.support.memory.Account;
+import aitta.server.support.memory.Accounts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -107,6 +108,16 @@ class SendWindowTest {
     assertThat(window.send(200, true, () -> true)).isTrue();
     assertThat(window.send(800, true, () -> true)).isTrue();
     assertThat(window.send(1, true, () -> true)).isFalse();
+  }
+
+  @Test
+  void awaitedMessageIsRefusedIfTheOtherAccountsCannotLendItsMemory() {
+    Accounts node = Accounts.of(new Accounts.Shares(100, 100, 100, 100, 100, 100, 100));
+    SendWindow channel = new SendWindow(node.sending(), this::probe, () -> nanos, () -> {});
+
+    assertThat(channel.send(701, true, () -> true)).isFalse();
+    assertThat(channel.send(700, true, () -> false)).isFalse();
+    assertThat(channel.send(700, true, () -> true)).isTrue();
   }
 
   @Test

@@ -69,7 +69,7 @@ class QueuedReadTest {
       cluster.leadersOutcome = result;
       cluster.executedBy.clear();
       response.shrinkTo(0);
-      others.forceGrow(replies.capacity());
+      others.adjust(replies.capacity());
       CompletableFuture<Outcome> outcome = read();
       cluster.pass(Duration.ofSeconds(1));
       assertThat(outcome).isNotDone();
@@ -84,7 +84,7 @@ class QueuedReadTest {
 
   @Test
   void readThatGetsNoRoomInTimeIsRefusedAsOverloaded() {
-    others.forceGrow(replies.capacity());
+    others.adjust(replies.capacity());
 
     assertThat(cluster.get(read())).isInstanceOf(Outcome.Overloaded.class);
   }

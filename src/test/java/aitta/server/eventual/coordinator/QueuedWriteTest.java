@@ -46,7 +46,7 @@ class QueuedWriteTest {
 
   private Permit fillTheWindow() {
     Permit earlier = a.window.newPermit();
-    earlier.forceGrow(WINDOW_BYTES);
+    earlier.adjust(WINDOW_BYTES);
     return earlier;
   }
 
@@ -148,7 +148,7 @@ class QueuedWriteTest {
     assertThat(blocked).isNotDone();
 
     Account requests = a.accounts.requests();
-    requests.newPermit().forceGrow(requests.capacity());
+    requests.newPermit().adjust(requests.capacity());
     requests.newPermit().acquireOrWait(1, () -> {});
 
     assertThat(cluster.get(blocked))

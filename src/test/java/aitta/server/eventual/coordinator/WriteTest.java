@@ -537,7 +537,7 @@ class WriteTest {
   @Test
   void acknowledgedWriteStopsWaitingForAnUnresponsiveOwnerIfItGetsNoMemory() {
     long taken = 1L << 30;
-    cluster.node("a").accounts.lingering().newPermit().forceGrow(taken);
+    cluster.node("a").accounts.lingering().newPermit().adjust(taken);
     cluster.network.silence(C);
     done(cluster.node("a").ask(put("v")));
     cluster.pass(FALLBACK_AFTER.multipliedBy(2));

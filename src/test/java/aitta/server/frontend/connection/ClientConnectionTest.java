@@ -37,7 +37,7 @@ class ClientConnectionTest {
   private void holdUpAnotherRequest() {
     Account account = new Account("requests", 1 << 20);
     Permit held = account.newPermit();
-    held.forceGrow(account.capacity());
+    held.adjust(account.capacity());
     account.newPermit().acquireOrWait(1, () -> {});
     connection.setAwaiting(held, true);
   }

@@ -18,7 +18,7 @@ class ClientPaceTest {
 
   private Permit awaitClientWith(int bytes) {
     Permit permit = account.newPermit();
-    permit.forceGrow(bytes);
+    permit.adjust(bytes);
     pace.setAwaiting(permit, true, 0);
     return permit;
   }
@@ -69,7 +69,7 @@ class ClientPaceTest {
   @Test
   void clientIsNotBlamedWhileItWaitsForTheNode() {
     Permit other = account.newPermit();
-    other.forceGrow(2 << 20);
+    other.adjust(2 << 20);
     other.continueOrWait(() -> {});
     awaitClientWith(1 << 20).continueOrWait(() -> {});
 

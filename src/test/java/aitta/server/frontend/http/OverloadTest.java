@@ -223,7 +223,7 @@ class OverloadTest {
 
   @Test
   void uploadIsRefusedBeforeItsBodyIsReadIfTheAccountIsFull() throws Exception {
-    http.accounts.requests().newPermit().forceGrow(http.accounts.requests().capacity());
+    http.accounts.requests().newPermit().adjust(http.accounts.requests().capacity());
 
     isOverloaded(http.send("PUT /v1/buckets/b/keys/k", "Content-Length: 90000"));
   }
@@ -274,10 +274,10 @@ class OverloadTest {
     TestHttpServer large =
         TestHttpServer.withMemory(TestHttpServer.options().maxValueBytes(1 << 20).build(), 4 << 20);
     Permit unread = large.accounts.replies().newPermit();
-    unread.forceGrow(2 * unread.account().capacity() - 1);
+    unread.adjust(2 * unread.account().capacity() - 1);
     assertThat(large.sendWithBody(put + "?return=body", value).text()).isEqualTo(value);
 
-    unread.forceGrow(1);
+    unread.adjust(1);
     RawConnection.Response dropped = large.sendWithBody(put + "?return=body", value);
     assertThat(dropped.status()).isEqualTo(503);
     assertThat(dropped.text()).contains("quorum-not-met", "may have been done");

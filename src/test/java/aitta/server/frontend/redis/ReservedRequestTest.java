@@ -29,7 +29,7 @@ class ReservedRequestTest {
         request -> {
           int attempt = attempts.incrementAndGet();
           if (attempt == 2) {
-            others.forceGrow(replies.capacity());
+            others.adjust(replies.capacity());
           }
           return CompletableFuture.completedFuture(
               switch (attempt) {

@@ -109,7 +109,7 @@ class EntryLoaderTest {
   @Test
   void nothingIsLoadedUntilTheAccountHasRoom() {
     Permit other = memory.newPermit();
-    other.forceGrow(memory.capacity());
+    other.adjust(memory.capacity());
     assertThat(ranges.get(0).loadToApply(entries(0, 1))).isEmpty();
     ranges.get(0).endInput(true);
     assertThat(send(1, B, 1)).isZero();
@@ -126,7 +126,7 @@ class EntryLoaderTest {
   @Test
   void memoryThatIsNoLongerNeededWhenItIsGrantedIsReturned() {
     Permit other = memory.newPermit();
-    other.forceGrow(memory.capacity());
+    other.adjust(memory.capacity());
     assertThat(send(0, B, 1)).isZero();
     other.release();
     ranges.get(0).endInput(false);

@@ -81,7 +81,7 @@ class LongRequestTest {
   private Permit exhaustMemory() {
     await().until(() -> replica.memory.used() == 0);
     Permit all = replica.memory.newPermit();
-    all.forceGrow(replica.memory.capacity());
+    all.adjust(replica.memory.capacity());
     return all;
   }
 
@@ -143,7 +143,7 @@ class LongRequestTest {
         () -> {
           pass(5);
           if (attempts.get() == 0) {
-            all.forceGrow(replica.memory.capacity()); // The first attempt cannot exceed its claim.
+            all.adjust(replica.memory.capacity()); // The first attempt cannot exceed its claim.
           }
           attempts.incrementAndGet();
         };

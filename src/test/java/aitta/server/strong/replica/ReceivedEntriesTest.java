@@ -61,7 +61,7 @@ class ReceivedEntriesTest {
   @Test
   void entryLargerThanTheAccountIsAdmittedWhileOtherWorkFillsIt() {
     received.open(0);
-    storing.newPermit().forceGrow(storing.capacity());
+    storing.newPermit().adjust(storing.capacity());
     assertThat(admit(0, append(1, 499))).isTrue();
     assertThat(admit(0, append(2, 5_000))).isTrue();
     assertThat(admit(0, append(3, 1))).isFalse();

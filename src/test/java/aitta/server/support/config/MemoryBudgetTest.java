@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import aitta.server.support.memory.Account;
 import aitta.server.support.memory.Accounts;
+import aitta.server.support.memory.Permit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,8 +71,8 @@ class MemoryBudgetTest {
   void accountsCachesAndConnectionsFitEveryHeapFromTheMinimum(String ports) throws IOException {
     for (long heap = 171; heap < 4096 + 256; heap += heap / 16) {
       MemoryBudget budget = budget(65536, heap, "aitta.redis { " + ports + " }");
-      long accounts =
-          Accounts.of(budget.shares()).all().stream().mapToLong(Account::capacity).sum();
+      long accounts = flood(Accounts.of(budget.shares()), heap);
+      assertThat(accounts).isLessThanOrEqualTo(budget.shares().total());
       long connections = budget.maxConnections() * (30L + 10L * budget.redisPorts()) << 10;
 
       assertThat(accounts + budget.rowCacheBytes() + connections)
@@ -81,6 +82,36 @@ class MemoryBudgetTest {
           .as("heap of %d MiB", heap)
           .isLessThanOrEqualTo(heap * MIB);
     }
+  }
+
+  /** Asks each account for more than the heap in every way, and returns what they have granted. */
+  private static long flood(Accounts accounts, long heapMib) {
+    for (Account account : accounts.all()) {
+      account.newPermit().tryAcquire(heapMib * MIB);
+      account.newPermit().tryGrow(account.capacity() / 8);
+      account.newPermit().acquireOrWait(heapMib * MIB, () -> {});
+      account.newPermit().acquireOrWait(account.capacity() / 4, () -> {});
+      for (int i = 0; i < heapMib; i++) {
+        account.newPermit().tryOverdraw(MIB);
+      }
+    }
+    return accounts.all().stream().mapToLong(Account::used).sum();
+  }
+
+  @Test
+  void smallestHeapCanReplicateTheLargestEntry() throws IOException {
+    long entry = 17 * MIB;
+    Accounts leader = Accounts.of(budget(65536, 171, "").shares());
+    assertThat(leader.requests().newPermit().tryOverdraw(entry)).isTrue();
+    assertThat(leader.execution().newPermit().tryGrow(leader.execution().capacity())).isTrue();
+    assertThat(leader.sending().newPermit().tryOverdraw(entry)).isTrue();
+    assertThat(leader.sending().newPermit().tryOverdraw(entry)).isTrue();
+
+    Account follower = Accounts.of(budget(65536, 171, "").shares()).storing();
+    Permit arriving = follower.newPermit();
+    assertThat(follower.newPermit().acquireOrWait(2 * entry, () -> {})).isTrue();
+    assertThat(arriving.tryOverdraw(entry - 1)).isTrue();
+    assertThat(arriving.tryOverdraw(1)).isTrue();
   }
 
   @Test

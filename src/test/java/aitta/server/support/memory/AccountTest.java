@@ -39,7 +39,7 @@ class AccountTest {
 
     permit.release();
     permit.release();
-    permit.forceGrow(5);
+    permit.adjust(5);
 
     assertThat(permit.tryGrow(5)).isFalse();
     assertThat(permit.acquireOrWait(5, () -> granted.add("late"))).isFalse();
@@ -110,7 +110,7 @@ class AccountTest {
   @Test
   void steadyForcedChargesLetWaitingClaimsInOneAtATime() {
     Permit writes = account.newPermit();
-    writes.forceGrow(50);
+    writes.adjust(50);
     Permit large = claim("large", 70);
     claim("huge", 500);
     Runnable keepWriting =
@@ -133,12 +133,12 @@ class AccountTest {
     Permit first = account.newPermit();
     Permit second = account.newPermit();
     Permit third = account.newPermit();
-    first.forceGrow(20);
+    first.adjust(20);
     assertThat(first.continueOrWait(() -> {})).isEqualTo(Permit.Progress.CONTINUE);
     assertThat(first.hasTurn()).isFalse();
 
-    second.forceGrow(20);
-    third.forceGrow(20);
+    second.adjust(20);
+    third.adjust(20);
     assertThat(second.continueOrWait(() -> {})).isEqualTo(Permit.Progress.CONTINUE);
     assertThat(first.continueOrWait(() -> granted.add("first"))).isEqualTo(Permit.Progress.WAIT);
     assertThat(third.continueOrWait(() -> granted.add("third"))).isEqualTo(Permit.Progress.WAIT);
@@ -187,6 +187,35 @@ class AccountTest {
     }
 
     assertThat(answers).endsWith(Permit.Progress.WAIT, Permit.Progress.REFUSED);
+  }
+
+  @Test
+  void claimWaitsUntilAnotherAccountHasRepaidItsOverdraft() {
+    Pool pool = new Pool(200);
+    Permit borrower = pool.open("borrower", 100).newPermit();
+    Permit lender = pool.open("lender", 100).newPermit();
+    assertThat(borrower.tryOverdraw(201)).isFalse();
+    assertThat(borrower.tryOverdraw(200)).isTrue();
+    assertThat(lender.account().isFull()).isTrue();
+    assertThat(lender.continueOrWait(() -> {})).isEqualTo(Permit.Progress.REFUSED);
+    assertThat(lender.acquireOrWait(60, () -> granted.add("lender"))).isFalse();
+
+    borrower.shrinkTo(141);
+    assertThat(granted).isEmpty();
+    borrower.adjust(-1);
+    assertThat(granted).containsExactly("lender");
+  }
+
+  @Test
+  void permitThatKeepsOverdrawingLeavesRoomForOthers() {
+    Account sending = new Pool(200).open("sending", 10);
+    Permit stalled = sending.newPermit();
+    for (int i = 0; i < 200; i++) {
+      stalled.tryOverdraw(1);
+    }
+
+    assertThat(stalled.bytes()).isEqualTo(100);
+    assertThat(sending.newPermit().tryOverdraw(100)).isTrue();
   }
 
   @Test

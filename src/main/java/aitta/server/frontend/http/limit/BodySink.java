@@ -212,7 +212,9 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
       if (!result.isDone()) {
         arrival.arrived(bytes, nanos.getAsLong());
         incomplete += bytes;
-        reserve(size + incomplete);
+        if (!reserve(size + incomplete)) {
+          return;
+        }
         checkMemory();
         if (isPaused && Objects.requireNonNull(room).account().isFull()) {
           giveUp(BodyMemory.exhausted()); // Pekko cannot be stopped in the middle of a chunk.
@@ -220,11 +222,13 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
       }
     }
 
-    private void reserve(long bytes) {
-      if (bytes > reserved) {
-        Objects.requireNonNull(room).forceGrow(bytes - reserved);
-        reserved = bytes;
+    private boolean reserve(long bytes) {
+      if (bytes > reserved && !Objects.requireNonNull(room).tryOverdraw(bytes - reserved)) {
+        giveUp(BodyMemory.exhausted());
+        return false;
       }
+      reserved = Math.max(reserved, bytes);
+      return true;
     }
 
     private void gather(ByteString bytes) {
@@ -236,7 +240,9 @@ public final class BodySink extends GraphStage<SinkShape<ByteString>> {
       int needed = size + bytes.size();
       if (needed > Objects.requireNonNull(gathered).length) {
         int length = Math.max(needed, Math.min(maxBytes(), Math.max(SMALL, 2 * gathered.length)));
-        reserve(announced < 0 ? needed : length);
+        if (!reserve(announced < 0 ? needed : length)) {
+          return;
+        }
         gathered = Arrays.copyOf(gathered, length);
       }
       bytes.copyToArray(gathered, size, bytes.size());

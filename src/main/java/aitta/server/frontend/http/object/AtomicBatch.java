@@ -14,7 +14,6 @@ import aitta.server.frontend.http.response.Problems;
 import aitta.server.frontend.http.response.Refusal;
 import aitta.server.frontend.http.response.Responses;
 import aitta.server.store.Store;
-import aitta.server.support.memory.Permit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,16 +85,10 @@ record AtomicBatch(ApiCall call, BatchRequests requests, StoreCall storeCall) {
     if (!(outcome instanceof Outcome.BatchDone done)) {
       return Problems.response(OutcomeResponses.refusal(outcome));
     }
-    Permit room = storeCall.memory().forRequest();
     List<BatchResponse.Result> results = new ArrayList<>(all.size());
     for (int i = 0; i < all.size(); i++) {
       results.add(requests.result(operations.get(i), all.get(i).key(), done.outcomes().get(i)));
-      room.forceGrow(BatchRun.size(results.get(i)));
     }
-    try {
-      return Responses.ok(new BatchResponse(results));
-    } finally {
-      room.release();
-    }
+    return Responses.ok(new BatchResponse(results));
   }
 }

@@ -237,7 +237,7 @@ final class BatchRun {
         size = size(kept);
       }
     } else {
-      room.forceGrow(size);
+      room.adjust(size);
     }
     responseBytes += size;
     results[index] = kept;
@@ -263,7 +263,7 @@ final class BatchRun {
    * Estimates the JSON size of a result in bytes. For a large result, the estimate is an upper
    * bound.
    */
-  static long size(BatchResponse.Result result) {
+  private static long size(BatchResponse.Result result) {
     long size = RESULT_OVERHEAD_BYTES + base64(result.value()) + length(result.context());
     size += length(result.contentType()) + length(result.contentEncoding());
     if (result.siblings() != null) {

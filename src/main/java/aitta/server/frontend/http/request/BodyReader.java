@@ -58,9 +58,8 @@ public record BodyReader(
       throw BodySink.tooLarge(limit);
     }
     Permit room = memory.forRequest();
-    if (entity.isStrict()) {
-      room.forceGrow(length); // The body has arrived together with the headers, so it is small.
-    } else if (room.account().isFull()) {
+    // A strict body has arrived together with the headers, so it is small.
+    if (entity.isStrict() ? !room.tryOverdraw(length) : room.account().isFull()) {
       throw BodyMemory.exhausted();
     }
     return read(call, entity, limit, room)

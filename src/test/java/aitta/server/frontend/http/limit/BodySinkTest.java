@@ -48,7 +48,7 @@ class BodySinkTest {
 
   private Permit takeTheTurn() {
     Permit other = requests.newPermit();
-    other.forceGrow(50);
+    other.adjust(50);
     other.continueOrWait(() -> {});
     return other;
   }
